@@ -48,6 +48,7 @@ internal sealed class MassTransitOutbox(string database, Uri broker) : IBrokerLi
             .Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true)
             .AddMassTransit(transit =>
             {
+                transit.DisableUsageTelemetry();
                 register(transit);
                 transit.AddEntityFrameworkOutbox<MassTransitOutboxContext>(outbox =>
                 {

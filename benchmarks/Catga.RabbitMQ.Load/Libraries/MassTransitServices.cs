@@ -49,6 +49,7 @@ internal sealed class MassTransitServices(string database, Uri broker) : IBroker
             .Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true)
             .AddMassTransit(transit =>
             {
+                transit.DisableUsageTelemetry();
                 register(transit);
                 transit.UsingRabbitMq((context, bus) =>
                 {

@@ -20,6 +20,7 @@ internal sealed class ShopService(IHost host) : IAsyncDisposable
         builder.Services.AddSingleton<ConcurrentQueue<string>>();
         builder.Services.AddMassTransit(bus =>
         {
+            bus.DisableUsageTelemetry();
             bus.SetKebabCaseEndpointNameFormatter();
             bus.AddConsumer<OrderEventConsumer>();
             bus.AddConsumer<ShipOrderConsumer>();

@@ -21,6 +21,7 @@ internal sealed class Warehouse(IHost host) : IAsyncDisposable
         builder.Services.AddSingleton<Journal>();
         builder.Services.AddMassTransit(transit =>
         {
+            transit.DisableUsageTelemetry();
             transit.AddConsumer<OrderPlacedConsumer>();
             transit.AddConsumer<OrderEventConsumer>();
             transit.AddConsumer<ShippingFailedConsumer>();

@@ -15,6 +15,7 @@ public static class BillingService
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(bank);
         builder.Services.AddDbContext<BillingContext>(options => options.UseSqlite(database));
+        builder.Services.Configure<UsageTelemetryOptions>(telemetry => telemetry.Enabled = false);
         builder.Services.AddMassTransit(bus =>
         {
             bus.SetKebabCaseEndpointNameFormatter();
