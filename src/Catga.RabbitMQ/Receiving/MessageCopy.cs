@@ -51,7 +51,8 @@ internal static class MessageCopy
         {
             DeliveryMode = DeliveryModes.Persistent,
             Headers = (original.Headers ?? new Dictionary<string, object?>())
-                .Where(header => !header.Key.StartsWith("x-", StringComparison.Ordinal) && header.Key is not ("CC" or HeaderNames.First))
+                .Where(header => !header.Key.StartsWith("x-", StringComparison.Ordinal)
+                    && header.Key is not ("CC" or HeaderNames.First))
                 .ToDictionary(StringComparer.Ordinal),
         };
         copy.Headers[HeaderNames.RoutingKey] = original.FindRoutingKey(routingKey);

@@ -18,8 +18,8 @@ public sealed record MessageDelivery
 
     /// <summary>
     /// Whether the sender and the broker say that nobody can have got this message before. A transaction then need not
-    /// look for an earlier answer before it calls the handler. If they are wrong, the attempt fails and changes nothing,
-    /// and the next one finds the answer.
+    /// look for an earlier answer before it calls the handler. If they are wrong, the attempt fails and changes
+    /// nothing, and the next one finds the answer.
     /// </summary>
     /// <value>Default: false.</value>
     public bool IsFirst { get; init; }
