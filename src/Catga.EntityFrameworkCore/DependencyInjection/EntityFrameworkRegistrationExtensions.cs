@@ -52,8 +52,11 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddScoped<DomainEventPublisher>();
         services.AddSingleton<DomainEventInterceptor>();
         services.AddSingleton<ConnectionGuard>();
+        services.AddSingleton<PostgresCommit>();
         services.ConfigureDbContext<TDbContext>(static (provider, context) => context.AddInterceptors(
-            provider.GetRequiredService<DomainEventInterceptor>(), provider.GetRequiredService<ConnectionGuard>()));
+            provider.GetRequiredService<DomainEventInterceptor>(),
+            provider.GetRequiredService<ConnectionGuard>(),
+            provider.GetRequiredService<PostgresCommit>()));
         services.AddSingleton<OutboxWatch>();
         services.AddSingleton<RelayStatements>();
         services.AddSingleton<DatabaseOutbox>();

@@ -228,7 +228,7 @@ internal sealed class DatabaseOutbox(
             else if (queue?.TryExpect(message) == true)
                 expected.Add(id);
             bool isClaimed = reserved.Contains(id) || expected.Contains(id);
-            transaction.Add([OutboxRow.Create(message, now, isClaimed)]);
+            transaction.Add(OutboxRow.Create(message, now, isClaimed));
         }
     }
 }

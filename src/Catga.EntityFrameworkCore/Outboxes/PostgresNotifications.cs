@@ -26,9 +26,7 @@ internal sealed class PostgresNotifications(
 
     /// <summary>Whether the database can notify processes.</summary>
     internal Task<bool> IsSupportedAsync(CancellationToken cancellationToken) => database.RunAsync(
-        static (context, _) =>
-            Task.FromResult(context.Database.ProviderName == "Npgsql.EntityFrameworkCore.PostgreSQL"),
-        cancellationToken);
+        static (context, _) => Task.FromResult(context.UsesPostgres()), cancellationToken);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

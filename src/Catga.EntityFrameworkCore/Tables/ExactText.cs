@@ -25,7 +25,7 @@ internal static class ExactText
         {
             "Microsoft.EntityFrameworkCore.Sqlite" => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "BINARY")),
-            "Npgsql.EntityFrameworkCore.PostgreSQL" => similar.Where(row =>
+            DatabaseProviders.Postgres => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "C")),
             "Microsoft.EntityFrameworkCore.SqlServer" => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "Latin1_General_BIN2")),

@@ -54,7 +54,7 @@ internal static class FenceTable
     {
         TableStatements fences = new(context, typeof(FenceRow));
         (string, object?)[] where = [(nameof(FenceRow.Resource), resource), (nameof(FenceRow.Token), token.Value)];
-        if (context.Database.ProviderName != "Npgsql.EntityFrameworkCore.PostgreSQL")
+        if (!context.UsesPostgres())
         {
             DbCommand update = fences.Update([(nameof(FenceRow.Token), token.Value)], where);
             await using (update.ConfigureAwait(false))

@@ -91,7 +91,7 @@ internal sealed class ReplyTable(
         DbContext context, ReplyRow reply, CancellationToken cancellationToken)
     {
         // With a stricter isolation level, the statement could end the transaction.
-        if (context.Database.ProviderName != "Npgsql.EntityFrameworkCore.PostgreSQL"
+        if (!context.UsesPostgres()
             || context.Database.CurrentTransaction?.GetDbTransaction().IsolationLevel != IsolationLevel.ReadCommitted)
         {
             return false;

@@ -3,6 +3,7 @@ using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Inbox;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -155,23 +156,18 @@ internal sealed class HandlerRun<TState, TResponse>(
         }
 
         ReplyRow? proof = canRepeat ? parts.Replies.CreateProof(requestType.Name) : null;
-        if (proof is not null)
-            context.Add(proof);
+        List<ReplyRow> added = proof is null ? [] : [proof];
+        EntityEntry<ReplyRow>? begun = null;
         if (_reply is not null && IsFirst)
-            context.Add(_reply);
+            added.Add(_reply);
         else if (_reply is not null)
-            context.Attach(_reply).Property(reply => reply.Response).IsModified = true;
+            begun = context.Attach(_reply);
 
-        // An error now ends the transaction, so nothing returns to a savepoint.
-        using (new SavepointScope(context, isEnabled: false))
-            await transaction.SaveAsync(cancellationToken).ConfigureAwait(false);
-        if (_reply is not null)
-            context.Entry(_reply).State = EntityState.Detached;
+        begun?.Property(reply => reply.Response).IsModified = true;
+        await transaction.PrepareCommitAsync(added, cancellationToken).ConfigureAwait(false);
+        begun?.State = EntityState.Detached;
         if (proof is not null)
-        {
-            context.Entry(proof).State = EntityState.Detached;
             _uncertain = (proof, result);
-        }
     }
 
     private async Task<CatgaResult<TResponse>> CommitAsync(

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <param name="services">The services of the handler's scope.</param>
 internal sealed class HandlerTransaction(DbContext context, IServiceProvider services)
 {
-    private readonly ConcurrentQueue<OutboxRow> _messages = [];
+    private readonly List<OutboxRow> _messages = [];
     private volatile bool _hasEnded;
     private (CatgaError Error, ReplyRow Reply)? _refusal;
 
@@ -36,6 +35,9 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// </summary>
     internal Type? FailedRequest { get; private set; }
 
+    /// <summary>The rows that <see cref="PostgresCommit"/> inserts.</summary>
+    internal IReadOnlyList<TableRow> RowsOfCommit { get; private set; } = [];
+
     /// <summary>Ends the transaction.</summary>
     /// <param name="isCommitted">False when the changes are undone, or when nobody knows whether they are.</param>
     internal void End(bool isCommitted)
@@ -44,11 +46,11 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
         Ended?.Invoke(isCommitted);
     }
 
-    /// <summary>Adds messages that <see cref="SaveAsync"/> saves.</summary>
-    internal void Add(IEnumerable<OutboxRow> messages)
+    /// <summary>Adds a message that <see cref="SaveAsync"/> saves.</summary>
+    internal void Add(OutboxRow message)
     {
-        foreach (OutboxRow message in messages)
-            _messages.Enqueue(message);
+        lock (_messages)
+            _messages.Add(message);
     }
 
     /// <summary>Saves the changes of the handlers and their messages.</summary>
@@ -60,8 +62,26 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
 
         // While changes are saved, the handlers of events can add messages.
-        for (; messages.Length > 0 || !_messages.IsEmpty; messages = TakeMessages())
+        for (messages = [.. messages, .. TakeMessages()]; messages.Length > 0; messages = TakeMessages())
             await context.SaveWithMessagesAsync(messages, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Saves for the last time. Where the commit can insert messages and replies, they wait for it.</summary>
+    internal async Task PrepareCommitAsync(IReadOnlyList<ReplyRow> replies, CancellationToken cancellationToken)
+    {
+        // An error now ends the transaction, so nothing returns to a savepoint.
+        using SavepointScope savepoints = new(context, isEnabled: false);
+        if (PostgresCommit.IsPossible(context))
+        {
+            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            RowsOfCommit = [.. replies, .. TakeMessages()];
+            return;
+        }
+
+        context.AddRange(replies);
+        await SaveAsync(cancellationToken).ConfigureAwait(false);
+        foreach (ReplyRow reply in replies)
+            context.Entry(reply).State = EntityState.Detached;
     }
 
     /// <summary>Whether messages must be saved after the other changes, which costs another round trip.</summary>
@@ -77,10 +97,12 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
 
     private OutboxRow[] TakeMessages()
     {
-        List<OutboxRow> taken = [];
-        while (_messages.TryDequeue(out OutboxRow? message))
-            taken.Add(message);
-        return [.. taken];
+        lock (_messages)
+        {
+            OutboxRow[] taken = [.. _messages];
+            _messages.Clear();
+            return taken;
+        }
     }
 
     internal void Fail(Type requestType) => FailedRequest ??= requestType;

@@ -1,7 +1,9 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.EntityFrameworkCore.Tests.Transactions;
 using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.Metadata.Conventions;
@@ -60,6 +62,32 @@ public sealed class ConventionTests(TestServers servers)
         await host.StopAsync(Cancelled);
     }
 
+    [Fact]
+    public Task A_transaction_stores_its_messages_with_the_types_of_the_application() => AnnounceAsync<ShorteningContext>();
+
+    [Fact]
+    public Task A_transaction_stores_its_messages_with_the_names_of_the_application() => AnnounceAsync<RenamingContext>();
+
+    [Fact]
+    public Task A_transaction_stores_its_messages_with_numbers_from_the_application() => AnnounceAsync<NumberingContext>();
+
+    [Fact]
+    public Task A_transaction_stores_its_messages_with_a_column_of_the_application() => AnnounceAsync<TenantContext>();
+
+    private async Task AnnounceAsync<TContext>()
+        where TContext : DbContext
+    {
+        string?[] keys = ["O'Neil; --", null, "Ελληνικά $1 @p0"];
+        using IHost host = await StartAsync<TContext>(DatabaseKind.Postgres, options => { });
+
+        CatgaResult<Unit> result = await host.Services.GetRequiredService<IMediator>().SendAsync(new Announce(keys), Cancelled);
+
+        Assert.True(result.IsSuccess);
+        IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
+        Assert.Equal(keys, (await outbox.ClaimAsync(Token, 10, Cancelled)).Value.Select(message => message.Key));
+        await host.StopAsync(Cancelled);
+    }
+
     private async Task<IHost> StartAsync<TContext>(DatabaseKind kind, Action<DbContextOptionsBuilder> more)
         where TContext : DbContext
     {
@@ -88,6 +116,41 @@ public sealed class ConventionTests(TestServers servers)
     private sealed class PlainContext(DbContextOptions<PlainContext> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+    }
+
+    private sealed class RenamingContext(DbContextOptions<RenamingContext> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            foreach (IMutableEntityType table in modelBuilder.HasDefaultSchema("My Shop").AddCatgaTables().Model.GetEntityTypes())
+            {
+                table.SetTableName($"table {table.GetTableName()}");
+                foreach (IMutableProperty column in table.GetProperties())
+                    column.SetColumnName($"column {column.Name}");
+            }
+        }
+    }
+
+    private sealed class NumberingContext(DbContextOptions<NumberingContext> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            NpgsqlModelBuilderExtensions.UseHiLo(modelBuilder).AddCatgaTables();
+    }
+
+    private sealed class TenantContext(DbContextOptions<TenantContext> options) : DbContext(options)
+    {
+        public override Task<int> SaveChangesAsync(CancellationToken cancellationToken = default)
+        {
+            foreach (EntityEntry entry in ChangeTracker.Entries())
+                entry.Property("Tenant").CurrentValue = "north";
+            return base.SaveChangesAsync(cancellationToken);
+        }
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            foreach (IMutableEntityType table in modelBuilder.AddCatgaTables().Model.GetEntityTypes())
+                table.AddProperty("Tenant", typeof(string)).IsNullable = false;
+        }
     }
 
     /// <summary>Shortens everything, in the two ways that the documentation of Entity Framework shows.</summary>

@@ -1,0 +1,72 @@
+using System.Data;
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Sends the messages and the reply of a handler to PostgreSQL in the round trip of its commit.</summary>
+/// <remarks>
+/// They then follow all changes of the handler, as the order of messages demands, and Entity Framework need not track
+/// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing.
+/// </remarks>
+/// <param name="current">Knows the transaction of the running handler.</param>
+internal sealed class PostgresCommit(CurrentTransaction current) : DbTransactionInterceptor
+{
+    /// <summary>Whether the commit of a context can insert rows.</summary>
+    internal static bool IsPossible(DbContext context) =>
+        context.UsesPostgres()
+        && context.Database.GetDbConnection() is { State: ConnectionState.Open, CanCreateBatch: true }
+        && !HasOtherInterceptors(context.GetService<IInterceptors>())
+        && PostgresInsert.Find(context, typeof(OutboxRow)) is not null
+        && PostgresInsert.Find(context, typeof(ReplyRow)) is not null;
+
+    public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default)
+    {
+        if (current.Transaction is not { RowsOfCommit: { Count: > 0 } rows, Context: var context }
+            || !ReferenceEquals(context, eventData.Context))
+        {
+            return result;
+        }
+
+        // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
+        _ = transaction.IsolationLevel;
+        DbConnection connection = context.Database.GetDbConnection();
+        using DbBatch batch = CreateBatch(context, connection, rows);
+        try
+        {
+            await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+            return InterceptionResult.Suppress();
+        }
+        catch (DbException refusal)
+            when (batch.BatchCommands[rows.Count - 1].RecordsAffected < 1 && !CommitFailure.IsOpen(refusal, connection))
+        {
+            // Applications expect this type for a refused row, and that of the provider for a refused commit.
+            throw new DbUpdateException($"A message or a reply cannot be saved: {refusal.Message}", refusal);
+        }
+    }
+
+    // Interceptors of the application can change statements, or expect that nothing is committed before their turn.
+    private static bool HasOtherInterceptors(IInterceptors interceptors) =>
+        interceptors.Aggregate<IDbTransactionInterceptor>() is not PostgresCommit
+        || interceptors.Aggregate<IDbCommandInterceptor>() is not null;
+
+    private static DbBatch CreateBatch(DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows)
+    {
+        using DbCommand parameters = connection.CreateCommand();
+        DbBatch batch = connection.CreateBatch();
+        batch.Timeout = context.Database.GetCommandTimeout() ?? parameters.CommandTimeout;
+        foreach (TableRow row in rows)
+            PostgresInsert.Find(context, row.GetType())!.AddTo(batch, row, parameters);
+        DbBatchCommand commit = batch.CreateBatchCommand();
+        commit.CommandText = "COMMIT";
+        batch.BatchCommands.Add(commit);
+        return batch;
+    }
+}
