@@ -118,7 +118,16 @@ internal sealed class BrokerConnection(
             Problem = null;
             RabbitMqLog.Connected(logger, connection.Endpoint.HostName, connection.Endpoint.Port);
             _session.SetResult(session);
-            await session.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await session.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                await Task.WhenAll(parts.Select(part => part.FlushAsync()))
+                    .WaitAsync(LongestPause, clock, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
     }
 

@@ -8,6 +8,9 @@ internal interface ISessionPart
     /// <param name="cancellationToken">Cancelled when the service stops.</param>
     Task StartAsync(BrokerSession session, CancellationToken cancellationToken);
 
+    /// <summary>Sends what the broker should know before the connection is closed.</summary>
+    Task FlushAsync();
+
     /// <summary>Waits for the work that has begun on any connection. It is called when the service stops.</summary>
     Task CompleteAsync();
 }

@@ -28,6 +28,7 @@ internal sealed class MessageConsumer(
 
     private readonly RabbitMqOptions _options = options.Value;
     private readonly KeyOrder _order = new();
+    private Acknowledgements? _acknowledgements;
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
     {
@@ -38,14 +39,22 @@ internal sealed class MessageConsumer(
         await queues.DeclareAsync(session, channel, receiver.Messages, cancellationToken).ConfigureAwait(false);
         await channel.BasicQosAsync(prefetchSize: 0, Prefetch(), global: false, cancellationToken)
             .ConfigureAwait(false);
+        Acknowledgements acknowledgements = _acknowledgements =
+            new(channel, batchSize: int.Min(2 * _options.MaxParallelMessages, Prefetch() / 2), session.End);
         foreach (string queue in queues.FindQueues(receiver.Messages))
-            await ConsumeAsync(session, channel, queue, cancellationToken).ConfigureAwait(false);
+            await ConsumeAsync(session, channel, acknowledgements, queue, cancellationToken).ConfigureAwait(false);
     }
+
+    public Task FlushAsync() => _acknowledgements?.Sent ?? Task.CompletedTask;
 
     public Task CompleteAsync() => handling.CompleteAsync();
 
     private async Task ConsumeAsync(
-        BrokerSession session, IChannel channel, string queue, CancellationToken cancellationToken)
+        BrokerSession session,
+        IChannel channel,
+        Acknowledgements acknowledgements,
+        string queue,
+        CancellationToken cancellationToken)
     {
         AsyncEventingBasicConsumer consumer = new(channel);
         consumer.ReceivedAsync += (_, delivery) =>
@@ -61,9 +70,10 @@ internal sealed class MessageConsumer(
                 delivery.Body.ToArray(),
                 cancellationToken);
             Arrival arrival = new(copy, KeyOf(delivery.BasicProperties), clock.GetTimestamp(), session.Ended);
+            acknowledgements.Expect(delivery.DeliveryTag);
 
             // A connection ends only when this method has returned, so it must not wait for the handler.
-            _ = _order.RunAsync(arrival.Key, () => HandleAsync(session, channel, arrival, cancellationToken));
+            _ = _order.RunAsync(arrival.Key, () => HandleAsync(session, acknowledgements, arrival, cancellationToken));
             return Task.CompletedTask;
         };
         consumer.UnregisteredAsync += (_, _) =>
@@ -84,7 +94,7 @@ internal sealed class MessageConsumer(
         (ushort)int.Min(_options.MaxParallelMessages * (_options.KeepsOrder ? 16 : 4), MaxPrefetch);
 
     private async Task HandleAsync(
-        BrokerSession session, IChannel channel, Arrival arrival, CancellationToken cancellationToken)
+        BrokerSession session, Acknowledgements acknowledgements, Arrival arrival, CancellationToken cancellationToken)
     {
         if (session.Ended.IsCompleted)
             return; // The broker delivers the message again.
@@ -98,8 +108,7 @@ internal sealed class MessageConsumer(
                     await session.TryPublishAsync(notice, cancellationToken).ConfigureAwait(false);
             }
 
-            await channel.BasicAckAsync(arrival.Delivery.DeliveryTag, multiple: false, cancellationToken)
-                .ConfigureAwait(false);
+            acknowledgements.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);
         }
         catch (Exception failure)
         {

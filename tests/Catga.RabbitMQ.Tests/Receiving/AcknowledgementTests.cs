@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Messaging;
+using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Tests.Broker;
+using Catga.RabbitMQ.Tests.Sending;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.RabbitMQ.Tests.Receiving;
+
+public sealed class AcknowledgementTests(TestBroker broker)
+{
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    [InlineData(150)]
+    public async Task A_slow_message_holds_up_no_other_and_is_not_acknowledged_with_them(int slow)
+    {
+        const int Messages = 300;
+        TaskCompletionSource end = new();
+        SlowReceiver receiver = new($"{slow}", end.Task);
+        await using TestService shop =
+            await TestService.StartAsync(broker, more: services => services.AddSingleton<IMessageReceiver>(receiver));
+        BrokerSession first = await shop.Get<BrokerConnection>().GetSessionAsync(TestContext.Current.CancellationToken);
+
+        await Task.WhenAll(Enumerable.Range(0, Messages).Select(key => shop.PublishAsync(new OrderPlaced(key, 1), $"{key}")));
+        await Eventually.HoldsAsync(() => receiver.Keys.Count == Messages, "all messages");
+        bool wasRefused = first.Ended.IsCompleted;
+        first.End(new IOException("A test has interrupted the connection."));
+        await shop.WaitForSessionAfterAsync(first);
+        end.SetResult();
+
+        Assert.False(wasRefused);
+        await Eventually.HoldsAsync(() => receiver.Keys.Count(key => key == $"{slow}") == 2, "the slow message again");
+    }
+
+    private sealed class SlowReceiver(string slowKey, Task end) : IMessageReceiver
+    {
+        public ConcurrentQueue<string?> Keys { get; } = [];
+
+        public IReadOnlyCollection<IncomingMessage> Messages { get; } = [new("shop.order-placed", typeof(OrderPlaced))];
+
+        public async ValueTask<CatgaResult<Unit>> ReceiveAsync(
+            MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
+        {
+            Keys.Enqueue(envelope.Key);
+            if (envelope.Key == slowKey)
+                await end.WaitAsync(cancellationToken);
+            return Unit.Value;
+        }
+    }
+}
