@@ -36,7 +36,11 @@ public static class RabbitMqRegistrationExtensions
         // To publish means to wait for a confirm, and the broker confirms many messages together. The options of the
         // application are applied later.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<OutboxRelayOptions>>(
-            new ConfigureOptions<OutboxRelayOptions>(static relay => relay.Parallelism = MaxOpenConfirms)));
+            new ConfigureOptions<OutboxRelayOptions>(static relay =>
+            {
+                relay.Parallelism = MaxOpenConfirms;
+                relay.Linger = TimeSpan.FromMilliseconds(50);
+            })));
         services.AddMessageReceiver();
         services.AddOptions<MessageSerializerOptions>().PostConfigure<IOptions<RabbitMqOptions>>(
             static (messages, bus) => messages.UsesDeclaredNames |= bus.Value.UsesDeclaredNames);

@@ -14,6 +14,13 @@ public sealed class OutboxRelayOptions
     /// <value>1 to 1,000. Default: 64, or 1,000 for messages that go to RabbitMQ.</value>
     public int Parallelism { get; set; } = 64;
 
+    /// <summary>
+    /// How long a message can wait for others while many are committed, so that a broker stores them together. It
+    /// applies to messages without a key that the process of the relay stores in a database.
+    /// </summary>
+    /// <value>Zero to 1 s. Default: zero, or 50 ms for messages that go to RabbitMQ.</value>
+    public TimeSpan Linger { get; set; }
+
     /// <summary>How many attempts to publish a message can fail before it becomes a dead letter.</summary>
     /// <value>1 to 1,000. Default: 20, which takes about an hour with the other defaults.</value>
     public int MaxAttempts { get; set; } = 20;

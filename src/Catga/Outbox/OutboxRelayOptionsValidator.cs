@@ -23,6 +23,7 @@ internal sealed class OutboxRelayOptionsValidator : IValidateOptions<OutboxRelay
         Check(
             options.Timeout > TimeSpan.Zero && options.Timeout <= LongestTimeout,
             nameof(options.Timeout), "more than zero and at most 1 day", options.Timeout);
+        Check(options.Linger.TotalSeconds is >= 0 and <= 1, nameof(options.Linger), "zero to 1 s", options.Linger);
         return result.Build();
 
         void Check(bool isValid, string key, string allowed, object actual)

@@ -30,6 +30,9 @@ internal sealed class RelayQueue(
     private readonly Dictionary<string, Queue<OutboxMessage>?> _keys = new(StringComparer.Ordinal);
     private readonly Queue<OutboxMessage> _next = [];
 
+    // In real time, because a test that stops the clock must get its messages too.
+    private readonly MessageGathering _gathering = new(options.Linger, TimeProvider.System);
+
     // Publications belong to the flow of the relay, also if a handler has given the message.
     private readonly ExecutionContext _flow = ExecutionContext.Capture()!;
     private RelayOutcome _outcome = new();
@@ -115,10 +118,10 @@ internal sealed class RelayQueue(
         {
             if (!_reserved.Remove(messageId))
                 return true;
-            if (isStored && !_isClosed)
-                Start(_messages[messageId]);
-            else
+            if (!isStored || _isClosed)
                 _messages.Remove(messageId);
+            else if (!_gathering.TryHold(_messages[messageId], StartGathered))
+                Start(_messages[messageId]);
             return isStored && !_isClosed;
         }
     }
@@ -193,6 +196,16 @@ internal sealed class RelayQueue(
         {
             _messages.Add(message.Id, message);
             behind.Enqueue(message);
+        }
+    }
+
+    private void StartGathered(List<OutboxMessage> messages)
+    {
+        lock (_lock)
+        {
+            // Otherwise, the next relay finds them in the store.
+            if (!_isClosed)
+                messages.ForEach(Start);
         }
     }
 

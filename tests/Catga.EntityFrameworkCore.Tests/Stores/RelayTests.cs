@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.EntityFrameworkCore.Tests.Transactions;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Raft.Processes.Tests.Harness;
@@ -34,6 +36,31 @@ public sealed class RelayTests(TestServers servers)
         await PlaceAndAwaitAsync(shop, bus, messages: 1);
 
         await PlaceAndAwaitAsync(shop, bus, messages: 2);
+    }
+
+    [Fact]
+    public async Task Messages_that_wait_for_each_other_are_all_published_once()
+    {
+        RecordingMessageBus bus = new();
+        ConcurrentQueue<Guid> published = [];
+        await using TestDatabase shop = TestDatabase.Create(servers, DatabaseKind.Postgres, more: services =>
+        {
+            AddRelay(services, bus, Day);
+            services.Configure<OutboxRelayOptions>(options => options.Linger = TimeSpan.FromSeconds(1));
+        });
+        await StartAsync(shop);
+        await PlaceAndAwaitAsync(shop, bus, messages: 1);
+        bus.Publishing = (message, _) =>
+        {
+            published.Enqueue(message.Id);
+            return default;
+        };
+
+        await shop.SendAsync(new Announce([.. Enumerable.Repeat<string?>(null, 100)]));
+        await Poll.UntilAsync(
+            "the outbox is empty", async () => (await shop.Get<IOutboxOperations>().GetStatusAsync(Cancelled)).Pending == 0);
+
+        Assert.Equal((100, 100), (published.Count, published.Distinct().Count()));
     }
 
     [Fact]

@@ -120,6 +120,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     [InlineData(nameof(OutboxRelayOptions.FirstRetryDelay))]
     [InlineData(nameof(OutboxRelayOptions.MaxRetryDelay))]
     [InlineData(nameof(OutboxRelayOptions.Timeout))]
+    [InlineData(nameof(OutboxRelayOptions.Linger))]
     public async Task Each_invalid_option_is_reported_by_name_when_the_application_starts(string option)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
@@ -131,6 +132,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
             options.FirstRetryDelay = TimeSpan.FromSeconds(option == nameof(options.FirstRetryDelay) ? 0 : 1);
             options.MaxRetryDelay = option == nameof(options.MaxRetryDelay) ? TimeSpan.Zero : TimeSpan.FromDays(7);
             options.Timeout = TimeSpan.FromSeconds(option == nameof(options.Timeout) ? 0 : 1);
+            options.Linger = TimeSpan.FromSeconds(option == nameof(options.Linger) ? -1 : 1);
         });
         using IHost host = builder.Build();
 

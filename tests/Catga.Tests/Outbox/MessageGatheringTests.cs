@@ -1,0 +1,48 @@
+using System.Threading.Channels;
+using Catga.Outbox;
+
+namespace Catga.Tests.Outbox;
+
+public sealed class MessageGatheringTests
+{
+    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(50);
+
+    private readonly FakeTimeProvider _clock = new();
+    private readonly Channel<int> _released = Channel.CreateUnbounded<int>();
+
+    [Fact]
+    public void Without_a_time_no_message_waits() => Assert.Equal(0, CountHeld(new(TimeSpan.Zero, _clock), 1_000));
+
+    [Fact]
+    public void A_few_messages_in_each_period_do_not_wait()
+    {
+        MessageGathering gathering = new(Linger, _clock);
+
+        int held = CountHeld(gathering, MessageGathering.Few);
+        _clock.Advance(Linger);
+        held += CountHeld(gathering, MessageGathering.Few);
+
+        Assert.Equal(0, held);
+    }
+
+    [Fact]
+    public async Task Many_messages_leave_together_until_there_are_few_again()
+    {
+        MessageGathering gathering = new(Linger, _clock);
+
+        Assert.Equal((100, 100), (CountHeld(gathering, MessageGathering.Few + 100), await EndPeriodAsync()));
+        Assert.Equal((3, 3), (CountHeld(gathering, 3), await EndPeriodAsync()));
+        Assert.Equal(0, CountHeld(gathering, 3));
+    }
+
+    private int CountHeld(MessageGathering gathering, int messages) => Enumerable.Range(0, messages).Count(_ =>
+        gathering.TryHold(
+            new(OutboxMessages.New("order").Envelope) { CreatedAt = _clock.GetUtcNow() },
+            held => _released.Writer.TryWrite(held.Count)));
+
+    private ValueTask<int> EndPeriodAsync()
+    {
+        _clock.Advance(Linger);
+        return _released.Reader.ReadAsync(TestContext.Current.CancellationToken);
+    }
+}
