@@ -41,17 +41,24 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
         await _broker.WaitAsync();
     }
 
-    [Fact(Explicit = true)]
-    public async Task No_entry_is_lost_or_copied_twice_and_each_account_keeps_its_order()
+    /// <summary>
+    /// A busy machine needs more than the pause to start a process. So the kills come either on time, or only when each
+    /// service has got something done.
+    /// </summary>
+    [Theory(Explicit = true)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task No_entry_is_lost_or_copied_twice_and_each_account_keeps_its_order(bool killsOnTime)
     {
         Wire wire = new(_broker, "catga");
         await wire.OpenAsync();
         foreach (string service in Services)
             await CreateAsync(service);
         _replicas.ForEach(replica => replica.Start(writers: 2));
+        await WaitForEntriesAsync();
 
         long begin = Stopwatch.GetTimestamp();
-        await Task.WhenAll(KillInTurnsAsync(), StopBrokerAsync(), CrashDatabaseAsync());
+        await Task.WhenAll(KillInTurnsAsync(killsOnTime), StopBrokerAsync(), CrashDatabaseAsync());
         TimeSpan faults = Stopwatch.GetElapsedTime(begin);
         foreach (Replica replica in _replicas)
         {
@@ -110,15 +117,21 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
         }
     }
 
-    private async Task KillInTurnsAsync()
+    private async Task WaitForEntriesAsync()
     {
+        int[] before = await Task.WhenAll(Services.Select(CountBookedAsync));
+        await Poll.UntilAsync("both services book entries", async () =>
+            (await Task.WhenAll(Services.Select(CountBookedAsync))).Zip(before).All(pair => pair.First > pair.Second));
+    }
+
+    private async Task KillInTurnsAsync(bool killsOnTime)
+    {
+        using PeriodicTimer timer = new(Pause);
         for (int kill = 0; kill < Kills; kill++)
         {
-            // A busy machine needs more than the pause to start a process. Each service must get something done.
-            int[] before = await Task.WhenAll(Services.Select(CountBookedAsync));
-            await Poll.LastAsync(Pause);
-            await Poll.UntilAsync("both services book entries", async () =>
-                (await Task.WhenAll(Services.Select(CountBookedAsync))).Zip(before).All(pair => pair.First > pair.Second));
+            if (!killsOnTime)
+                await WaitForEntriesAsync();
+            await timer.WaitForNextTickAsync(Cancelled);
 
             // One replica of each service in turns.
             Replica replica = _replicas[(kill * 2 % 4) + (kill / 2 % 2)];
