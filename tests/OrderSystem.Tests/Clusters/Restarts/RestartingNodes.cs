@@ -14,10 +14,12 @@ public sealed class RestartingNodes
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(500, 50));
 
     // Starting nodes keep the processor busy. A leader that loses its followers for that reason is not what is tested.
+    // Neither is the time of the first orders, which can be more than ten seconds while other tests start too.
     private static readonly Dictionary<string, string> Settings = new()
     {
         ["Cluster__ElectionTimeout"] = "00:00:03",
         ["Cluster__HeartbeatInterval"] = "00:00:00.100",
+        ["Cluster__Forwarding__Timeout"] = $"00:00:{Rounds.Of(40, 10)}",
         ["Probe__Counters"] = "true",
     };
 
