@@ -27,7 +27,7 @@ internal sealed class PostgresServer : IAsyncDisposable
         await server.RunAsUserAsync(
             "initdb", "-D", server._data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync");
         string options = $"-p {server._port} -c listen_addresses=127.0.0.1 -c unix_socket_directories={folder} "
-            + "-c fsync=off -c full_page_writes=off -c shared_buffers=512MB -c max_wal_size=4GB -c max_connections=300";
+            + "-c fsync=off -c full_page_writes=off -c shared_buffers=512MB -c max_wal_size=4GB -c max_connections=900";
         await server.RunAsUserAsync(
             "pg_ctl", "-D", server._data, "-w", "-t", "60", "-l", Path.Combine(folder, "log"), "-o", options, "start");
         return server;

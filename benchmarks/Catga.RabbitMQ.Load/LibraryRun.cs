@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Catga.RabbitMQ.Load.Libraries;
 using Catga.RabbitMQ.Load.Libraries.Loop;
@@ -9,10 +10,10 @@ using Microsoft.Extensions.Hosting;
 namespace Catga.RabbitMQ.Load;
 
 /// <summary>
-/// Runs all loads on one library: a service places orders and sends a message for each, then another one receives them.
+/// Runs loads on one library: a service places orders and sends a message for each, then another one receives them.
 /// </summary>
 internal sealed class LibraryRun(
-    string name, string database, Uri broker, LoadSettings settings, TextWriter output)
+    string name, string database, Uri broker, LoadSettings settings, TextReader input, TextWriter output)
 {
     public async Task RunAsync()
     {
@@ -35,16 +36,22 @@ internal sealed class LibraryRun(
         await RunAsync(library.BuildSender(), async host =>
         {
             SendingLoad load = new(number => library.PlaceOrderAsync(host.Services, number), queue);
+            ReceivingLoad receiving = new(tables);
             await RunAsync(library.BuildReceiver(), async _ =>
             {
                 await queue.WaitForReceiverAsync();
-                await WarmUp.RunAsync(load, queue, TimeSpan.FromSeconds(settings.WarmUp));
+                await WarmUp.RunAsync(load, receiving, TimeSpan.FromSeconds(settings.WarmUp));
             });
-            foreach (int writers in settings.Writers)
-                await WriteAsync(await load.RunAsync(writers, TimeSpan.FromSeconds(settings.Seconds)));
+            while (int.TryParse(await ReadLineAsync(), CultureInfo.InvariantCulture, out int writers))
+            {
+                Measurement? measurement = null;
+                if (writers > 0)
+                    measurement = await load.RunAsync(writers, TimeSpan.FromSeconds(settings.Seconds));
+                else
+                    await RunAsync(library.BuildReceiver(), async _ => measurement = await receiving.RunAsync());
+                await output.WriteLineAsync(JsonSerializer.Serialize(measurement));
+            }
         });
-        await RunAsync(library.BuildReceiver(), async _ =>
-            await WriteAsync(await new ReceivingLoad(tables).RunAsync(TimeSpan.FromSeconds(settings.Seconds))));
     }
 
     private static async Task RunAsync(IHost host, Func<IHost, Task> work)
@@ -57,6 +64,7 @@ internal sealed class LibraryRun(
         }
     }
 
-    private Task WriteAsync(Measurement measurement) =>
-        output.WriteLineAsync(JsonSerializer.Serialize(measurement with { Library = name }));
+    // The console blocks the thread that reads it, and the library needs those of the pool.
+    private Task<string?> ReadLineAsync() => Task.Factory.StartNew(
+        input.ReadLine, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

@@ -4,11 +4,11 @@ using Catga.RabbitMQ.Load;
 using Catga.RabbitMQ.Load.Reporting;
 using Catga.RabbitMQ.Tests.Broker;
 
-// "library <name> <database> <broker>" runs the loads of one library, and writes a line of JSON for each. Otherwise,
+// "library <name> <database> <broker>" runs a load for each line that it reads, and answers with JSON. Otherwise,
 // the program starts both servers, runs itself for each library, and writes the table.
 if (args is ["library", string name, string database, string address, .. string[] rest])
 {
-    await new LibraryRun(name, database, new Uri(address), LoadSettings.Read(rest), Console.Out).RunAsync();
+    await new LibraryRun(name, database, new Uri(address), LoadSettings.Read(rest), Console.In, Console.Out).RunAsync();
     return 0;
 }
 

@@ -1,72 +1,46 @@
-using System.Diagnostics;
-using System.Text.Json;
 using Catga.Outbox.Load;
 using Catga.RabbitMQ.Load.Reporting;
 
 namespace Catga.RabbitMQ.Load;
 
 /// <summary>Measures the libraries in turns, each in a process and a database of its own.</summary>
+/// <remarks>The speed of a shared machine changes within a minute, so they take turns after each load.</remarks>
 /// <param name="settings">What is measured.</param>
 /// <param name="postgres">The database server that all of them use.</param>
 /// <param name="broker">The address of the broker that all of them use.</param>
 /// <param name="arguments">The arguments of this program, which the processes get too.</param>
-/// <param name="progress">Gets a line for each process.</param>
+/// <param name="progress">Gets a line for each step.</param>
 internal sealed class Rounds(
     LoadSettings settings, PostgresServer postgres, Uri broker, string[] arguments, TextWriter progress)
 {
     public async Task<IReadOnlyList<Measurement>> RunAsync(CancellationToken cancellationToken)
     {
-        List<Measurement> measurements = [];
-        for (int round = 1; round <= settings.Rounds; round++)
+        List<LibraryProcess> processes = [];
+        try
         {
             foreach (string library in settings.Libraries)
             {
-                await progress.WriteLineAsync($"round {round}: {library}");
-                measurements.AddRange(await RunAsync(library, cancellationToken));
+                await progress.WriteLineAsync($"warming up: {library}");
+                processes.Add(new(library, [await postgres.CreateDatabaseAsync(), broker.AbsoluteUri, .. arguments]));
+                await processes[^1].MeasureAsync(settings.Writers[0], cancellationToken);
             }
-        }
 
-        return measurements;
-    }
-
-    private async Task<IReadOnlyList<Measurement>> RunAsync(string library, CancellationToken cancellationToken)
-    {
-        ProcessStartInfo start = new(Environment.ProcessPath!)
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            ArgumentList =
-            {
-                "exec",
-                typeof(Rounds).Assembly.Location,
-                "library",
-                library,
-                await postgres.CreateDatabaseAsync(),
-                broker.AbsoluteUri,
-            },
-        };
-        foreach (string argument in arguments)
-            start.ArgumentList.Add(argument);
-
-        using Process process = Process.Start(start)!;
-        try
-        {
             List<Measurement> measurements = [];
-            while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
+            for (int round = 1; round <= settings.Rounds; round++)
             {
-                // Some libraries write to the console, whatever the level of their log.
-                if (line.StartsWith('{'))
-                    measurements.Add(JsonSerializer.Deserialize<Measurement>(line)!);
+                await progress.WriteLineAsync($"round {round}");
+                foreach (int writers in settings.Writers.Append(0))
+                {
+                    foreach (LibraryProcess process in processes)
+                        measurements.Add(await process.MeasureAsync(writers, cancellationToken));
+                }
             }
 
-            await process.WaitForExitAsync(cancellationToken);
-            return process.ExitCode == 0
-                ? measurements
-                : throw new InvalidOperationException($"The process for {library} has ended with {process.ExitCode}.");
+            return measurements;
         }
         finally
         {
-            process.Kill();
+            processes.ForEach(process => process.Dispose());
         }
     }
 }

@@ -21,7 +21,8 @@ internal sealed class CapServices(string database, Uri broker) : IBrokerLibrary
 
     public string Queue => $"{CapParcels.Group}.v1";
 
-    public IHost BuildSender() => Build(_ => { });
+    // CAP starts in the background.
+    public IHost BuildSender() => Build(services => services.AddHostedService(_ => new StartPause(StartTime)));
 
     public IHost BuildReceiver() => Build(services => services.AddSingleton<CapParcels>());
 
@@ -47,7 +48,6 @@ internal sealed class CapServices(string database, Uri broker) : IBrokerLibrary
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        more(builder.Services);
         builder.Services
             .AddDbContextPool<CapContext>(options => options.UseNpgsql(database))
             .AddCap(options =>
@@ -56,9 +56,7 @@ internal sealed class CapServices(string database, Uri broker) : IBrokerLibrary
                 options.RegisterExtension(new CapTransport(broker));
                 options.EnablePublishParallelSend = true;
             });
-
-        // CAP starts in the background.
-        builder.Services.AddHostedService(_ => new StartPause(StartTime));
+        more(builder.Services);
         return builder.Build();
     }
 }

@@ -13,7 +13,7 @@ namespace Catga.RabbitMQ.Load.Libraries;
 /// <summary>Catga as its guide for RabbitMQ shows it, with all options at their defaults.</summary>
 internal sealed class CatgaServices(string database, Uri broker) : IBrokerLibrary
 {
-    public string Queue => "parcels";
+    public string Queue => "catga-parcels";
 
     // Both services are in this program. The first one must not receive its own messages.
     public IHost BuildSender() => Build("orders", services => services

@@ -5,7 +5,7 @@ namespace Catga.RabbitMQ.Load.Libraries;
 /// <summary>A library that connects two services: one sells, and the other one sends parcels.</summary>
 internal interface IBrokerLibrary
 {
-    /// <summary>The name of the queue between the services.</summary>
+    /// <summary>The name of the queue between the services. Each library has its own.</summary>
     string Queue { get; }
 
     /// <summary>Creates the service that places orders.</summary>

@@ -12,7 +12,7 @@ namespace Catga.RabbitMQ.Load.Libraries;
 /// <summary>MassTransit 8.5 with its outbox and its inbox, so that no message is lost or handled twice.</summary>
 internal sealed class MassTransitOutbox(string database, Uri broker) : IBrokerLibrary
 {
-    public string Queue => "parcels";
+    public string Queue => "masstransit-outbox-parcels";
 
     public IHost BuildSender() => Build(_ => { }, (_, _) => { });
 
@@ -33,7 +33,7 @@ internal sealed class MassTransitOutbox(string database, Uri broker) : IBrokerLi
         var context = scope.ServiceProvider.GetRequiredService<MassTransitOutboxContext>();
         context.AddOrder(number);
         await scope.ServiceProvider.GetRequiredService<IPublishEndpoint>()
-            .Publish(new MassTransitOrderPlaced(number, ShopContext.Text));
+            .Publish(new OutboxOrderPlaced(number, ShopContext.Text));
         await context.SaveChangesAsync();
     }
 
@@ -44,7 +44,7 @@ internal sealed class MassTransitOutbox(string database, Uri broker) : IBrokerLi
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.Services
-            .AddDbContext<MassTransitOutboxContext>(options => options.UseNpgsql(database))
+            .AddDbContextPool<MassTransitOutboxContext>(options => options.UseNpgsql(database))
             .Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true)
             .AddMassTransit(transit =>
             {
@@ -91,10 +91,12 @@ internal sealed class MassTransitTables(DbContextOptions<MassTransitTables> opti
     protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddTransactionalOutboxEntities();
 }
 
-internal sealed class OutboxParcelConsumer(MassTransitOutboxContext shop) : IConsumer<MassTransitOrderPlaced>
+public sealed record OutboxOrderPlaced(long Number, string Text);
+
+internal sealed class OutboxParcelConsumer(MassTransitOutboxContext shop) : IConsumer<OutboxOrderPlaced>
 {
     // The inbox saves the changes, together with the id of the message.
-    public Task Consume(ConsumeContext<MassTransitOrderPlaced> context)
+    public Task Consume(ConsumeContext<OutboxOrderPlaced> context)
     {
         shop.AddParcel(context.Message.Number);
         return Task.CompletedTask;

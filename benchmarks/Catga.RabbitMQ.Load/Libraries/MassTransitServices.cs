@@ -14,7 +14,7 @@ namespace Catga.RabbitMQ.Load.Libraries;
 /// </remarks>
 internal sealed class MassTransitServices(string database, Uri broker) : IBrokerLibrary
 {
-    public string Queue => "parcels";
+    public string Queue => "masstransit-parcels";
 
     public IHost BuildSender() => Build(_ => { }, (_, _) => { });
 

@@ -18,7 +18,7 @@ namespace Catga.RabbitMQ.Load.Libraries;
 /// </remarks>
 internal sealed class WolverineServices(string database, Uri broker, bool hasConfirms) : IBrokerLibrary
 {
-    public string Queue => "parcels";
+    public string Queue => hasConfirms ? "wolverine-parcels" : "wolverine-unconfirmed-parcels";
 
     public IHost BuildSender() => Build(options => options
         .PublishMessage<WolverineOrderPlaced>().ToRabbitQueue(Queue).UseDurableOutbox());

@@ -3,7 +3,7 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Catga.RabbitMQ.Load.Loads;
 
-/// <summary>The queue between the two services. It is deleted at the end, and the next library begins anew.</summary>
+/// <summary>The queue between the two services.</summary>
 internal sealed class OrderQueue : IAsyncDisposable
 {
     private readonly IConnection _connection;
@@ -37,10 +37,5 @@ internal sealed class OrderQueue : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await using (IChannel channel = await _connection.CreateChannelAsync())
-            await channel.QueueDeleteAsync(_name);
-        await _connection.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => _connection.DisposeAsync();
 }

@@ -8,29 +8,37 @@ namespace Catga.RabbitMQ.Load.Loads;
 /// <param name="tables">Knows which parcels the service has committed.</param>
 internal sealed class ReceivingLoad(ShopTables tables)
 {
-    // The measurement ends before the queue is empty, because a service is slower with its last messages.
-    private const double Enough = 0.9;
+    // A service is slower while it starts, and with its last messages.
+    private const double FirstMeasured = 0.25;
+    private const double LastMeasured = 0.9;
 
-    private static readonly TimeSpan Start = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    public async Task<Measurement> RunAsync(TimeSpan duration)
+    /// <summary>Measures the service, and waits until it has received everything.</summary>
+    public async Task<Measurement> RunAsync()
     {
         long orders = await tables.CountAsync("orders");
         long parcels = await tables.CountAsync("parcels");
-        long enough = parcels + (long)((orders - parcels) * Enough);
-        await Task.Delay(Start);
-
-        long before = await tables.CountAsync("parcels");
+        long before = await WaitForAsync(parcels + (long)((orders - parcels) * FirstMeasured));
         long start = Stopwatch.GetTimestamp();
         TimeSpan processor = Environment.CpuUsage.TotalTime;
-        while (Stopwatch.GetElapsedTime(start) < duration && await tables.CountAsync("parcels") < enough)
-            await Task.Delay(100);
-        long count = await tables.CountAsync("parcels") - before;
+        long count = await WaitForAsync(parcels + (long)((orders - parcels) * LastMeasured)) - before;
         return new Measurement
         {
             Rate = count / Stopwatch.GetElapsedTime(start).TotalSeconds,
-            Repeated = await tables.CountRepeatedAsync(),
             ProcessorTime = (Environment.CpuUsage.TotalTime - processor).TotalMicroseconds / long.Max(count, 1),
+            Missing = long.Max(orders - await WaitForAsync(orders), 0),
+            Repeated = await tables.CountRepeatedAsync(),
         };
+    }
+
+    /// <summary>Waits until there are at least so many parcels, and returns their number.</summary>
+    private async Task<long> WaitForAsync(long parcels)
+    {
+        long start = Stopwatch.GetTimestamp();
+        long count;
+        while ((count = await tables.CountAsync("parcels")) < parcels && Stopwatch.GetElapsedTime(start) < Patience)
+            await Task.Delay(200);
+        return count;
     }
 }

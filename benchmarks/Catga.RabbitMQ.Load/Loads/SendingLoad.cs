@@ -8,7 +8,7 @@ namespace Catga.RabbitMQ.Load.Loads;
 /// <param name="queue">The queue in which the messages arrive.</param>
 internal sealed class SendingLoad(Func<long, Task> placeOrder, OrderQueue queue)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private long _last;
 

@@ -18,9 +18,9 @@ internal static class WarmUp
 
     /// <summary>Places orders that the other service receives at the same time.</summary>
     /// <param name="load">Places the orders.</param>
-    /// <param name="queue">The queue between the services.</param>
+    /// <param name="receiving">Waits for the other service.</param>
     /// <param name="longest">How long this may take.</param>
-    public static async Task RunAsync(SendingLoad load, OrderQueue queue, TimeSpan longest)
+    public static async Task RunAsync(SendingLoad load, ReceivingLoad receiving, TimeSpan longest)
     {
         long start = Stopwatch.GetTimestamp();
         long before;
@@ -28,8 +28,7 @@ internal static class WarmUp
         {
             before = JitInfo.GetCompiledMethodCount();
             await load.PlaceAsync(Writers, Round);
-            while (await queue.CountAsync() > 0)
-                await Task.Delay(100);
+            await receiving.RunAsync();
             await Task.Delay(Pause);
         }
         while (JitInfo.GetCompiledMethodCount() - before > FewMethods && Stopwatch.GetElapsedTime(start) < longest);

@@ -15,7 +15,7 @@ namespace Catga.RabbitMQ.Load.Libraries.Loop;
 /// <remarks>It gives the same guarantees, but has no retries, no health, and runs only once.</remarks>
 internal sealed class HandWrittenLoop(string database, Uri broker) : IBrokerLibrary
 {
-    public string Queue => "parcels";
+    public string Queue => "loop-parcels";
 
     public IHost BuildSender() => Build(services => services
         .AddSingleton<PublishingLoop>()
