@@ -32,7 +32,11 @@ internal sealed class Rounds(
                 foreach (int writers in settings.Writers.Append(0))
                 {
                     foreach (LibraryProcess process in processes)
-                        measurements.Add(await process.MeasureAsync(writers, cancellationToken));
+                    {
+                        Measurement load = await process.MeasureAsync(writers, cancellationToken);
+                        await progress.WriteLineAsync($"  {load.Library}, {writers} writers: {(int)load.Rate}/s");
+                        measurements.Add(load);
+                    }
                 }
             }
 

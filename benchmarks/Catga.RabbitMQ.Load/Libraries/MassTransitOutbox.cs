@@ -53,6 +53,9 @@ internal sealed class MassTransitOutbox(string database, Uri broker) : IBrokerLi
                 transit.AddEntityFrameworkOutbox<MassTransitOutboxContext>(outbox =>
                 {
                     outbox.UsePostgres();
+
+                    // With the default, its parallel deliveries conflict, and then pause for up to 30 seconds.
+                    outbox.IsolationLevel = System.Data.IsolationLevel.ReadCommitted;
                     outbox.UseBusOutbox();
                 });
                 transit.UsingRabbitMq((context, bus) =>
