@@ -40,8 +40,12 @@ internal sealed class RelayLoop(
 
     // In real time, because a test that stops the clock must get its messages too. Timers count whole milliseconds.
     private int MillisecondsUntilReport => _lastReport is { } last
-        ? int.Max(0, (int)Math.Ceiling((ReportInterval - Stopwatch.GetElapsedTime(last)).TotalMilliseconds))
+        ? (int)Math.Ceiling(double.Clamp(
+            (ReportDelay - Stopwatch.GetElapsedTime(last)).TotalMilliseconds, 0, ReportInterval.TotalMilliseconds))
         : 0;
+
+    // Several groups of gathered messages share a report, unless the next claim waits for it.
+    private TimeSpan ReportDelay => _mayHaveMore ? ReportInterval : ReportInterval + (3 * options.Linger);
 
     private TimeSpan LongestUnread => _relayed is null ? ShortReadInterval : ReadInterval;
 

@@ -199,28 +199,34 @@ internal sealed class RelayQueue(
         }
     }
 
+    /// <summary>Starts messages on this thread, so that they share the writes to the connection of the bus.</summary>
     private void StartGathered(List<OutboxMessage> messages)
     {
+        int publishers;
         lock (_lock)
-        {
-            // Otherwise, the next relay finds them in the store.
-            if (!_isClosed)
-                messages.ForEach(Start);
-        }
+            publishers = _isClosed ? 0 : messages.Count(Enqueue);
+        for (; publishers > 0; publishers--)
+            StartPublisher();
     }
 
     private void Start(OutboxMessage message)
     {
+        if (Enqueue(message))
+            ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.StartPublisher(), this, preferLocal: false);
+    }
+
+    /// <summary>Lets a message wait for its turn. Returns true if the caller must start another publisher.</summary>
+    private bool Enqueue(OutboxMessage message)
+    {
         _next.Enqueue(message);
         if (_publishing == options.Parallelism)
-            return;
+            return false;
         _publishing++;
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static queue => ExecutionContext.Run(
-                queue._flow, static state => _ = ((RelayQueue)state!).PublishAsync(), queue),
-            this,
-            preferLocal: false);
+        return true;
     }
+
+    private void StartPublisher() =>
+        ExecutionContext.Run(_flow, static queue => _ = ((RelayQueue)queue!).PublishAsync(), this);
 
     private async Task PublishAsync()
     {
