@@ -13,6 +13,9 @@ namespace Catga.RabbitMQ.Load;
 internal sealed class Rounds(
     LoadSettings settings, PostgresServer postgres, Uri broker, string[] arguments, TextWriter progress)
 {
+    // After a load, its process still compiles, and the servers clean up.
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(400);
+
     public async Task<IReadOnlyList<Measurement>> RunAsync(CancellationToken cancellationToken)
     {
         List<LibraryProcess> processes = [];
@@ -22,7 +25,9 @@ internal sealed class Rounds(
             {
                 await progress.WriteLineAsync($"warming up: {library}");
                 processes.Add(new(library, [await postgres.CreateDatabaseAsync(), broker.AbsoluteUri, .. arguments]));
-                await processes[^1].MeasureAsync(settings.Writers[0], cancellationToken);
+
+                // This load opens all connections to the database, and does not count.
+                await processes[^1].MeasureAsync(settings.Writers.Max(), cancellationToken);
             }
 
             List<Measurement> measurements = [];
@@ -33,6 +38,7 @@ internal sealed class Rounds(
                 {
                     foreach (LibraryProcess process in processes)
                     {
+                        await Task.Delay(Pause, cancellationToken);
                         Measurement load = await process.MeasureAsync(writers, cancellationToken);
                         await progress.WriteLineAsync($"  {load.Library}, {writers} writers: {(int)load.Rate}/s");
                         measurements.Add(load);
