@@ -3,7 +3,7 @@ using Catga.Cluster.Tests.Fakes;
 
 namespace Catga.Cluster.Tests.Forwarding;
 
-/// <summary>Measures forwarded answers. The times say nothing on a busy machine, so it runs only if you name it.</summary>
+/// <summary>Measures forwarded answers. The times say nothing on a busy machine, so eng/test leaves it out.</summary>
 public sealed class LargeAnswerTests(ITestOutputHelper output)
 {
     private const int Megabyte = 1_000_000;
