@@ -28,7 +28,7 @@ internal sealed class QueueTopology(
     /// <summary>The queue in which a message waits for its next attempt.</summary>
     internal string RetryQueue(TimeSpan delay) => delay == TimeSpan.Zero
         ? Queue
-        : string.Create(CultureInfo.InvariantCulture, $"{Queue}.retry.{(long)delay.TotalSeconds}s");
+        : string.Create(CultureInfo.InvariantCulture, $"{Queue}.retry.{(long)delay.TotalMilliseconds / 1000m:0.###}s");
 
     /// <summary>The queues from which the service reads. Failed messages return to the first one.</summary>
     internal IEnumerable<string> FindQueues(IEnumerable<IncomingMessage> messages) =>

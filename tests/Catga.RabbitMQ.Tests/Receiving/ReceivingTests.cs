@@ -69,6 +69,17 @@ public sealed class ReceivingTests(TestBroker broker)
     }
 
     [Fact]
+    public async Task Delays_that_differ_by_less_than_a_second_have_queues_of_their_own()
+    {
+        await using TestService shop =
+            await StartAsync(failures: 2, delays: [TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1.25)]);
+
+        await SendAsync(shop, "bank.paid", """{"orderId":7}""");
+
+        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 3, "the third attempt");
+    }
+
+    [Fact]
     public async Task A_message_that_always_fails_is_put_aside_until_somebody_sends_it_again()
     {
         await using TestService shop = await StartAsync(failures: 100, delays: [TimeSpan.Zero]);
