@@ -26,4 +26,8 @@ internal static partial class RabbitMqLog
     [LoggerMessage(EventId = 4604, Level = LogLevel.Error,
         Message = "A message in the queue {Queue} cannot be read, and was put aside. {Reason}")]
     internal static partial void Unreadable(ILogger logger, string queue, string reason);
+
+    [LoggerMessage(EventId = 4605, Level = LogLevel.Warning,
+        Message = "The sender of a message in the queue {Queue} could not be told about its failure. {Reason}")]
+    internal static partial void FailureNotReported(ILogger logger, string queue, string reason);
 }

@@ -68,19 +68,25 @@ internal sealed class BrokerSession
         Publication publication, bool requiresQueue, CancellationToken cancellationToken) =>
         _publisher.PublishAsync(publication, requiresQueue, cancellationToken);
 
-    /// <summary>
-    /// Publishes a message to an exchange that may not exist any more. Nobody learns about a failure.
-    /// </summary>
-    internal Task TryPublishAsync(Publication publication, CancellationToken cancellationToken) =>
-        UseChannelAsync(
-            channel => channel.BasicPublishAsync(
+    /// <summary>Publishes a message to an exchange that may not exist. The session continues after a refusal.</summary>
+    /// <remarks>
+    /// It waits for the confirm: if both sides close the channel at the same time, the client ends the connection.
+    /// </remarks>
+    internal async Task PublishApartAsync(Publication publication, CancellationToken cancellationToken)
+    {
+        IChannel channel = await Connection.CreateChannelAsync(Publisher.Confirms, cancellationToken)
+            .ConfigureAwait(false);
+        await using (channel.ConfigureAwait(false))
+        {
+            await channel.BasicPublishAsync(
                 publication.Exchange,
                 publication.RoutingKey,
                 mandatory: false,
                 publication.Properties,
                 publication.Body,
-                cancellationToken).AsTask(),
-            cancellationToken);
+                cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Ends the session, so that the service connects again.</summary>
     internal void End(Exception reason) => _ended.TrySetException(reason);

@@ -14,8 +14,8 @@ namespace Catga.RabbitMQ.Connecting;
 /// <param name="report">Says why nothing can be published; null when it is possible again.</param>
 internal sealed class Publisher(IConnection connection, Action<Exception> end, Action<string?> report)
 {
-    // With both options, a publication ends with the confirm of the broker.
-    private static readonly CreateChannelOptions Confirms = new(
+    /// <summary>With both options, a publication ends with the confirm of the broker.</summary>
+    internal static readonly CreateChannelOptions Confirms = new(
         publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
 
     private readonly Lock _sync = new();

@@ -10,8 +10,9 @@ internal static class HeaderReader
     internal static string? ReadText(this IReadOnlyBasicProperties properties, string name) =>
         properties.Headers?.TryGetValue(name, out object? value) == true ? ToText(value) : null;
 
+    /// <summary>Reads a counter. A value that is missing, negative or absurdly high counts as zero.</summary>
     internal static int ReadNumber(this IReadOnlyBasicProperties properties, string name) =>
-        int.TryParse(properties.ReadText(name), CultureInfo.InvariantCulture, out int number) ? number : 0;
+        ushort.TryParse(properties.ReadText(name), CultureInfo.InvariantCulture, out ushort number) ? number : 0;
 
     /// <summary>Returns the value as text; null if it is a table or a list.</summary>
     internal static string? ToText(object? value) => value switch

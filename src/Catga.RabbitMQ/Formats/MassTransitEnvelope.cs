@@ -74,7 +74,7 @@ internal sealed record MassTransitEnvelope(
             JsonElement headers = Find(envelope, "headers") ?? default;
             return new(
                 Guid.Parse(FindText(headers, OriginalId) ?? FindText(envelope, "messageId")!),
-                [.. envelope.GetProperty("messageType").EnumerateArray().Select(ReadName)],
+                ReadNames(envelope.GetProperty("messageType")),
                 JsonMarshal.GetRawUtf8Value(envelope.GetProperty("message")).ToArray(),
                 FindText(headers, ActivityId),
                 FindText(envelope, "faultAddress") ?? FindText(envelope, "responseAddress"));
@@ -89,12 +89,16 @@ internal sealed record MassTransitEnvelope(
         }
     }
 
-    private static string ReadName(JsonElement urn)
+    private static string[] ReadNames(JsonElement urns)
     {
-        string text = urn.GetString()!;
-        return text.StartsWith(MassTransitNames.Urn, StringComparison.OrdinalIgnoreCase)
-            ? text[MassTransitNames.Urn.Length..]
-            : text;
+        string[] names =
+        [
+            .. from urn in urns.EnumerateArray().Select(each => each.GetString()).OfType<string>()
+            select urn.StartsWith(MassTransitNames.Urn, StringComparison.OrdinalIgnoreCase)
+                ? urn[MassTransitNames.Urn.Length..]
+                : urn,
+        ];
+        return names.Length > 0 ? names : throw new FormatException("Its member messageType names no type.");
     }
 
     private static string? FindText(JsonElement parent, string name) =>

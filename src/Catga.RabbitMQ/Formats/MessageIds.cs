@@ -33,8 +33,8 @@ internal static class MessageIds
             return find(document.RootElement);
         }
         catch (Exception failure)
-            when (failure is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
+            // The function belongs to the application, and can throw anything.
             throw new FormatException(
                 $"RabbitMqOptions.MessageId finds no id in the content. {failure.Message}", failure);
         }

@@ -104,8 +104,11 @@ internal sealed class MessageConsumer(
             {
                 await session.PublishAsync(replacement.Copy, requiresQueue: true, cancellationToken)
                     .ConfigureAwait(false);
-                if (replacement.Failure is { } notice)
-                    await session.TryPublishAsync(notice, cancellationToken).ConfigureAwait(false);
+                if (replacement.FinalError is { } error)
+                {
+                    await handling.ReportFailureAsync(session, arrival.Delivery, error, cancellationToken)
+                        .ConfigureAwait(false);
+                }
             }
 
             acknowledgements.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);

@@ -1,4 +1,5 @@
 using Catga.Messaging;
+using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -38,7 +39,7 @@ internal sealed class MessageHandling(
         }
 
         int failedAttempts = delivery.BasicProperties.ReadNumber(HeaderNames.FailedAttempts);
-        int forgiven = delivery.BasicProperties.ReadNumber(HeaderNames.ForgivenAttempts);
+        int forgiven = int.Min(delivery.BasicProperties.ReadNumber(HeaderNames.ForgivenAttempts), failedAttempts);
         while (true)
         {
             Failure? failure = await TryAsync(envelope, delivery, failedAttempts, cancellationToken)
@@ -52,9 +53,7 @@ internal sealed class MessageHandling(
             {
                 RabbitMqLog.GivenUp(
                     logger, failure.Exception, envelope.Name, envelope.Id, failure.Reason, queues.FailedQueue);
-                return new(
-                    CreateCopy(queues.FailedQueue, failedAttempts, failure.Reason),
-                    format.WriteFailure(delivery, failure.Reason));
+                return new(CreateCopy(queues.FailedQueue, failedAttempts, failure.Reason), failure.Reason);
             }
 
             TimeSpan delay = _options.RetryDelays[retry];
@@ -75,6 +74,22 @@ internal sealed class MessageHandling(
 
         Publication CreateCopy(string queue, int failedAttempts, string error) =>
             MessageCopy.Create(delivery, queue, failedAttempts, error, clock.GetUtcNow());
+    }
+
+    /// <summary>Tells others that a message has failed for good, if they expect that and can be reached.</summary>
+    internal async Task ReportFailureAsync(
+        BrokerSession session, BasicDeliverEventArgs delivery, string error, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (format.WriteFailure(delivery, error) is { } notice)
+                await session.PublishApartAsync(notice, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The sender has chosen the address and the names, so they can be anything.
+            RabbitMqLog.FailureNotReported(logger, queues.FailedQueue, failure.Message);
+        }
     }
 
     /// <summary>Waits for the handlers that are running. No others begin.</summary>
@@ -130,5 +145,5 @@ internal sealed class MessageHandling(
 
 /// <summary>What replaces a message that could not be handled.</summary>
 /// <param name="Copy">The copy for another queue of the service.</param>
-/// <param name="Failure">Tells others about the failure; null if nobody expects that.</param>
-internal sealed record Replacement(Publication Copy, Publication? Failure = null);
+/// <param name="FinalError">Why the last attempt has failed; null if another one follows, or none was made.</param>
+internal sealed record Replacement(Publication Copy, string? FinalError = null);

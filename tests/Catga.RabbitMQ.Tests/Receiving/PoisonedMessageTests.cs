@@ -1,0 +1,90 @@
+using System.Text;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Messaging;
+using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Tests.Broker;
+using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RabbitMQ.Client;
+
+namespace Catga.RabbitMQ.Tests.Receiving;
+
+/// <summary>No message ends the connection, because all others would be delivered again with it.</summary>
+public sealed class PoisonedMessageTests(TestBroker broker)
+{
+    private const string Id = "0199a0a0-0000-7000-8000-000000000007";
+    private const string Paid = """["urn:message:bank.paid"]""";
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public static TheoryData<string, string?, string> Envelopes => new()
+    {
+        { "[]", null, "names no type" },
+        { "[null]", null, "names no type" },
+        { """["urn:message:Shop:Changed[["]""", null, "does not receive messages with this name" },
+        { Paid, "nowhere", "The bank is closed." },
+        { Paid, "rabbitmq://broker/gone", "The bank is closed." },
+        { Paid, $"rabbitmq://broker/{new string('a', 300)}", "The bank is closed." },
+    };
+
+    [Theory]
+    [MemberData(nameof(Envelopes))]
+    public async Task An_envelope_with_wrong_types_or_a_wrong_address_is_put_aside_with_its_reason(
+        string types, string? faultAddress, string reason)
+    {
+        string address = faultAddress is null ? "null" : $"\"{faultAddress}\"";
+
+        FailedDelivery failed = await SendUntilFailedAsync(
+            bus => bus.UsesMassTransit = true,
+            $$"""{"messageId":"{{Id}}","messageType":{{types}},"faultAddress":{{address}},"message":{} }""");
+
+        Assert.Contains(reason, failed.LastError);
+    }
+
+    [Fact]
+    public async Task A_message_for_which_the_function_that_finds_ids_throws_is_put_aside_with_its_reason()
+    {
+        FailedDelivery failed = await SendUntilFailedAsync(
+            bus => bus.MessageId = content => Guid.Parse(content.GetProperty("Id").GetString()!), """{"Id":null}""");
+
+        Assert.StartsWith("RabbitMqOptions.MessageId finds no id", failed.LastError);
+    }
+
+    [Theory]
+    [InlineData("catga-failed-attempts", -5)]
+    [InlineData("catga-failed-attempts", int.MaxValue)]
+    [InlineData("catga-forgiven-attempts", 5)]
+    public async Task A_message_with_an_impossible_number_of_attempts_fails_like_any_other(string header, int value)
+    {
+        FailedDelivery failed = await SendUntilFailedAsync(_ => { }, """{"orderId":7}""", new() { [header] = value });
+
+        Assert.Contains("The bank is closed.", failed.LastError);
+    }
+
+    private async Task<FailedDelivery> SendUntilFailedAsync(
+        Action<RabbitMqOptions> configure, string content, Dictionary<string, object?>? headers = null)
+    {
+        await using TestService shop = await TestService.StartAsync(
+            broker, configure, services => services.AddSingleton(new Bank { Failures = int.MaxValue }));
+        await shop.WaitForHealthAsync(HealthStatus.Healthy);
+        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
+        await using IConnection connection = await broker.ConnectAsync();
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+
+        await channel.BasicPublishAsync(
+            exchange: "",
+            shop.Name,
+            mandatory: true,
+            new BasicProperties { MessageId = Id, Type = "bank.paid", Headers = headers },
+            Encoding.UTF8.GetBytes(content),
+            Cancelled);
+
+        IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
+        await Poll.UntilAsync("the message is put aside", async () =>
+            session.Ended.IsCompleted || await failed.CountAsync(Cancelled) > 0);
+        IReadOnlyList<FailedDelivery> found = await failed.GetFailedAsync(10, Cancelled).InTimeAsync();
+        Assert.Null(session.Ended.Exception);
+        return Assert.Single(found);
+    }
+}
