@@ -15,6 +15,12 @@ internal static class HeaderNames
     /// <summary>The routing key with which a message was published. Each later queue has its own key.</summary>
     internal const string RoutingKey = "catga-routing-key";
 
+    /// <summary>The queue in which a message has arrived first. It returns to another one after a failure.</summary>
+    internal const string Queue = "catga-queue";
+
+    /// <summary>What the broker calls <see cref="Queue"/> when it gives a message up.</summary>
+    internal const string DeadQueue = "x-first-death-queue";
+
     /// <summary>How many attempts to handle the message have failed.</summary>
     internal const string FailedAttempts = "catga-failed-attempts";
 

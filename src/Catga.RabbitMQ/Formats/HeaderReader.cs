@@ -27,6 +27,10 @@ internal static class HeaderReader
     internal static string FindRoutingKey(this IReadOnlyBasicProperties properties, string current) =>
         properties.ReadText(HeaderNames.RoutingKey) ?? FindDeadRoutingKey(properties) ?? current;
 
+    /// <summary>Finds the queue in which the message has arrived first; null if it is still there.</summary>
+    internal static string? FindFirstQueue(this IReadOnlyBasicProperties properties) =>
+        properties.ReadText(HeaderNames.Queue) ?? properties.ReadText(HeaderNames.DeadQueue);
+
     // The broker adds a table for each queue that has given the message up, with the newest first.
     private static string? FindDeadRoutingKey(IReadOnlyBasicProperties properties) =>
         properties.Headers?.TryGetValue("x-death", out object? value) == true

@@ -29,10 +29,11 @@ internal interface IMessageFormat
     /// <param name="delivery">The message.</param>
     /// <param name="messages">The messages that the service receives.</param>
     /// <returns>
-    /// The message, with its registered name if the service receives it, and otherwise with the name on the bus.
+    /// The message once for each of its types that the service receives, with the registered name of that type. If
+    /// there is no such type, the message with its name on the bus.
     /// </returns>
     /// <exception cref="FormatException">The message cannot be read.</exception>
-    MessageEnvelope Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages);
+    MessageEnvelope[] Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages);
 
     /// <summary>Writes a message that tells others about a failure.</summary>
     /// <param name="delivery">The message that could not be handled.</param>

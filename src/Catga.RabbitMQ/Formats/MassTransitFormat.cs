@@ -62,21 +62,24 @@ internal sealed class MassTransitFormat(
                 envelope.Id, names, envelope.Payload.Span, clock.GetUtcNow(), envelope.TraceParent));
     }
 
-    public MessageEnvelope Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages)
+    public MessageEnvelope[] Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages)
     {
         MassTransitEnvelope content = MassTransitEnvelope.Read(delivery.Body);
-        IncomingMessage? known = content.Names
-            .Select(name => messages.FirstOrDefault(
-                message => string.Equals(NameOf(message.Type), name, StringComparison.OrdinalIgnoreCase)))
-            .FirstOrDefault(message => message is not null);
-        return new()
+        MessageEnvelope envelope = new()
         {
             Id = content.Id,
-            Name = known?.Name ?? content.Names[0],
+            Name = content.Names[0],
             Payload = content.Message,
             Key = delivery.BasicProperties.ReadText(HeaderNames.Key),
             TraceParent = content.TraceParent ?? delivery.BasicProperties.ReadText(MassTransitEnvelope.ActivityId),
         };
+        MessageEnvelope[] known =
+        [
+            .. from message in messages
+            where content.Names.Contains(NameOf(message.Type), StringComparer.OrdinalIgnoreCase)
+            select envelope with { Name = message.Name },
+        ];
+        return known.Length > 0 ? known : [envelope];
     }
 
     public Publication? WriteFailure(BasicDeliverEventArgs delivery, string reason) =>

@@ -37,12 +37,12 @@ internal sealed class PlainFormat(
         }
     }
 
-    public MessageEnvelope Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages)
+    public MessageEnvelope[] Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages)
     {
         IReadOnlyBasicProperties properties = delivery.BasicProperties;
         string routingKey = properties.FindRoutingKey(delivery.RoutingKey);
         IncomingMessage? known = Find(properties.Type) ?? Find(routingKey);
-        return new()
+        MessageEnvelope envelope = new()
         {
             Id = MessageIds.Find(properties, delivery.Body, _options),
             Name = known?.Name ?? properties.Type ?? routingKey,
@@ -52,6 +52,7 @@ internal sealed class PlainFormat(
             TraceState = properties.ReadText(HeaderNames.TraceState),
             Headers = ReadHeaders(properties),
         };
+        return [envelope];
 
         IncomingMessage? Find(string? name) =>
             messages.FirstOrDefault(message => NameOf(message.Type, message.Name) == name);

@@ -42,7 +42,7 @@ internal sealed class FailureReader(IMessageFormat format, IMessageReceiver rece
                     taken.RoutingKey,
                     taken.BasicProperties,
                     content),
-                receiver.Messages);
+                receiver.Messages)[0];
         }
         catch (FormatException)
         {

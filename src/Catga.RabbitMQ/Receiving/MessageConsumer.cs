@@ -69,7 +69,12 @@ internal sealed class MessageConsumer(
                 delivery.BasicProperties,
                 delivery.Body.ToArray(),
                 cancellationToken);
-            Arrival arrival = new(copy, KeyOf(delivery.BasicProperties), clock.GetTimestamp(), session.Ended);
+            Arrival arrival = new(
+                copy,
+                delivery.BasicProperties.FindFirstQueue() ?? queue,
+                KeyOf(delivery.BasicProperties),
+                clock.GetTimestamp(),
+                session.Ended);
             acknowledgements.Expect(delivery.DeliveryTag);
 
             // A connection ends only when this method has returned, so it must not wait for the handler.

@@ -13,10 +13,12 @@ internal static class MessageCopy
 
     /// <summary>Creates the copy for the queue of a delay, or for the queue of failed messages.</summary>
     internal static Publication Create(
-        BasicDeliverEventArgs delivery, string queue, int failedAttempts, string error, DateTimeOffset failedAt)
+        Arrival arrival, string queue, int failedAttempts, string error, DateTimeOffset failedAt)
     {
+        BasicDeliverEventArgs delivery = arrival.Delivery;
         BasicProperties properties = Copy(delivery.BasicProperties, delivery.RoutingKey);
-        properties.Headers![HeaderNames.FailedAttempts] = failedAttempts;
+        properties.Headers![HeaderNames.Queue] = arrival.Queue;
+        properties.Headers[HeaderNames.FailedAttempts] = failedAttempts;
         properties.Headers[HeaderNames.Error] = error[..int.Min(error.Length, LongestError)];
         properties.Headers[HeaderNames.FailedAt] = $"{failedAt:O}";
         return new("", queue, properties, delivery.Body);
@@ -56,6 +58,8 @@ internal static class MessageCopy
                 .ToDictionary(StringComparer.Ordinal),
         };
         copy.Headers[HeaderNames.RoutingKey] = original.FindRoutingKey(routingKey);
+        if (original.FindFirstQueue() is { } queue)
+            copy.Headers[HeaderNames.Queue] = queue;
         copy.ClearExpiration();
         copy.ClearUserId();
         return copy;

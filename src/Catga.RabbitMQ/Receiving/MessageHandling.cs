@@ -27,10 +27,10 @@ internal sealed class MessageHandling(
     internal async Task<Replacement?> HandleAsync(Arrival arrival, CancellationToken cancellationToken)
     {
         BasicDeliverEventArgs delivery = arrival.Delivery;
-        MessageEnvelope envelope;
+        MessageEnvelope[] envelopes;
         try
         {
-            envelope = format.Read(delivery, receiver.Messages);
+            envelopes = Read(arrival);
         }
         catch (FormatException failure)
         {
@@ -42,11 +42,15 @@ internal sealed class MessageHandling(
         int forgiven = int.Min(delivery.BasicProperties.ReadNumber(HeaderNames.ForgivenAttempts), failedAttempts);
         while (true)
         {
-            Failure? failure = await TryAsync(envelope, delivery, failedAttempts, cancellationToken)
+            Failure?[] outcomes = await Task.WhenAll(
+                envelopes.Select(each => TryAsync(each, delivery, failedAttempts, cancellationToken)))
                 .ConfigureAwait(false);
-            if (failure is null)
+
+            // The message gets another attempt if that can help one of its handlers.
+            if (outcomes.OfType<Failure>().MinBy(each => each.IsFinal) is not { } failure)
                 return null;
 
+            MessageEnvelope envelope = failure.Envelope;
             failedAttempts++;
             int retry = failedAttempts - forgiven - 1;
             if (failure.IsFinal || retry >= _options.RetryDelays.Count)
@@ -73,7 +77,7 @@ internal sealed class MessageHandling(
         }
 
         Publication CreateCopy(string queue, int failedAttempts, string error) =>
-            MessageCopy.Create(delivery, queue, failedAttempts, error, clock.GetUtcNow());
+            MessageCopy.Create(arrival, queue, failedAttempts, error, clock.GetUtcNow());
     }
 
     /// <summary>Tells others that a message has failed for good, if they expect that and can be reached.</summary>
@@ -101,6 +105,21 @@ internal sealed class MessageHandling(
 
     public void Dispose() => _places.Dispose();
 
+    /// <summary>
+    /// Reads a message once for each of its types that has a handler. If these types have queues of their own, the
+    /// message arrives in each of them, and each queue serves its types.
+    /// </summary>
+    private MessageEnvelope[] Read(Arrival arrival)
+    {
+        MessageEnvelope[] all = format.Read(arrival.Delivery, receiver.Messages);
+        if (all.Length == 1)
+            return all;
+
+        MessageEnvelope[] ofQueue = Array.FindAll(all, envelope => receiver.Messages.Any(
+            message => message.Name == envelope.Name && queues.QueueOf(message) == arrival.Queue));
+        return ofQueue.Length > 0 ? ofQueue : all;
+    }
+
     private async Task<Failure?> TryAsync(
         MessageEnvelope envelope,
         BasicDeliverEventArgs delivery,
@@ -121,11 +140,11 @@ internal sealed class MessageHandling(
         {
             CatgaResult<Unit> result = await receiver.ReceiveAsync(envelope, description, cancellationToken)
                 .ConfigureAwait(false);
-            return result.Error is { } error ? new(error.ToString(), Exception: null) : null;
+            return result.Error is { } error ? new(envelope, error.ToString(), Exception: null) : null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return new($"{failure.GetType().Name}: {failure.Message}", failure)
+            return new(envelope, $"{failure.GetType().Name}: {failure.Message}", failure)
             {
                 IsFinal = failure is UndeliverableMessageException,
             };
@@ -136,7 +155,7 @@ internal sealed class MessageHandling(
         }
     }
 
-    private sealed record Failure(string Reason, Exception? Exception)
+    private sealed record Failure(MessageEnvelope Envelope, string Reason, Exception? Exception)
     {
         /// <summary>Whether another attempt cannot help.</summary>
         internal bool IsFinal { get; init; }

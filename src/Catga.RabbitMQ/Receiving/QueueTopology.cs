@@ -30,6 +30,9 @@ internal sealed class QueueTopology(
         ? Queue
         : string.Create(CultureInfo.InvariantCulture, $"{Queue}.retry.{(long)delay.TotalMilliseconds / 1000m:0.###}s");
 
+    /// <summary>The queue that is bound to a message.</summary>
+    internal string QueueOf(IncomingMessage message) => message.Queue ?? Queue;
+
     /// <summary>The queues from which the service reads. Failed messages return to the first one.</summary>
     internal IEnumerable<string> FindQueues(IEnumerable<IncomingMessage> messages) =>
         messages.Select(QueueOf).Prepend(Queue).Distinct();
@@ -67,8 +70,6 @@ internal sealed class QueueTopology(
                 cancellationToken).ConfigureAwait(false);
         }
     }
-
-    private string QueueOf(IncomingMessage message) => message.Queue ?? Queue;
 
     private Dictionary<string, object?>? CreateArguments(bool isKnownByName)
     {

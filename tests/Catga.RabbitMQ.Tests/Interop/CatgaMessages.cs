@@ -12,6 +12,8 @@ internal static class Names
     internal const string OrderPlaced = Contracts + ":OrderPlaced";
     internal const string OrderFailed = $"MassTransit:Fault[[{OrderPlaced}]]";
     internal const string ItemShipped = Contracts + ":ItemShipped";
+    internal const string ParcelProblem = Contracts + ":ParcelProblem";
+    internal const string ParcelNews = Contracts + ":IParcelNews";
 }
 
 [MessageName(Names.OrderPlaced)]
@@ -23,12 +25,12 @@ internal sealed record MarkShipped(int OrderId, decimal Weight, Payment Payment,
 
 internal sealed class MarkShippedHandler(Journal journal) : IRequestHandler<MarkShipped, Unit>
 {
-    internal const int Unknown = -1;
-
     public ValueTask<CatgaResult<Unit>> HandleAsync(MarkShipped request, CancellationToken cancellationToken)
     {
-        if (request.OrderId == Unknown)
+        if (OrderNumbers.AlwaysFails(request.OrderId))
             return new(CatgaError.NotFound("order"));
+        if (OrderNumbers.FailsOnce(request.OrderId) && journal.WriteOnce($"busy {request.OrderId}"))
+            return new(CatgaError.Unavailable("The shop is busy."));
         journal.Write($"shipped {request}");
         return new(Unit.Value);
     }
@@ -46,6 +48,31 @@ internal sealed class OrderFailedHandler(Journal journal) : INotificationHandler
     public ValueTask HandleAsync(OrderFailed notification, CancellationToken cancellationToken)
     {
         journal.Write($"{notification.Message.OrderId}: {notification.Exceptions[0].Message}");
+        return default;
+    }
+}
+
+/// <summary>The base class of a message that this service does not know.</summary>
+[FromBus]
+[MessageName(Names.ParcelProblem)]
+internal sealed record Apologize(int OrderId) : ICommand;
+
+/// <summary>An interface of the same message.</summary>
+[FromBus]
+[MessageName(Names.ParcelNews)]
+internal sealed record ParcelNews(string Parcel) : INotification;
+
+internal sealed class ParcelHandler(Journal journal) : IRequestHandler<Apologize, Unit>, INotificationHandler<ParcelNews>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Apologize request, CancellationToken cancellationToken)
+    {
+        journal.Write($"sorry {request.OrderId}");
+        return new(Unit.Value);
+    }
+
+    public ValueTask HandleAsync(ParcelNews notification, CancellationToken cancellationToken)
+    {
+        journal.Write($"news {notification.Parcel}");
         return default;
     }
 }

@@ -5,6 +5,7 @@ using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Interop.Contracts;
 using Catga.Raft.Processes.Tests.Harness;
 using MassTransit;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.RabbitMQ.Tests.Interop;
@@ -15,53 +16,56 @@ public sealed class MassTransitTests(TestBroker broker)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Messages_arrive_whole_in_both_directions()
+    public async Task Messages_arrive_whole_in_both_directions_and_each_side_retries_them_and_reports_failures()
     {
+        int[] orders = [.. Enumerable.Range(1, Rounds.Of(200, 10_000))];
         await using Warehouse warehouse = await Warehouse.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
-        await shop.PublishAsync(new PlacedOrder(7, 9.99m, Payment.Invoice));
-        await warehouse.Bus.Publish(
-            new ItemShipped { OrderId = 7, Weight = 1.50m, Payment = Payment.Invoice, Parcel = "B-7" }, Cancelled);
-
-        await Eventually.HoldsAsync(() => warehouse.Journal.Lines.Length >= 3, "the messages for MassTransit");
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 1, "the message for Catga");
-        Assert.Equal(["event 7", "event 7", "placed 7, 9.99, Invoice"], warehouse.Journal.Lines.Order());
-        Assert.Equal([$"shipped {new MarkShipped(7, 1.50m, Payment.Invoice, "B-7")}"], shop.Get<Journal>().Lines);
-    }
-
-    [Fact]
-    public async Task Each_side_learns_that_the_other_one_could_not_handle_a_message()
-    {
-        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
-        await using TestService shop = await StartShopAsync();
-
-        await shop.PublishAsync(new PlacedOrder(OrderPlacedConsumer.SoldOut, 1, Payment.Card));
-        await warehouse.Bus.Publish(new ItemShipped { OrderId = MarkShippedHandler.Unknown }, Cancelled);
-
-        await Eventually.HoldsAsync(
-            () => shop.Get<Journal>().Lines.Contains("13: Sold out."), "the failure of MassTransit");
-        await Eventually.HoldsAsync(
-            () => warehouse.Journal.Lines.Any(line => line.StartsWith("failure -1: ", StringComparison.Ordinal)),
-            "the failure of Catga");
-        Assert.Equal(1, await shop.Get<IFailedDeliveries>().CountAsync(Cancelled));
-    }
-
-    [Fact]
-    public async Task Many_messages_arrive_once_in_both_directions()
-    {
-        int count = Rounds.Of(200, 10_000);
-        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
-        await using TestService shop = await StartShopAsync();
-
-        await Parallel.ForAsync(1, count + 1, Cancelled, async (number, cancellationToken) =>
+        await Parallel.ForEachAsync(orders, Cancelled, async (order, cancellationToken) =>
         {
-            await shop.PublishAsync(new PlacedOrder(number + 1_000, number, Payment.Card));
-            await warehouse.Bus.Publish(new ItemShipped { OrderId = number + 1_000 }, cancellationToken);
+            await shop.PublishAsync(new PlacedOrder(order, AmountOf(order), PaymentOf(order)));
+            await warehouse.Bus.Publish(
+                new ItemShipped
+                {
+                    OrderId = order, Weight = AmountOf(order), Payment = PaymentOf(order), Parcel = $"Zürich \"{order}\"",
+                },
+                cancellationToken);
         });
 
-        await Eventually.HoldsAsync(() => CountDistinct(shop.Get<Journal>(), "shipped") >= count, "all for Catga");
-        await Eventually.HoldsAsync(() => CountDistinct(warehouse.Journal, "placed") >= count, "all for MassTransit");
+        await ExpectAsync(shop.Get<Journal>(), orders.SelectMany(LinesOfTheShop));
+        await ExpectAsync(warehouse.Journal, orders.SelectMany(LinesOfTheWarehouse));
+        await Poll.UntilAsync("the failed messages are put aside", async () =>
+            await shop.Get<IFailedDeliveries>().CountAsync(Cancelled) == orders.Count(OrderNumbers.AlwaysFails));
+    }
+
+    [Fact]
+    public async Task A_message_reaches_the_handlers_of_its_base_class_and_of_its_interface()
+    {
+        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
+        await using TestService shop = await StartShopAsync();
+
+        await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, Cancelled);
+
+        await ExpectAsync(shop.Get<Journal>(), ["sorry 7", "news B-7"]);
+    }
+
+    [Fact]
+    public async Task With_a_queue_for_each_type_a_message_reaches_the_handler_of_that_queue_also_after_failures()
+    {
+        TwoQueues receiver = new();
+        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
+        await using TestService shop = await TestService.StartAsync(
+            broker,
+            bus => (bus.UsesMassTransit, bus.RetryDelays) = (true, [TimeSpan.FromSeconds(1)]),
+            services => services.AddSingleton<IMessageReceiver>(receiver));
+        await shop.WaitForHealthAsync(HealthStatus.Healthy);
+
+        await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, Cancelled);
+        await Poll.UntilAsync("the message has failed, and was sent again", async () =>
+            await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: Cancelled) == 1);
+
+        await ExpectAsync(receiver.Journal, ["problem 0", "news 0", "news 1", "news 2"]);
     }
 
     [Fact]
@@ -83,8 +87,37 @@ public sealed class MassTransitTests(TestBroker broker)
         });
     }
 
-    private static int CountDistinct(Journal journal, string kind) =>
-        journal.Lines.Where(line => line.StartsWith(kind, StringComparison.Ordinal)).Distinct().Count();
+    private static decimal AmountOf(int order) => order * 1.01m;
+
+    private static Payment PaymentOf(int order) => order % 2 == 0 ? Payment.Card : Payment.Invoice;
+
+    private static IEnumerable<string> LinesOfTheShop(int order)
+    {
+        if (OrderNumbers.FailsOnce(order))
+            yield return $"busy {order}";
+        yield return OrderNumbers.AlwaysFails(order)
+            ? $"{order}: Sold out."
+            : $"shipped {new MarkShipped(order, AmountOf(order), PaymentOf(order), $"Zürich \"{order}\"")}";
+    }
+
+    private static IEnumerable<string> LinesOfTheWarehouse(int order)
+    {
+        // Both messages have the interface.
+        yield return $"event {order}";
+        yield return $"event {order}";
+        if (OrderNumbers.FailsOnce(order))
+            yield return $"busy {order}";
+        yield return OrderNumbers.AlwaysFails(order)
+            ? $"failure {order}: {CatgaError.NotFound("order")}"
+            : $"placed {order}, {AmountOf(order)}, {PaymentOf(order)}";
+    }
+
+    private static async Task ExpectAsync(Journal journal, IEnumerable<string> lines)
+    {
+        string[] expected = [.. lines.Order(StringComparer.Ordinal)];
+        await Eventually.HoldsAsync(() => journal.Lines.Length >= expected.Length, "all messages");
+        Assert.Equal(expected, journal.Lines.Order(StringComparer.Ordinal));
+    }
 
     private async Task<TestService> StartShopAsync()
     {
@@ -92,5 +125,25 @@ public sealed class MassTransitTests(TestBroker broker)
             broker, bus => bus.UsesMassTransit = true, services => services.AddMessage<PlacedOrder>());
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
         return shop;
+    }
+
+    /// <summary>A service that had a consumer for a base class, and one for an interface, which fails twice.</summary>
+    private sealed class TwoQueues : IMessageReceiver
+    {
+        internal Journal Journal { get; } = new();
+
+        public IReadOnlyCollection<IncomingMessage> Messages { get; } =
+        [
+            new("news", typeof(ParcelNews)) { Queue = $"news-{Guid.NewGuid():N}" },
+            new("problem", typeof(Apologize)),
+        ];
+
+        public ValueTask<CatgaResult<Unit>> ReceiveAsync(
+            MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
+        {
+            Journal.Write($"{envelope.Name} {delivery.FailedAttempts}");
+            bool fails = envelope.Name == "news" && delivery.FailedAttempts < 2;
+            return new(fails ? CatgaError.Unavailable("The shop is busy.") : Unit.Value);
+        }
     }
 }

@@ -30,6 +30,7 @@ internal sealed class Warehouse(IHost host) : IAsyncDisposable
                 bus.Host(address);
                 bus.ReceiveEndpoint($"warehouse-{Guid.NewGuid():N}", endpoint =>
                 {
+                    endpoint.AutoDelete = true;
                     endpoint.UseMessageRetry(retry => retry.Immediate(1));
                     endpoint.ConfigureConsumers(context);
                 });
@@ -50,13 +51,14 @@ internal sealed class Warehouse(IHost host) : IAsyncDisposable
 
 internal sealed class OrderPlacedConsumer(Journal journal) : IConsumer<OrderPlaced>
 {
-    internal const int SoldOut = 13;
-
     public Task Consume(ConsumeContext<OrderPlaced> context)
     {
-        if (context.Message.OrderId == SoldOut)
+        int orderId = context.Message.OrderId;
+        if (OrderNumbers.AlwaysFails(orderId))
             throw new InvalidOperationException("Sold out.");
-        journal.Write($"placed {context.Message.OrderId}, {context.Message.Total}, {context.Message.Payment}");
+        if (OrderNumbers.FailsOnce(orderId) && journal.WriteOnce($"busy {orderId}"))
+            throw new TimeoutException("The warehouse is busy.");
+        journal.Write($"placed {orderId}, {context.Message.Total}, {context.Message.Payment}");
         return Task.CompletedTask;
     }
 }

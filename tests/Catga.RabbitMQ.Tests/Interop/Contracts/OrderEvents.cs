@@ -33,6 +33,21 @@ public class ItemShipped : OrderEvent
     public string? Parcel { get; set; }
 }
 
+public interface IParcelNews
+{
+    string? Parcel { get; }
+}
+
+public class ParcelProblem
+{
+    public int OrderId { get; set; }
+}
+
+public class ParcelLost : ParcelProblem, IParcelNews
+{
+    public string? Parcel { get; set; }
+}
+
 public static class Orders
 {
     public class Cancelled : OrderEvent;
