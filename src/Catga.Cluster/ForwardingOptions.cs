@@ -24,12 +24,14 @@ public sealed class ForwardingOptions
 
     /// <summary>
     /// How often a command is sent again if that is safe. A much lower number than the default may not be enough for an
-    /// election, because during an election each attempt fails quickly.
+    /// election, because during an election each attempt fails quickly. With a new leader, the count starts again.
     /// </summary>
     /// <value>0 to 100. Default: 30. With the default delays, <see cref="Timeout"/> ends the attempts earlier.</value>
     public int MaxRetries { get; set; } = 30;
 
-    /// <summary>The wait before the second attempt. It doubles with each attempt and varies randomly.</summary>
+    /// <summary>
+    /// The wait before the second attempt. It doubles with each attempt and varies randomly. A new leader ends it.
+    /// </summary>
     /// <value>More than zero, at most one hour. Default: 25 ms.</value>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(25);
 

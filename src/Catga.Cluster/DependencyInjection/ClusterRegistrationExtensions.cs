@@ -72,6 +72,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton<CommandCaller>();
         services.TryAddSingleton<HandlingNodes>();
         services.TryAddSingleton<LeadershipTracker>();
+        services.TryAddSingleton<LeaderChanges>();
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
         services.TryAddSingleton(CreateGate);
         services.AddForwarding();

@@ -1,6 +1,5 @@
 using Catga.Cluster.Commands;
 using Catga.Cluster.Engines;
-using Catga.Cluster.Telemetry;
 
 namespace Catga.Cluster.Leadership;
 
@@ -12,7 +11,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
     private readonly LeadershipEvents _events;
     private readonly HandOver _handOver;
     private readonly ChangeSignal _changed = new();
-    private readonly LeaderChanges _leaderChanges = new();
+    private readonly LeaderChanges _leaderChanges;
     private readonly Lock _noting = new();
     private readonly IDisposable _subscription;
 
@@ -20,12 +19,14 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         IClusterEngine engine,
         IClusterLocks locks,
         LeadershipTracker tracker,
+        LeaderChanges leaderChanges,
         IOptions<RaftClusterConfiguration> cluster,
         TimeProvider clock,
         ILogger<ClusterCoordinator> logger)
     {
         _engine = engine;
         _tracker = tracker;
+        _leaderChanges = leaderChanges;
         _events = new LeadershipEvents(logger);
         _handOver = new HandOver(engine, tracker, _changed, cluster.Value.HandOverTimeout, clock, logger);
         Locks = locks;
@@ -165,26 +166,5 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         return missing.Length == 0
             ? null
             : $"This node belongs to no cluster yet, and a new cluster waits once for all members. Missing: {missing}.";
-    }
-}
-
-/// <summary>Counts how often this node learns of a new leader.</summary>
-internal sealed class LeaderChanges
-{
-    private (string Leader, long Term)? _last;
-    private bool _hasKnownLeader;
-
-    /// <summary>Whether the node has known a leader since it started.</summary>
-    internal bool HasKnownLeader => Volatile.Read(ref _hasKnownLeader);
-
-    /// <summary>Counts the leader, unless the previous status named the same leader in the same term.</summary>
-    internal void TakeNote(EngineStatus status)
-    {
-        if (status.LeaderNodeId is not { } leader || _last == (leader, status.Term))
-            return;
-        _last = (leader, status.Term);
-        Volatile.Write(ref _hasKnownLeader, true);
-        ClusterInstruments.LeaderChanges.Add(
-            1, new KeyValuePair<string, object?>(ClusterTelemetry.Node, status.NodeId));
     }
 }

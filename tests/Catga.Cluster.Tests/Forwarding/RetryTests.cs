@@ -7,10 +7,10 @@ namespace Catga.Cluster.Tests.Forwarding;
 public sealed class RetryTests
 {
     [Fact]
-    public async Task A_retry_goes_to_the_leader_that_was_elected_during_its_delay()
+    public async Task A_leader_that_is_elected_during_the_delay_of_a_retry_gets_the_command_at_once()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync(
-            builder => builder.Configuration["Cluster:Forwarding:RetryDelay"] = "00:00:01");
+            builder => builder.Configuration["Cluster:Forwarding:RetryDelay"] = "01:00:00");
         string gone = FreePorts.Endpoints(1)[0];
         nodes.Follower.Host.Follows(gone, TwoNodes.Term - 1);
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();

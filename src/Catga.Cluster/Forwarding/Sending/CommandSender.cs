@@ -9,6 +9,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 internal sealed class CommandSender(
     IClusterCoordinator coordinator,
     LeaderQueue queue,
+    LeaderChanges leaderChanges,
     CommandPosts posts,
     CommandRunner runner,
     ForwardTargets targets,
@@ -17,7 +18,7 @@ internal sealed class CommandSender(
     TimeProvider clock,
     ILogger<CommandSender> logger)
 {
-    private readonly TimeSpan _attemptTimeout = cluster.Value.Forwarding.AttemptTimeout;
+    private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly ResiliencePipeline<ForwardedAnswer> _retries = CreateRetries(cluster.Value.Forwarding, clock);
 
     /// <summary>Sends a command until its outcome is known, or its deadline has passed.</summary>
@@ -34,28 +35,22 @@ internal sealed class CommandSender(
         Attempts attempts = new(targets.DemandRecord(command, status), leader, status, clock);
 
         // Most commands need one attempt, and do not pay for the retries.
-        ForwardedAnswer answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false);
-        if (answer.MayRetry && !cancellationToken.IsCancellationRequested)
+        ForwardedAnswer answer;
+        CancellationToken newLeader;
+        do
         {
-            attempts.First = answer;
-            answer = await _retries.ExecuteAsync(
-                static (state, token) => state.Self.NextAsync(state.Attempts, token),
-                (Self: this, Attempts: attempts),
-                cancellationToken).ConfigureAwait(false);
+            newLeader = leaderChanges.Next;
+            answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false);
+            if (!answer.MayRetry || _options.MaxRetries == 0)
+                break;
+            answer = await RetryAsync(attempts, answer, newLeader, cancellationToken).ConfigureAwait(false);
         }
+        while (answer.MayRetry && newLeader.IsCancellationRequested && !cancellationToken.IsCancellationRequested);
 
         cancellationToken.ThrowIfCancellationRequested();
         return answer.Outcome == ForwardedOutcome.NotExecuted && attempts.Command.BegunTerm is not null
             ? ForwardedAnswer.Unknown(command, "No answer came within Cluster:Forwarding:Timeout.")
             : answer;
-    }
-
-    private ValueTask<ForwardedAnswer> NextAsync(Attempts attempts, CancellationToken cancellationToken)
-    {
-        if (attempts.First is not { } first)
-            return AttemptAsync(attempts, cancellationToken);
-        attempts.First = null;
-        return new(first);
     }
 
     internal static ResiliencePipeline<ForwardedAnswer> CreateRetries(ForwardingOptions options, TimeProvider clock)
@@ -75,6 +70,31 @@ internal sealed class CommandSender(
         }
 
         return builder.Build();
+    }
+
+    /// <summary>
+    /// Sends a command again with growing delays. A new leader ends them, because it can take the command at once.
+    /// </summary>
+    /// <returns>The answer to the last attempt.</returns>
+    private async ValueTask<ForwardedAnswer> RetryAsync(
+        Attempts attempts, ForwardedAnswer answer, CancellationToken newLeader, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource delays =
+            CancellationTokenSource.CreateLinkedTokenSource(newLeader, cancellationToken);
+        int calls = 0;
+        try
+        {
+            // Polly first gets the answer that is already there. An attempt is never interrupted for a new leader.
+            return await _retries.ExecuteAsync(
+                async _ => calls++ == 0
+                    ? answer
+                    : answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false),
+                delays.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (newLeader.IsCancellationRequested)
+        {
+            return answer;
+        }
     }
 
     private async ValueTask<ForwardedAnswer> AttemptAsync(Attempts attempts, CancellationToken cancellationToken)
@@ -97,7 +117,7 @@ internal sealed class CommandSender(
         ForwardedAnswer answer;
         if (attempts.Leader is { } leader)
         {
-            TimeSpan limit = command.Timeout < _attemptTimeout ? command.Timeout : _attemptTimeout;
+            TimeSpan limit = command.Timeout < _options.AttemptTimeout ? command.Timeout : _options.AttemptTimeout;
             answer = await posts.SendAsync(leader, command, limit, cancellationToken).ConfigureAwait(false);
             ForwardingLog.Attempted(
                 logger, command.Message, command.CommandId, leader, answer.Outcome, answer.Error);
@@ -131,9 +151,6 @@ internal sealed class CommandSender(
         private long _leaderTerm = leader == status.LeaderEndpoint ? status.Term : 0;
 
         public ForwardedCommand Command { get; private set; } = command;
-
-        /// <summary>The answer to the first attempt, until the retries have seen it.</summary>
-        public ForwardedAnswer? First { get; set; }
 
         public bool IsRetry { get; private set; }
 
