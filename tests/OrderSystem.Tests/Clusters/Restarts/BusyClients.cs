@@ -31,9 +31,16 @@ internal sealed class BusyClients(IReadOnlyList<OrderNode> nodes)
     /// <summary>Waits until the nodes have served some orders, and forgets how long these took.</summary>
     public async Task WarmUpAsync()
     {
-        await Poll.UntilAsync("the nodes have served orders", () => Task.FromResult(_orders.Count >= FirstOrders));
+        await ProgressAsync(FirstOrders);
         lock (_lock)
             _slowest.Clear();
+    }
+
+    /// <summary>Waits until the clients have placed so many more orders.</summary>
+    public Task ProgressAsync(int orders)
+    {
+        int expected = _orders.Count + orders;
+        return Poll.UntilAsync("more orders are placed", () => Task.FromResult(_orders.Count >= expected));
     }
 
     /// <summary>Places orders until a task has completed, and at least so many.</summary>

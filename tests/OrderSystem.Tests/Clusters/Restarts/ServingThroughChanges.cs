@@ -37,10 +37,12 @@ public sealed class ServingThroughChanges
     [Fact(Explicit = true)]
     public Task Leaders_that_are_killed_under_load_refuse_no_order_and_lose_none() => ServeAsync(
         Rounds.Of(1_000, 50_000),
-        async (cluster, _) =>
+        async (cluster, clients) =>
         {
             for (int round = 0; round < Rounds.Of(2, 18); round++)
             {
+                // If each leader were killed before its first answer, orders would wait until their timeout.
+                await clients.ProgressAsync(4 * Clients);
                 OrderNode leader = await cluster.LeaderAsync();
                 await leader.KillAsync();
                 await StartAsync(leader);
@@ -60,9 +62,7 @@ public sealed class ServingThroughChanges
                 leader.Resume();
 
                 // All clients of the paused node have been answered when many more orders were placed.
-                int placed = clients.Orders.Count;
-                await Poll.UntilAsync(
-                    "more orders are placed", () => Task.FromResult(clients.Orders.Count >= placed + (4 * Clients)));
+                await clients.ProgressAsync(4 * Clients);
             }
         });
 
