@@ -10,4 +10,5 @@ namespace Catga.RabbitMQ.Receiving;
 /// <param name="ConnectionEnd">
 /// Ends when the connection does. The broker then delivers the message again, perhaps to another replica.
 /// </param>
-internal sealed record Arrival(BasicDeliverEventArgs Delivery, string Queue, string? Key, long Time, Task ConnectionEnd);
+internal sealed record Arrival(
+    BasicDeliverEventArgs Delivery, string Queue, string? Key, long Time, Task ConnectionEnd);

@@ -36,16 +36,17 @@ internal sealed class CommandSender(
 
         // Most commands need one attempt, and do not pay for the retries.
         ForwardedAnswer answer;
-        CancellationToken newLeader;
         do
         {
-            newLeader = leaderChanges.Next;
+            attempts.NewLeader = leaderChanges.Next;
             answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false);
             if (!answer.MayRetry || _options.MaxRetries == 0)
                 break;
-            answer = await RetryAsync(attempts, answer, newLeader, cancellationToken).ConfigureAwait(false);
+            answer = await RetryAsync(attempts, answer, cancellationToken).ConfigureAwait(false);
         }
-        while (answer.MayRetry && newLeader.IsCancellationRequested && !cancellationToken.IsCancellationRequested);
+        while (answer.MayRetry
+            && attempts.NewLeader.IsCancellationRequested
+            && !cancellationToken.IsCancellationRequested);
 
         cancellationToken.ThrowIfCancellationRequested();
         return answer.Outcome == ForwardedOutcome.NotExecuted && attempts.Command.BegunTerm is not null
@@ -77,10 +78,10 @@ internal sealed class CommandSender(
     /// </summary>
     /// <returns>The answer to the last attempt.</returns>
     private async ValueTask<ForwardedAnswer> RetryAsync(
-        Attempts attempts, ForwardedAnswer answer, CancellationToken newLeader, CancellationToken cancellationToken)
+        Attempts attempts, ForwardedAnswer answer, CancellationToken cancellationToken)
     {
         using CancellationTokenSource delays =
-            CancellationTokenSource.CreateLinkedTokenSource(newLeader, cancellationToken);
+            CancellationTokenSource.CreateLinkedTokenSource(attempts.NewLeader, cancellationToken);
         int calls = 0;
         try
         {
@@ -91,7 +92,7 @@ internal sealed class CommandSender(
                     : answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false),
                 delays.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (newLeader.IsCancellationRequested)
+        catch (OperationCanceledException) when (attempts.NewLeader.IsCancellationRequested)
         {
             return answer;
         }
@@ -151,6 +152,9 @@ internal sealed class CommandSender(
         private long _leaderTerm = leader == status.LeaderEndpoint ? status.Term : 0;
 
         public ForwardedCommand Command { get; private set; } = command;
+
+        /// <summary>Cancelled when this node learns of another leader than the one that the attempts know.</summary>
+        public CancellationToken NewLeader { get; set; }
 
         public bool IsRetry { get; private set; }
 
