@@ -35,6 +35,9 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// </summary>
     internal Type? FailedRequest { get; private set; }
 
+    /// <summary>The rows that <see cref="PostgresSave"/> inserts. It removes them here when it has done so.</summary>
+    internal IReadOnlyList<TableRow> RowsOfSave { get; set; } = [];
+
     /// <summary>The rows that <see cref="PostgresCommit"/> inserts.</summary>
     internal IReadOnlyList<TableRow> RowsOfCommit { get; private set; } = [];
 
@@ -66,15 +69,19 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
             await context.SaveWithMessagesAsync(messages, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Saves for the last time. Where the commit can insert messages and replies, they wait for it.</summary>
+    /// <summary>Saves for the last time. On PostgreSQL, messages and replies bypass the change tracker.</summary>
     internal async Task PrepareCommitAsync(IReadOnlyList<ReplyRow> replies, CancellationToken cancellationToken)
     {
         // An error now ends the transaction, so nothing returns to a savepoint.
         using SavepointScope savepoints = new(context, isEnabled: false);
         if (PostgresCommit.IsPossible(context))
         {
+            if (CanJoinSave(replies))
+                (RowsOfSave, replies) = ([.. replies, .. TakeMessages()], []);
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-            RowsOfCommit = [.. replies, .. TakeMessages()];
+
+            // If the handler has changed nothing, there was no command that could take the rows.
+            (RowsOfCommit, RowsOfSave) = ([.. RowsOfSave, .. replies, .. TakeMessages()], []);
             return;
         }
 
@@ -82,6 +89,17 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
         await SaveAsync(cancellationToken).ConfigureAwait(false);
         foreach (ReplyRow reply in replies)
             context.Entry(reply).State = EntityState.Detached;
+    }
+
+    // Messages with a key must follow all changes, and a save can have several commands.
+    private bool CanJoinSave(IReadOnlyList<ReplyRow> replies)
+    {
+        lock (_messages)
+        {
+            return replies.Count + _messages.Count is > 0 and <= PostgresSave.MostRows
+                && _messages.TrueForAll(static message => message.Key is null)
+                && services.GetRequiredService<PostgresSave>().IsPossible(context);
+        }
     }
 
     /// <summary>Whether messages must be saved after the other changes, which costs another round trip.</summary>
