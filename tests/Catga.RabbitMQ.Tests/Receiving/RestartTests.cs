@@ -27,7 +27,8 @@ public sealed class RestartTests(TestBroker broker)
         await broker.RestartAsync();
         _ = await bank.Get<IMediator>().SendAsync(new Remind(8), TestContext.Current.CancellationToken);
 
-        await Eventually.HoldsAsync(() => bank.Get<Journal>().Lines.Length == 3, "both messages");
-        Assert.Equal(["7", "8", "failed"], bank.Get<Journal>().Lines.Order());
+        // If the broker has stopped between the copy for the retry and the acknowledgement, a notification arrives twice.
+        await Eventually.HoldsAsync(() => bank.Get<Journal>().Lines.Distinct().Count() == 3, "both messages");
+        Assert.Equal(["7", "8", "failed"], bank.Get<Journal>().Lines.Distinct().Order());
     }
 }
