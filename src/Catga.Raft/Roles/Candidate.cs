@@ -18,7 +18,7 @@ internal sealed class Candidate(NodeState node, bool byTransfer) : Role(node)
 
     public override Role Enter()
     {
-        _electionDeadline = Node.DrawElectionDeadline();
+        _electionDeadline = Node.DrawElectionDeadline(Node.Settings.ElectionTimeout);
         Node.EnterTerm(Node.DrawNextTerm(), votedFor: Node.Self);
         foreach (MemberId voter in Node.Configuration.Voters)
         {

@@ -33,7 +33,7 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
     {
         if (newTerm is { } term)
             Node.EnterTerm(term, votedFor: null);
-        _electionDeadline = Node.DrawElectionDeadline();
+        _electionDeadline = Node.DrawElectionDeadline(Node.Settings.ElectionTimeout);
         return this;
     }
 
@@ -106,7 +106,7 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
     private void Hear(MemberId leader)
     {
         Node.LeaderHeard(leader);
-        _electionDeadline = Node.DrawElectionDeadline();
+        _electionDeadline = Node.DrawElectionDeadline(Node.Promise);
         _reads.RefuseOverdue();
     }
 

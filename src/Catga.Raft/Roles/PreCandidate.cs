@@ -22,7 +22,7 @@ internal sealed class PreCandidate(NodeState node) : Role(node)
 
     public override Role Enter()
     {
-        _electionDeadline = Node.DrawElectionDeadline();
+        _electionDeadline = Node.DrawElectionDeadline(Node.Settings.ElectionTimeout);
         Node.SetLeader(null);
         _tally.Grant(Node.Self);
         foreach (MemberId voter in Node.Configuration.Voters)

@@ -133,11 +133,11 @@ internal sealed class NodeState
 
     public void Send(MemberId to, RaftMessage message) => Perform(new RaftEffect.Send(to, message));
 
-    /// <summary>Returns when this node starts an election: at most one timeout after its promise has ended.</summary>
-    public TimeSpan DrawElectionDeadline()
+    /// <summary>Returns when this node starts an election: not before its promise has ended.</summary>
+    public TimeSpan DrawElectionDeadline(TimeSpan wait)
     {
-        TimeSpan earliest = PromisedUntil - Settings.ElectionTimeout;
-        return (earliest > Now ? earliest : Now) + _jitter.Stretch(Settings.ElectionTimeout);
+        TimeSpan earliest = PromisedUntil - wait;
+        return (earliest > Now ? earliest : Now) + _jitter.Stretch(wait);
     }
 
     public Term DrawNextTerm() => _hasStartedWithLog && !HasCommitted && Settings.MaxTermStepAfterStart > 1

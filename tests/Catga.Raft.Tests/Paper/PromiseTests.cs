@@ -61,22 +61,6 @@ public sealed class PromiseTests
         Assert.Equal(RaftRole.Follower, _stage["a"].Role);
     }
 
-    [Theory]
-    [InlineData("b")]
-    [InlineData("c")]
-    public void A_follower_asks_for_votes_at_most_one_election_timeout_after_its_longest_promise(string follower)
-    {
-        DeliverHeartbeats(count: 3, Late);
-
-        _stage.Pass(LongestPromise - TimeSpan.FromMilliseconds(1));
-        _stage.Step(follower, new RaftInput.TimerElapsed(_stage.Now));
-        Assert.Equal(RaftRole.Follower, _stage[follower].Role);
-
-        _stage.Pass(Stage.ElectionTimeout + TimeSpan.FromMilliseconds(1));
-        _stage.Step(follower, new RaftInput.TimerElapsed(_stage.Now));
-        Assert.Equal(RaftRole.PreCandidate, _stage[follower].Role);
-    }
-
     [Fact]
     public void After_30_seconds_without_a_delay_a_promise_is_one_election_timeout_again()
     {
