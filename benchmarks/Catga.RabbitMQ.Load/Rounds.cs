@@ -4,7 +4,10 @@ using Catga.RabbitMQ.Load.Reporting;
 namespace Catga.RabbitMQ.Load;
 
 /// <summary>Measures the libraries in turns, each in a process and a database of its own.</summary>
-/// <remarks>The speed of a shared machine changes within a minute, so they take turns after each load.</remarks>
+/// <remarks>
+/// The speed of a shared machine changes within seconds, so they take turns after each load. Catga and the loop are so
+/// close that their comparison needs many rounds. The other libraries take part in every fifth one.
+/// </remarks>
 /// <param name="settings">What is measured.</param>
 /// <param name="postgres">The database server that all of them use.</param>
 /// <param name="broker">The address of the broker that all of them use.</param>
@@ -13,6 +16,8 @@ namespace Catga.RabbitMQ.Load;
 internal sealed class Rounds(
     LoadSettings settings, PostgresServer postgres, Uri broker, string[] arguments, TextWriter progress)
 {
+    private const int FullRoundInterval = 5;
+
     // After a load, its process still compiles, and the servers clean up.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(400);
 
@@ -36,12 +41,12 @@ internal sealed class Rounds(
                 await progress.WriteLineAsync($"round {round}");
                 foreach (int writers in settings.Writers.Append(0))
                 {
-                    foreach (LibraryProcess process in processes)
+                    foreach (LibraryProcess process in Choose(processes, round))
                     {
                         await Task.Delay(Pause, cancellationToken);
                         Measurement load = await process.MeasureAsync(writers, cancellationToken);
                         await progress.WriteLineAsync($"  {load.Library}, {writers} writers: {(int)load.Rate}/s");
-                        measurements.Add(load);
+                        measurements.Add(load with { Round = round });
                     }
                 }
             }
@@ -52,5 +57,13 @@ internal sealed class Rounds(
         {
             processes.ForEach(process => process.Dispose());
         }
+    }
+
+    /// <summary>Chooses the libraries of a round. The order changes, because a load can slow down the next.</summary>
+    private static IEnumerable<LibraryProcess> Choose(List<LibraryProcess> processes, int round)
+    {
+        IEnumerable<LibraryProcess> chosen =
+            processes.Where(process => process.Library is "loop" or "catga" || round % FullRoundInterval == 1);
+        return round % 2 == 0 ? chosen.Reverse() : chosen;
     }
 }

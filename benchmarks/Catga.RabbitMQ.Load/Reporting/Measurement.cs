@@ -5,6 +5,8 @@ internal sealed record Measurement
 {
     public string Library { get; init; } = "";
 
+    public int Round { get; init; }
+
     /// <summary>How many writers placed orders at the same time; zero when messages were received.</summary>
     public int Writers { get; init; }
 
