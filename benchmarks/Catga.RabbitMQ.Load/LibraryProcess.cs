@@ -17,6 +17,8 @@ internal sealed class LibraryProcess(string library, string[] arguments) : IDisp
         RedirectStandardOutput = true,
     })!;
 
+    public string Library => library;
+
     /// <summary>Runs one load. The first one waits for the warm-up.</summary>
     /// <param name="writers">How many writers place orders; zero to receive the messages of these orders.</param>
     /// <param name="cancellationToken">Cancelled when the run is interrupted.</param>
