@@ -8,7 +8,9 @@ namespace Catga.Forward.Load;
 /// <param name="WarmUp">Seconds of each load before, so that the JIT compiler is done. Default: 5.</param>
 /// <param name="Rounds">How often; the table has the medians. Default: 5.</param>
 /// <param name="InFlight">The loads. Default: 1 and 64 requests in flight.</param>
-internal sealed record LoadSettings(double Seconds, double WarmUp, int Rounds, IReadOnlyList<int> InFlight)
+/// <param name="OtherBuild">This program, built with other libraries, whose cluster is measured too.</param>
+internal sealed record LoadSettings(
+    double Seconds, double WarmUp, int Rounds, IReadOnlyList<int> InFlight, string? OtherBuild)
 {
     public static LoadSettings Read(string[] arguments)
     {
@@ -17,6 +19,7 @@ internal sealed record LoadSettings(double Seconds, double WarmUp, int Rounds, I
             double.Parse(given.GetValueOrDefault("seconds", "3"), CultureInfo.InvariantCulture),
             double.Parse(given.GetValueOrDefault("warm-up", "5"), CultureInfo.InvariantCulture),
             int.Parse(given.GetValueOrDefault("rounds", "5"), CultureInfo.InvariantCulture),
-            [.. given.GetValueOrDefault("in-flight", "1,64").Split(',').Select(int.Parse)]);
+            [.. given.GetValueOrDefault("in-flight", "1,64").Split(',').Select(int.Parse)],
+            given.GetValueOrDefault("other-build"));
     }
 }

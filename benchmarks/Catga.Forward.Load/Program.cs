@@ -15,9 +15,16 @@ LoadSettings settings = LoadSettings.Read(args);
 string folder = Directory.CreateTempSubdirectory("catga-forward-load-").FullName;
 try
 {
-    await using LoadedCluster cluster = await LoadedCluster.StartAsync(folder, CancellationToken.None);
-    IReadOnlyList<Measurement> rounds = await cluster.MeasureAsync(settings, CancellationToken.None);
-    LoadTable.Write(Console.Out, rounds);
+    await using LoadedCluster own =
+        await LoadedCluster.StartAsync(typeof(LoadedCluster).Assembly.Location, folder, CancellationToken.None);
+    await using LoadedCluster? other = settings.OtherBuild is { } program
+        ? await LoadedCluster.StartAsync(program, folder, CancellationToken.None)
+        : null;
+    ILookup<LoadedCluster, Measurement> rounds =
+        await Rounds.RunAsync(other is null ? [own] : [own, other], settings, CancellationToken.None);
+    LoadTable.Write(Console.Out, rounds[own]);
+    if (other is not null)
+        LoadTable.WriteComparison(Console.Out, rounds[own], rounds[other]);
 }
 finally
 {

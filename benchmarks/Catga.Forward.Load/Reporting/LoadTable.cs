@@ -32,6 +32,23 @@ internal static class LoadTable
             $"Forwarded writes, compared with writes that are posted to the leader: {string.Join(", ", shares)}");
     }
 
+    /// <summary>Divides the requests per second by those of another build in the same round.</summary>
+    public static void WriteComparison(TextWriter writer, IEnumerable<Measurement> own, IEnumerable<Measurement> other)
+    {
+        writer.WriteLine();
+        writer.WriteLine("| requests/s beside the other build | in flight | median ratio | lowest | highest |");
+        writer.WriteLine("|---|---:|---:|---:|---:|");
+        foreach (var load in own.Zip(other).GroupBy(pair => (pair.First.Target, pair.First.InFlight)))
+        {
+            double[] ratios =
+                [.. load.Select(pair => pair.First.WritesPerSecond / pair.Second.WritesPerSecond).Order()];
+            writer.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"| {Name(load.Key.Target)} | {load.Key.InFlight} | {ratios[ratios.Length / 2]:0.00} "
+                + $"| {ratios[0]:0.00} | {ratios[^1]:0.00} |"));
+        }
+    }
+
     private static string LineOf(Measurement each, Measurement bare) => string.Create(
         CultureInfo.InvariantCulture,
         $"| {Name(each.Target)} | {each.InFlight} | {each.P50.TotalMicroseconds:N0} µs "

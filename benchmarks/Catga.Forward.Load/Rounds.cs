@@ -1,0 +1,39 @@
+using Catga.Forward.Load.Loads;
+using Catga.Raft.Load.Reporting;
+
+namespace Catga.Forward.Load;
+
+/// <summary>Measures all targets and clusters in turns, so that other work of the machine slows all alike.</summary>
+internal static class Rounds
+{
+    /// <summary>Returns the measurements of each cluster.</summary>
+    public static async Task<ILookup<LoadedCluster, Measurement>> RunAsync(
+        IEnumerable<LoadedCluster> clusters, LoadSettings settings, CancellationToken cancellationToken)
+    {
+        (int InFlight, string Target, LoadedCluster Cluster)[] loads =
+        [
+            .. from inFlight in settings.InFlight
+            from target in LoadTargets.All
+            from cluster in clusters
+            select (inFlight, target, cluster),
+        ];
+        foreach ((int inFlight, string target, LoadedCluster cluster) in loads)
+            await cluster.MeasureAsync(target, inFlight, settings.WarmUp, cancellationToken);
+
+        List<(LoadedCluster Cluster, Measurement Load)> measured = [];
+        for (int round = 0; round < settings.Rounds; round++)
+        {
+            foreach ((int inFlight, string target, LoadedCluster cluster) in loads)
+            {
+                Measurement load = await cluster.MeasureAsync(target, inFlight, settings.Seconds, cancellationToken);
+                await Console.Error.WriteLineAsync(load.ToString());
+                measured.Add((cluster, load));
+            }
+
+            // The first load of one round is the last one of the next.
+            Array.Reverse(loads);
+        }
+
+        return measured.ToLookup(each => each.Cluster, each => each.Load);
+    }
+}
