@@ -9,6 +9,12 @@ namespace Catga.Cluster.Leadership;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterGate
 {
+    /// <summary>
+    /// The forwarder adds this key to the <see cref="Exception.Data"/> of what a handler on another node has thrown.
+    /// Such an exception reaches the caller as in one process.
+    /// </summary>
+    internal const string ThrownByHandler = "Catga.Cluster.ThrownByHandler";
+
     // The store can learn before the rest of this node that another one leads.
     private static readonly TimeSpan PauseAfterChange = TimeSpan.FromMilliseconds(5);
 
@@ -159,7 +165,7 @@ public sealed class ClusterGate
                 .ConfigureAwait(false);
         }
         catch (Exception failure)
-            when (!HandlerException.Is(failure)
+            when (!failure.Data.Contains(ThrownByHandler)
                 && (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested))
         {
             ClusterLog.ForwarderFailed(_logger, failure, typeof(TRequest).Name, context.CommandId, leaderEndpoint);

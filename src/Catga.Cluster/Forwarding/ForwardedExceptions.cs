@@ -27,7 +27,7 @@ internal sealed class ForwardedExceptions(
     public Exception? Read(string name, ReadOnlyMemory<byte> data)
     {
         Exception? exception = Array.Find(_types, each => each.Name == name)?.Read(data, _json);
-        exception?.Data[HandlerException.Mark] = true;
+        exception?.Data[ClusterGate.ThrownByHandler] = true;
         return exception;
     }
 }
