@@ -48,7 +48,7 @@ public sealed class SingletonIntervals(RestartedCluster shared)
                 .Order(),
         ];
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{starts.Length} tracker; from leadership to the task's start: median "
+            $"{starts.Length} leaderships; from leadership to the task's start: median "
             + $"{starts[starts.Length / 2].TotalMilliseconds:F1} ms, longest {starts[^1].TotalMilliseconds:F1} ms");
         Assert.True(intervals.Length > rounds * 3);
         Assert.All(

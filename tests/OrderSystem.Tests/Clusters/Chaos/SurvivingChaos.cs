@@ -51,10 +51,11 @@ public sealed class SurvivingChaos
         await chaos;
 
         OrderNode leader = await cluster.LeaderAsync();
-        int tracker = cluster.Probe.Intervals.Read()
+        int leaderships = cluster.Probe.Intervals.Read()
             .Where(line => line[0] == IntervalTask.Start).DistinctBy(line => line[2]).Count();
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"seed {_seed}; {misfortune}; {tracker} tracker\n{Describe(ordering)}; {counting.History.Count} operations on "
+            $"seed {_seed}; {misfortune}; {leaderships} leaderships\n"
+            + $"{Describe(ordering)}; {counting.History.Count} operations on "
             + $"counters\nall tries: {report}");
         IReadOnlyList<OrderReply> orders = await ShopAudit.CheckOrdersAsync(leader, ordering.Orders);
         await ShopAudit.CheckStatisticsAsync(leader, orders);
