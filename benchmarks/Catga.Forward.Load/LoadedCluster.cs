@@ -32,7 +32,8 @@ internal sealed class LoadedCluster : IAsyncDisposable
         }
     }
 
-    public static async Task<LoadedCluster> StartAsync(string program, string folder, CancellationToken cancellationToken)
+    public static async Task<LoadedCluster> StartAsync(
+        string program, string folder, CancellationToken cancellationToken)
     {
         LoadedCluster cluster = new(program, folder);
         await cluster.FindFollowerAsync(cancellationToken);
