@@ -72,10 +72,9 @@ internal sealed class BrokerSession
     /// <remarks>
     /// It waits for the confirm: if both sides close the channel at the same time, the client ends the connection.
     /// </remarks>
-    internal async Task PublishApartAsync(Publication publication, CancellationToken cancellationToken)
+    internal async Task PublishApartAsync(Publication publication)
     {
-        IChannel channel = await Connection.CreateChannelAsync(Publisher.Confirms, cancellationToken)
-            .ConfigureAwait(false);
+        IChannel channel = await Connection.CreateChannelAsync(Publisher.Confirms).ConfigureAwait(false);
         await using (channel.ConfigureAwait(false))
         {
             await channel.BasicPublishAsync(
@@ -83,8 +82,7 @@ internal sealed class BrokerSession
                 publication.RoutingKey,
                 mandatory: false,
                 publication.Properties,
-                publication.Body,
-                cancellationToken).ConfigureAwait(false);
+                publication.Body).ConfigureAwait(false);
         }
     }
 

@@ -99,13 +99,20 @@ internal sealed class FailedMessages(BrokerConnection connection, FailedQueue qu
         // Without a connection, each caller waits for itself, and learns the reason when it gives up.
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+
+        // A caller can leave while the broker holds up a message. The turn lasts until that message has moved.
+        return await UseTurnAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        async Task<T> UseTurnAsync()
         {
-            return await use(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            _ = _turn.Release();
+            try
+            {
+                return await use(cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                _ = _turn.Release();
+            }
         }
     }
 }

@@ -33,6 +33,7 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     /// Asks for a decision about each message, the oldest first. A message that fails again meanwhile returns to the
     /// queue, and stays there.
     /// </summary>
+    /// <remarks>It is cancelled only between two messages, so that none of them is left in two queues.</remarks>
     /// <returns>The number of messages that have left the queue.</returns>
     internal async Task<int> OfferAsync(
         Func<FailedDelivery, FailureDecision> decide, CancellationToken cancellationToken)
@@ -42,16 +43,16 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
         await UseAsync(
             async (session, channel) =>
             {
-                while (await channel.BasicGetAsync(queues.FailedQueue, autoAck: false, cancellationToken)
+                while (await channel.BasicGetAsync(queues.FailedQueue, autoAck: false, CancellationToken.None)
                     .ConfigureAwait(false) is { } taken)
                 {
                     FailedDelivery message = reader.Read(taken);
                     FailureDecision decision = seen.Add(message.Id) ? decide(message) : FailureDecision.Keep;
                     if (decision == FailureDecision.Stop)
                         break;
-                    if (await SettleAsync(session, channel, taken, message, decision, cancellationToken)
-                        .ConfigureAwait(false))
+                    if (await SettleAsync(session, channel, taken, message, decision).ConfigureAwait(false))
                         left++;
+                    cancellationToken.ThrowIfCancellationRequested();
                 }
 
                 await channel.BasicNackAsync(0, multiple: true, requeue: true, cancellationToken).ConfigureAwait(false);
@@ -75,12 +76,7 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     }
 
     private async Task<bool> SettleAsync(
-        BrokerSession session,
-        IChannel channel,
-        BasicGetResult taken,
-        FailedDelivery message,
-        FailureDecision decision,
-        CancellationToken cancellationToken)
+        BrokerSession session, IChannel channel, BasicGetResult taken, FailedDelivery message, FailureDecision decision)
     {
         if (decision == FailureDecision.Keep && taken.BasicProperties.ReadNumber(HeaderNames.Deliveries) < MostLooks)
             return false;
@@ -90,10 +86,10 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
             Publication copy = decision == FailureDecision.SendAgain
                 ? MessageCopy.CreateAgain(taken, queues.Queue)
                 : MessageCopy.CreateFresh(taken, queues.FailedQueue, message);
-            await session.PublishAsync(copy, requiresQueue: true, cancellationToken).ConfigureAwait(false);
+            await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
         }
 
-        await channel.BasicAckAsync(taken.DeliveryTag, multiple: false, cancellationToken).ConfigureAwait(false);
+        await channel.BasicAckAsync(taken.DeliveryTag, multiple: false).ConfigureAwait(false);
         return decision != FailureDecision.Keep;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
@@ -28,6 +29,7 @@ internal sealed class MessageConsumer(
 
     private readonly RabbitMqOptions _options = options.Value;
     private readonly KeyOrder _order = new();
+    private readonly ConcurrentDictionary<Task, bool> _moves = [];
     private Acknowledgements? _acknowledgements;
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
@@ -45,7 +47,11 @@ internal sealed class MessageConsumer(
             await ConsumeAsync(session, channel, acknowledgements, queue, cancellationToken).ConfigureAwait(false);
     }
 
-    public Task FlushAsync() => _acknowledgements?.Sent ?? Task.CompletedTask;
+    public async Task FlushAsync()
+    {
+        await Task.WhenAll(_moves.Keys).ConfigureAwait(false);
+        await (_acknowledgements?.Sent ?? Task.CompletedTask).ConfigureAwait(false);
+    }
 
     public Task CompleteAsync() => handling.CompleteAsync();
 
@@ -103,17 +109,19 @@ internal sealed class MessageConsumer(
     {
         if (session.Ended.IsCompleted)
             return; // The broker delivers the message again.
+        TaskCompletionSource? move = null;
         try
         {
             if (await handling.HandleAsync(arrival, cancellationToken).ConfigureAwait(false) is { } replacement)
             {
-                await session.PublishAsync(replacement.Copy, requiresQueue: true, cancellationToken)
+                // A stop waits for a move that has begun. Otherwise, the message would be in both queues.
+                move = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                _moves[move.Task] = true;
+                cancellationToken.ThrowIfCancellationRequested();
+                await session.PublishAsync(replacement.Copy, requiresQueue: true, CancellationToken.None)
                     .ConfigureAwait(false);
                 if (replacement.FinalError is { } error)
-                {
-                    await handling.ReportFailureAsync(session, arrival.Delivery, error, cancellationToken)
-                        .ConfigureAwait(false);
-                }
+                    await handling.ReportFailureAsync(session, arrival.Delivery, error).ConfigureAwait(false);
             }
 
             acknowledgements.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);
@@ -123,5 +131,8 @@ internal sealed class MessageConsumer(
             // The broker delivers the message again when the connection has ended.
             session.End(failure);
         }
+
+        if (move is not null && _moves.TryRemove(move.Task, out _))
+            move.SetResult();
     }
 }

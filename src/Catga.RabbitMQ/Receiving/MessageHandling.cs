@@ -81,15 +81,14 @@ internal sealed class MessageHandling(
     }
 
     /// <summary>Tells others that a message has failed for good, if they expect that and can be reached.</summary>
-    internal async Task ReportFailureAsync(
-        BrokerSession session, BasicDeliverEventArgs delivery, string error, CancellationToken cancellationToken)
+    internal async Task ReportFailureAsync(BrokerSession session, BasicDeliverEventArgs delivery, string error)
     {
         try
         {
             if (format.WriteFailure(delivery, error) is { } notice)
-                await session.PublishApartAsync(notice, cancellationToken).ConfigureAwait(false);
+                await session.PublishApartAsync(notice).ConfigureAwait(false);
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception failure)
         {
             // The sender has chosen the address and the names, so they can be anything.
             RabbitMqLog.FailureNotReported(logger, queues.FailedQueue, failure.Message);

@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Messaging;
+using Catga.RabbitMQ.Tests.Broker;
+using Catga.RabbitMQ.Tests.Sending;
+using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.RabbitMQ.Tests.Receiving;
+
+/// <summary>A message moves to another queue in two steps. In the end, it is either handled or failed, never both.</summary>
+public sealed class InterruptedMoveTests(TestBroker broker)
+{
+    private const int Messages = 200;
+    private const string Last = "last";
+
+    private readonly string _name = $"shop-{Guid.NewGuid():N}";
+    private readonly Door _door = new();
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_service_that_stops_leaves_each_failed_message_in_one_queue()
+    {
+        await using (TestService stopping = await StartAsync(parallelMessages: 16))
+        {
+            await SendAllAsync(stopping);
+            await _door.FirstRefusals.Task.InTimeAsync();
+        }
+
+        _door.IsOpen = true;
+        await using TestService next = await StartAsync(parallelMessages: 1);
+
+        Assert.Equal(Messages, await CountHandledAndFailedAsync(next));
+    }
+
+    [Fact]
+    public async Task An_operator_who_stops_waiting_leaves_each_failed_message_in_one_queue()
+    {
+        await using TestService shop = await StartAsync(parallelMessages: 1);
+        await SendAllAsync(shop);
+        IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
+        await Poll.UntilAsync("all messages have failed", async () => await failed.CountAsync(Cancelled) == Messages);
+        _door.IsOpen = true;
+
+        for (int attempt = 0; attempt < 10; attempt++)
+        {
+            using CancellationTokenSource patience = new();
+            int before = _door.Handled.Count;
+            Task sending = failed.SendAgainAsync(cancellationToken: patience.Token).AsTask();
+            await Eventually.HoldsAsync(() => sending.IsCompleted || _door.Handled.Count > before + 2, "three more");
+            await patience.CancelAsync();
+            await sending.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+
+        Assert.Equal(Messages, await CountHandledAndFailedAsync(shop));
+    }
+
+    private Task<TestService> StartAsync(int parallelMessages) => TestService.StartAsync(
+        broker,
+        bus =>
+        {
+            bus.RetryDelays = [];
+            bus.MaxParallelMessages = parallelMessages;
+        },
+        services => services.AddSingleton<IMessageReceiver>(_door),
+        _name);
+
+    private async Task SendAllAsync(TestService shop)
+    {
+        await Task.WhenAll(
+            Enumerable.Range(0, Messages).Select(key => shop.PublishAsync(new OrderPlaced(key, 1), $"{key}")));
+        _door.AllHaveCome.SetResult();
+    }
+
+    // The service handles one message after the other, so the last one shows that its queue is empty.
+    private async Task<int> CountHandledAndFailedAsync(TestService shop)
+    {
+        IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
+        await failed.CountAsync(Cancelled); // This waits for the callers before it.
+        await shop.PublishAsync(new OrderPlaced(0, 1), Last);
+        await Eventually.HoldsAsync(() => _door.Handled.Contains(Last), "the last message");
+        int count = 0;
+        await Poll.UntilAsync("no message is missing", async () =>
+            (count = _door.Handled.Count(key => key != Last) + await failed.CountAsync(Cancelled)) >= Messages);
+        return count;
+    }
+
+    private sealed class Door : IMessageReceiver
+    {
+        public volatile bool IsOpen;
+
+        private int _refusals;
+
+        public TaskCompletionSource AllHaveCome { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource FirstRefusals { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ConcurrentQueue<string?> Handled { get; } = [];
+
+        public IReadOnlyCollection<IncomingMessage> Messages { get; } = [new("shop.order-placed", typeof(OrderPlaced))];
+
+        public async ValueTask<CatgaResult<Unit>> ReceiveAsync(
+            MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
+        {
+            await AllHaveCome.Task.WaitAsync(cancellationToken);
+            if (IsOpen)
+            {
+                Handled.Enqueue(envelope.Key);
+                return Unit.Value;
+            }
+
+            if (Interlocked.Increment(ref _refusals) == 50)
+                FirstRefusals.SetResult();
+            return CatgaError.Unavailable("The door is locked.");
+        }
+    }
+}
