@@ -13,25 +13,16 @@ public sealed class Browser : IAsyncDisposable
     // The machine may be busy.
     private const int PatienceMilliseconds = 60_000;
 
+    private readonly Lazy<Task<IBrowser>> _browser;
     private IPlaywright? _playwright;
-    private IBrowser? _browser;
+
+    public Browser() => _browser = new(LaunchAsync);
 
     /// <summary>Opens an address in a new window, or skips the test if there is no browser.</summary>
     internal async Task<BrowserWindow> OpenAsync(Uri address)
     {
         Assert.SkipUnless(File.Exists(Chromium), "This test needs Chromium. Install it with eng/install-test-servers.");
-        Assertions.SetDefaultExpectTimeout(PatienceMilliseconds);
-        _playwright ??= await Playwright.CreateAsync();
-        _browser ??= await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
-        {
-            ExecutablePath = Chromium,
-            Args =
-            [
-                "--disable-gpu", "--disable-quic", "--disable-dev-shm-usage", "--no-first-run",
-                "--disable-background-networking", "--disable-component-update", "--disable-sync",
-            ],
-        });
-        IPage page = await _browser.NewPageAsync();
+        IPage page = await (await _browser.Value).NewPageAsync();
         page.SetDefaultTimeout(PatienceMilliseconds);
         BrowserWindow opened = new(page);
         await page.GotoAsync(address.AbsoluteUri);
@@ -40,8 +31,23 @@ public sealed class Browser : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_browser is not null)
-            await _browser.DisposeAsync();
+        if (_browser is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
+            await (await _browser.Value).DisposeAsync();
         _playwright?.Dispose();
+    }
+
+    private async Task<IBrowser> LaunchAsync()
+    {
+        Assertions.SetDefaultExpectTimeout(PatienceMilliseconds);
+        _playwright = await Playwright.CreateAsync();
+        return await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
+        {
+            ExecutablePath = Chromium,
+            Args =
+            [
+                "--disable-gpu", "--disable-quic", "--disable-dev-shm-usage", "--no-first-run",
+                "--disable-background-networking", "--disable-component-update", "--disable-sync",
+            ],
+        });
     }
 }
