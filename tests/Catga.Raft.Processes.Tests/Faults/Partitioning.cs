@@ -14,7 +14,7 @@ public sealed class Partitioning
             Assert.Skip(reason);
         await using NetworkLab lab = await NetworkLab.CreateAsync(nodes: 3);
         await using TestCluster cluster =
-            TestCluster.Create(lab.Endpoints, lab.Around, ("Secret", "the secret of this very test"));
+            TestCluster.Create(lab.Endpoints, lab, ("Secret", "the secret of this very test"));
         await cluster.StartAllAsync();
         History history = new();
         List<(TimeSpan SteppedDown, TimeSpan NewWrite)> rounds = [];

@@ -1,7 +1,9 @@
+using Catga.Raft.Processes.Tests.Networking;
+
 namespace Catga.Raft.Processes.Tests.Harness;
 
 /// <summary>A node of a test's cluster: its settings stay, its process comes and goes.</summary>
-internal sealed class ClusterNode(Uri endpoint, string folder, string[] around) : IAsyncDisposable
+internal sealed class ClusterNode(Uri endpoint, string folder, string[] around, NetworkLab? lab) : IAsyncDisposable
 {
     /// <summary>What is given to the node beside its addresses: names of the section Raft, and values.</summary>
     public Dictionary<string, string> Settings { get; } = new(StringComparer.Ordinal);
@@ -14,7 +16,7 @@ internal sealed class ClusterNode(Uri endpoint, string folder, string[] around) 
     /// <summary>The members of the first formation; a node that joins an existing cluster has none.</summary>
     public IReadOnlyList<Uri> Members { get; set; } = [];
 
-    public NodeClient Client { get; } = new(endpoint);
+    public NodeClient Client { get; } = new(endpoint, lab);
 
     public NodeProcess? Process { get; private set; }
 

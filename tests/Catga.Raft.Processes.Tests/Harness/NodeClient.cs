@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
+using Catga.Raft.Processes.Tests.Networking;
 using Catga.Raft.Processes.Tests.Oracle;
 
 namespace Catga.Raft.Processes.Tests.Harness;
@@ -17,8 +18,9 @@ internal sealed class NodeClient : IDisposable
 
     private readonly HttpClient _http;
 
-    public NodeClient(Uri endpoint) => _http = new HttpClient(new SocketsHttpHandler
+    public NodeClient(Uri endpoint, NetworkLab? lab = null) => _http = new HttpClient(new SocketsHttpHandler
     {
+        ConnectCallback = lab is null ? null : (_, token) => lab.ConnectAsync(IPAddress.Parse(endpoint.Host), token),
         ConnectTimeout = TimeSpan.FromSeconds(1),
         UseProxy = false,
     })

@@ -1,3 +1,5 @@
+using Catga.Raft.Processes.Tests.Networking;
+
 namespace Catga.Raft.Processes.Tests.Harness;
 
 /// <summary>Nodes that a test starts, hurts and asks.</summary>
@@ -22,7 +24,7 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <param name="settings">Settings of every node: names of the section Raft, and values.</param>
     public static async Task<TestCluster> StartAsync(params (string Name, string Value)[] settings)
     {
-        TestCluster cluster = Create([.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")], [], settings);
+        TestCluster cluster = Create([.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")], null, settings);
         try
         {
             await cluster.StartAllAsync();
@@ -37,15 +39,14 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Prepares nodes without starting them.</summary>
     /// <param name="endpoints">Where they will run.</param>
-    /// <param name="around">For each node, a command that becomes the node; may be empty.</param>
+    /// <param name="lab">Their networks; null to run them in the network of this machine.</param>
     /// <param name="settings">Settings of every node.</param>
-    public static TestCluster Create(
-        string[] endpoints, string[][] around, params (string Name, string Value)[] settings)
+    public static TestCluster Create(string[] endpoints, NetworkLab? lab, params (string Name, string Value)[] settings)
     {
         TestCluster cluster = new(
             Calm.Concat(settings).GroupBy(each => each.Name).ToDictionary(each => each.Key, each => each.Last().Value));
         for (int index = 0; index < endpoints.Length; index++)
-            cluster.AddNode(new Uri(endpoints[index]), around.ElementAtOrDefault(index) ?? []);
+            cluster.AddNode(new Uri(endpoints[index]), lab?.Around[index] ?? [], lab);
         foreach (ClusterNode node in cluster._nodes)
             node.Members = [.. cluster._nodes.Select(each => each.Endpoint)];
         return cluster;
@@ -54,7 +55,7 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Prepares one more node, which waits to be added to the cluster.</summary>
     public ClusterNode AddJoiner()
     {
-        ClusterNode node = AddNode(new Uri($"http://127.0.0.1:{FreePorts.Choose(1)[0]}"), []);
+        ClusterNode node = AddNode(new Uri($"http://127.0.0.1:{FreePorts.Choose(1)[0]}"), [], lab: null);
         node.Settings["JoinsExisting"] = "true";
         return node;
     }
@@ -116,9 +117,9 @@ internal sealed class TestCluster : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private ClusterNode AddNode(Uri endpoint, string[] around)
+    private ClusterNode AddNode(Uri endpoint, string[] around, NetworkLab? lab)
     {
-        ClusterNode node = new(endpoint, _folder, around);
+        ClusterNode node = new(endpoint, _folder, around, lab);
         foreach ((string name, string value) in _settings)
             node.Settings[name] = value;
         _nodes.Add(node);

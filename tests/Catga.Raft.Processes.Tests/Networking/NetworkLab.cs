@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.Win32.SafeHandles;
 
 namespace Catga.Raft.Processes.Tests.Networking;
 
@@ -9,16 +12,19 @@ namespace Catga.Raft.Processes.Tests.Networking;
 /// A network of its own for each node, all on one bridge: links can be cut without the nodes noticing anything but
 /// silence. Needs root, and is gone when it is disposed.
 /// </summary>
-internal sealed class NetworkLab : IAsyncDisposable
+/// <remarks>
+/// The bridge has a network of its own too. When an address of the machine comes or goes, Chromium gives up the pages
+/// that it is loading, also those of other tests.
+/// </remarks>
+internal sealed partial class NetworkLab : IAsyncDisposable
 {
     /// <summary>Where every node listens.</summary>
     public const int Port = 7000;
 
     private const string Table = "partition";
+    private const string Bridge = "br0";
 
-    // Interfaces have names of at most 15 characters.
-    private readonly string _name = $"ct{RandomNumberGenerator.GetHexString(4, lowercase: true)}";
-    private readonly int _net = RandomNumberGenerator.GetInt32(1, 250);
+    private readonly string _name = $"catga-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
     private readonly int[] _places;
 
     private NetworkLab(int nodes) => _places = [.. Enumerable.Range(1, nodes)];
@@ -27,7 +33,7 @@ internal sealed class NetworkLab : IAsyncDisposable
     public string[] Endpoints => [.. Each().Select(node => $"http://{AddressOf(node)}:{Port}")];
 
     /// <summary>Returns the address that a node has now.</summary>
-    public IPAddress AddressOf(int node) => new([10, 217, (byte)_net, (byte)_places[node]]);
+    public IPAddress AddressOf(int node) => new([10, 217, 0, (byte)_places[node]]);
 
     /// <summary>For each node, the command that enters its network.</summary>
     public string[][] Around => [.. Each().Select(node => new[] { "ip", "netns", "exec", NamespaceOf(node) })];
@@ -52,6 +58,24 @@ internal sealed class NetworkLab : IAsyncDisposable
         NetworkLab lab = new(nodes);
         await lab.BuildAsync();
         return lab;
+    }
+
+    /// <summary>Connects this process to a node.</summary>
+    public async ValueTask<Stream> ConnectAsync(IPAddress address, CancellationToken cancellationToken)
+    {
+        // A socket stays in the network of the thread that has created it. That thread serves nothing else.
+        Socket socket = await Task.Factory.StartNew(
+            CreateSocket, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            await socket.ConnectAsync(address, Port, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Cuts every link between a node and the other nodes. This test's own process reaches it still.</summary>
@@ -81,26 +105,37 @@ internal sealed class NetworkLab : IAsyncDisposable
     {
         foreach (int node in Each())
             await Command.TryAsync("ip", "netns", "delete", NamespaceOf(node));
-        await Command.TryAsync("ip", "link", "delete", _name);
+        await Command.TryAsync("ip", "netns", "delete", _name);
     }
 
     private async Task BuildAsync()
     {
-        await Command.RunAsync("ip", "link", "add", _name, "type", "bridge");
-        await Command.RunAsync("ip", "address", "add", $"10.217.{_net}.254/24", "dev", _name);
-        await Command.RunAsync("ip", "link", "set", _name, "up");
+        await Command.RunAsync("ip", "netns", "add", _name);
+        await AtTheBridgeAsync("link", "add", Bridge, "type", "bridge");
+        await AtTheBridgeAsync("address", "add", "10.217.0.254/24", "dev", Bridge);
+        await AtTheBridgeAsync("link", "set", Bridge, "up");
         foreach (int node in Each())
         {
-            string outer = $"{_name}-{node.ToString(CultureInfo.InvariantCulture)}";
+            string outer = $"node{node.ToString(CultureInfo.InvariantCulture)}";
             await Command.RunAsync("ip", "netns", "add", NamespaceOf(node));
-            await Command.RunAsync(
-                "ip", "link", "add", outer, "type", "veth", "peer", "name", "eth0", "netns", NamespaceOf(node));
-            await Command.RunAsync("ip", "link", "set", outer, "master", _name, "up");
+            await AtTheBridgeAsync(
+                "link", "add", outer, "type", "veth", "peer", "name", "eth0", "netns", NamespaceOf(node));
+            await AtTheBridgeAsync("link", "set", outer, "master", Bridge, "up");
             await InsideAsync(node, "ip", "address", "add", $"{AddressOf(node)}/24", "dev", "eth0");
             await InsideAsync(node, "ip", "link", "set", "eth0", "up");
             await InsideAsync(node, "ip", "link", "set", "lo", "up");
         }
     }
+
+    private Socket CreateSocket()
+    {
+        using SafeFileHandle network = File.OpenHandle($"/run/netns/{_name}");
+        return EnterNamespace(network, kind: 0) == 0
+            ? new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
+            : throw new InvalidOperationException($"Entering {_name}: error {Marshal.GetLastPInvokeError()}.");
+    }
+
+    private Task AtTheBridgeAsync(params string[] command) => Command.RunAsync("ip", ["-netns", _name, .. command]);
 
     private static string Chain(string hook, string rule) =>
         $"add chain ip {Table} {hook} {{ type filter hook {hook} priority 0; }}; "
@@ -113,4 +148,6 @@ internal sealed class NetworkLab : IAsyncDisposable
 
     private string NamespaceOf(int node) => $"{_name}-{node.ToString(CultureInfo.InvariantCulture)}";
 
+    [LibraryImport("libc", EntryPoint = "setns", SetLastError = true)]
+    private static partial int EnterNamespace(SafeFileHandle file, int kind);
 }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Catga.Raft.Processes.Tests.Networking;
 
 namespace OrderSystem.Tests.Clusters;
@@ -7,26 +5,11 @@ namespace OrderSystem.Tests.Clusters;
 /// <summary>A network of its own, in which a node has a name. The address behind the name can change.</summary>
 /// <param name="Name">The name, which all nodes of the cluster know.</param>
 /// <param name="Around">The command that enters the network.</param>
-/// <param name="FindAddress">Returns the current address.</param>
-internal sealed record NamedHost(string Name, IReadOnlyList<string> Around, Func<IPAddress> FindAddress)
-{
-    /// <summary>Connects this process, which does not know the name.</summary>
-    public async ValueTask<Stream> ConnectAsync(
-        SocketsHttpConnectionContext context, CancellationToken cancellationToken)
-    {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(FindAddress(), context.DnsEndPoint.Port, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-}
+/// <param name="ConnectAsync">Connects this process, which does not know the name, to the current address.</param>
+internal sealed record NamedHost(
+    string Name,
+    IReadOnlyList<string> Around,
+    Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> ConnectAsync);
 
 /// <summary>The names of the nodes of one cluster, in a file that only they see as <c>/etc/hosts</c>.</summary>
 internal sealed class HostNames
@@ -43,7 +26,7 @@ internal sealed class HostNames
     public NamedHost Find(int node) => new(
         NameOf(node),
         [.. _lab.Around[node], "/bin/sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", _file],
-        () => _lab.AddressOf(node));
+        (_, token) => _lab.ConnectAsync(_lab.AddressOf(node), token));
 
     public async Task MoveAsync(int node)
     {

@@ -28,7 +28,7 @@ internal sealed class OrderNode : IAsyncDisposable
         _host = host;
         _http = new HttpClient(new SocketsHttpHandler
         {
-            UseProxy = false, ConnectCallback = host is null ? null : host.ConnectAsync,
+            UseProxy = false, ConnectCallback = host?.ConnectAsync,
         })
         {
             BaseAddress = new Uri(Endpoint),
