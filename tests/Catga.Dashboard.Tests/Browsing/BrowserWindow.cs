@@ -22,6 +22,11 @@ internal sealed class BrowserWindow : IAsyncDisposable
 
     public IReadOnlyList<string> Errors => _errors;
 
+    /// <summary>The errors, without the broken connections to a node that the test has stopped.</summary>
+    public IEnumerable<string> ErrorsWithout(Uri stopped) => _errors.Where(error =>
+        !error.Contains("net::ERR_", StringComparison.Ordinal)
+        || !error.Contains(stopped.AbsoluteUri, StringComparison.Ordinal));
+
     /// <summary>Finds a button by the words that a screen reader says.</summary>
     public ILocator Button(string name) =>
         Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });

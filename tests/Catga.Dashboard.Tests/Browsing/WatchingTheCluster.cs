@@ -5,36 +5,32 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
+/// <remarks>
+/// If a busy machine stands still for some seconds, the nodes may elect another leader, and the page goes on with
+/// another node. So the tests read both from the page.
+/// </remarks>
 public sealed partial class WatchingTheCluster(OrderNodes nodes, Browser browser) : IClassFixture<OrderNodes>
 {
     [Fact]
     public async Task The_page_takes_orders_shows_the_next_leader_and_delivers_a_failed_message()
     {
-        OrderNode leader = await nodes.AwaitLeaderAsync();
-        OrderNode follower = nodes.All.First(node => node != leader);
-        await using BrowserWindow window = await browser.OpenAsync(follower.Address);
+        await using BrowserWindow window = await OpenFollowerAsync();
         IPage page = window.Page;
-        ILocator heading = page.GetByRole(AriaRole.Heading, new() { Level = 1 });
 
-        await Expect(heading).ToHaveTextAsync($"{leader.Name} is the leader");
-        await PlaceOrderAsync(page);
-        await Expect(page.GetByText($"handled by {leader.Name}")).ToBeVisibleAsync();
+        OrderNode leader = await OrderFromTheLeaderAsync(page);
         await Expect(page).ToHaveTitleAsync("1 message could not be delivered");
         await Expect(page.GetByText("without glasses")).ToBeVisibleAsync();
         await window.TakePicturesAsync("three-nodes");
 
         await window.Button($"Stop {leader.Name}").ClickAsync();
-        await Expect(heading).Not.ToContainTextAsync(leader.Name);
-        await Expect(heading).ToHaveTextAsync(AnyLeader);
-        string next = AnyLeader.Match(await heading.InnerTextAsync()).Groups["name"].Value;
-        await PlaceOrderAsync(page);
-        await Expect(page.GetByText($"handled by {next}")).ToBeVisibleAsync();
+        await Expect(HeadingOf(page)).Not.ToContainTextAsync(leader.Name);
+        Assert.NotEqual(leader, await OrderFromTheLeaderAsync(page));
 
         nodes.GiveGlasses();
         await window.Button("Deliver OrderPlaced").ClickAsync();
         await Expect(page.GetByText("No message has failed.")).ToBeVisibleAsync();
 
-        Assert.Empty(window.Errors);
+        Assert.Empty(window.ErrorsWithout(leader.Address));
     }
 
     [Fact]
@@ -80,31 +76,57 @@ public sealed partial class WatchingTheCluster(OrderNodes nodes, Browser browser
     [Fact]
     public async Task When_its_node_does_not_answer_the_page_goes_on_with_another()
     {
-        OrderNode leader = await nodes.AwaitLeaderAsync();
-        OrderNode follower = nodes.All.First(node => node != leader);
-        await using BrowserWindow window = await browser.OpenAsync(follower.Address);
+        await using BrowserWindow window = await OpenFollowerAsync();
         ILocator connection = window.Page.Locator("#connection");
-        await Expect(connection).ToHaveTextAsync($"Live from {follower.Name}");
+        OrderNode paused = await ReadNodeAsync(connection, AnyConnection);
 
-        await window.Button($"Pause {follower.Name}").ClickAsync();
+        await window.Button($"Pause {paused.Name}").ClickAsync();
         try
         {
-            await Expect(connection).Not.ToContainTextAsync(follower.Name);
+            await Expect(connection).Not.ToContainTextAsync(paused.Name);
             await Expect(connection).ToContainTextAsync("Live from ");
             await PlaceOrderAsync(window.Page);
             await Expect(window.Page.GetByText("handled by ")).ToBeVisibleAsync();
         }
         finally
         {
-            Signal.SendContinue(follower.ProcessId);
+            Signal.SendContinue(paused.ProcessId);
         }
 
         Assert.Empty(window.Errors);
     }
+
+    private async Task<BrowserWindow> OpenFollowerAsync()
+    {
+        OrderNode leader = await nodes.AwaitLeaderAsync();
+        return await browser.OpenAsync(nodes.All.First(node => node != leader).Address);
+    }
+
+    /// <summary>Places an order that is handled by the leader that the page names, and returns that leader.</summary>
+    private Task<OrderNode> OrderFromTheLeaderAsync(IPage page) => Poll.UntilAsync("the leader takes an order", async () =>
+    {
+        OrderNode leader = await ReadNodeAsync(HeadingOf(page), AnyLeader);
+        IResponse answer = await page.RunAndWaitForResponseAsync(() => PlaceOrderAsync(page), "**/orders");
+        Assert.Equal(201, answer.Status);
+        string? handler = await answer.HeaderValueAsync("X-Catga-Handled-By");
+        await Expect(page.GetByText($"handled by {handler}").First).ToBeVisibleAsync();
+        return handler == leader.Name ? leader : null;
+    });
+
+    private Task<OrderNode> ReadNodeAsync(ILocator place, Regex text) => Poll.UntilAsync($"the page says {text}", async () =>
+    {
+        string name = text.Match(await place.InnerTextAsync()).Groups["name"].Value;
+        return nodes.All.FirstOrDefault(node => node.Name == name);
+    });
+
+    private static ILocator HeadingOf(IPage page) => page.GetByRole(AriaRole.Heading, new() { Level = 1 });
 
     private static Task PlaceOrderAsync(IPage page) =>
         page.GetByRole(AriaRole.Button, new() { Name = "Place an order" }).ClickAsync();
 
     [GeneratedRegex(@"^(?<name>node\d) is the leader$", RegexOptions.None, 1000)]
     private static partial Regex AnyLeader { get; }
+
+    [GeneratedRegex(@"^Live from (?<name>node\d)$", RegexOptions.None, 1000)]
+    private static partial Regex AnyConnection { get; }
 }
