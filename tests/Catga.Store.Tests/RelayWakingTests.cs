@@ -82,6 +82,11 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     {
         WebApplication leader = await cluster.LeaderAsync();
         WatchedOutbox outbox = leader.Services.GetRequiredService<WatchedOutbox>();
+        StoreOutbox stored = leader.Services.GetRequiredService<StoreOutbox>();
+
+        // The relay seems to sleep also when it was woken and has not had the processor yet.
+        await Eventually.HoldsAsync(
+            () => stored.GetPendingAsync(1).AsTask().GetAwaiter().GetResult().Count == 0, "the end of the message");
         await Eventually.HoldsAsync(
             () => outbox.IsWaiting && cluster.Nodes.Select(EntriesOf).Distinct().Count() == 1,
             "the relay sleeps, and all nodes have applied the same");

@@ -58,9 +58,21 @@ public sealed class ObservedCluster : IAsyncLifetime
 
         // Other tests of this process are recorded too, so the request has a trace that the caller chooses.
         ActivityTraceId trace = ActivityTraceId.CreateRandom();
+        TaskCompletionSource handled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using ActivityListener ends = new()
+        {
+            ShouldListenTo = source => source.Name == "Catga",
+            ActivityStopped = activity =>
+            {
+                if (activity.TraceId == trace && activity.Kind == ActivityKind.Consumer)
+                    handled.TrySetResult();
+            },
+        };
+        ActivitySource.AddActivityListener(ends);
         using HttpClient client = new();
         client.DefaultRequestHeaders.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom()}-01");
         Assert.Equal("sold 1", await client.GetStringAsync($"{follower.Urls.First()}/buy").InTimeAsync());
+        await handled.Task.InTimeAsync();
         IOutboxStore outbox = leader.Services.GetRequiredService<IOutboxStore>();
         await Eventually.HoldsAsync(
             () => outbox.GetPendingAsync(1).AsTask().GetAwaiter().GetResult().Count == 0, "the end of the message");

@@ -24,7 +24,8 @@ public sealed partial class TelemetryTests(ObservedCluster cluster) : IClassFixt
                 $"{buy} Internal",
                 $"process {typeof(Bought).FullName} Consumer",
             ],
-            Path(cluster.Trace[^1]).Reverse().Select(each => $"{each.OperationName} {each.Kind}"));
+            Path(cluster.Trace.Last(each => each.Kind == ActivityKind.Consumer)).Reverse()
+                .Select(each => $"{each.OperationName} {each.Kind}"));
     }
 
     [Fact]
