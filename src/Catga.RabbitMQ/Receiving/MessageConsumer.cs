@@ -30,7 +30,7 @@ internal sealed class MessageConsumer(
     private readonly RabbitMqOptions _options = options.Value;
     private readonly KeyOrder _order = new();
     private readonly ConcurrentDictionary<Task, bool> _moves = [];
-    private Acknowledgements? _acknowledgements;
+    private Subscription? _subscription;
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
     {
@@ -41,21 +41,25 @@ internal sealed class MessageConsumer(
         await queues.DeclareAsync(session, channel, receiver.Messages, cancellationToken).ConfigureAwait(false);
         await channel.BasicQosAsync(prefetchSize: 0, Prefetch(), global: false, cancellationToken)
             .ConfigureAwait(false);
-        Acknowledgements acknowledgements = _acknowledgements =
+        Acknowledgements acknowledgements =
             new(channel, batchSize: int.Min(2 * _options.MaxParallelMessages, Prefetch() / 2), session.End);
-        foreach (string queue in queues.FindQueues(receiver.Messages))
-            await ConsumeAsync(session, channel, acknowledgements, queue, cancellationToken).ConfigureAwait(false);
+        _subscription = new(
+            channel,
+            acknowledgements,
+            queues.FindQueues(receiver.Messages).ToDictionary(
+                queue => queue, queue => CreateConsumer(session, channel, acknowledgements, queue, cancellationToken)));
+        await _subscription.ConsumeAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public async Task FlushAsync()
     {
         await Task.WhenAll(_moves.Keys).ConfigureAwait(false);
-        await (_acknowledgements?.Sent ?? Task.CompletedTask).ConfigureAwait(false);
+        await (_subscription?.FlushAsync() ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     public Task CompleteAsync() => handling.CompleteAsync();
 
-    private async Task ConsumeAsync(
+    private AsyncEventingBasicConsumer CreateConsumer(
         BrokerSession session,
         IChannel channel,
         Acknowledgements acknowledgements,
@@ -93,8 +97,7 @@ internal sealed class MessageConsumer(
                 $"The broker has stopped the deliveries from the queue '{queue}'. Somebody may have deleted it."));
             return Task.CompletedTask;
         };
-        await channel.BasicConsumeAsync(queue, autoAck: false, consumer, cancellationToken)
-            .ConfigureAwait(false);
+        return consumer;
     }
 
     private string? KeyOf(IReadOnlyBasicProperties properties) =>

@@ -19,18 +19,21 @@ public sealed class InterruptedMoveTests(TestBroker broker)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    /// <summary>On an overloaded machine, a stop can still leave a few messages in both queues.</summary>
-    [Fact(Explicit = true)]
-    public async Task A_service_that_stops_leaves_each_failed_message_in_one_queue()
+    /// <summary>Behind a slow first message, each of the others needs an acknowledgement of its own.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_service_that_stops_leaves_each_failed_message_in_one_queue(bool keepsOrder)
     {
-        await using (TestService stopping = await StartAsync(parallelMessages: 16))
+        await using (TestService stopping = await StartAsync(parallelMessages: Messages, keepsOrder))
         {
+            _door.HoldsFirst = true;
             await SendAllAsync(stopping);
             await _door.FirstRefusals.Task.InTimeAsync();
         }
 
         _door.IsOpen = true;
-        await using TestService next = await StartAsync(parallelMessages: 1);
+        await using TestService next = await StartAsync(parallelMessages: 1, keepsOrder);
 
         Assert.Equal(Messages, await CountHandledAndFailedAsync(next));
     }
@@ -58,10 +61,11 @@ public sealed class InterruptedMoveTests(TestBroker broker)
         Assert.Equal(Messages, await CountHandledAndFailedAsync(shop));
     }
 
-    private Task<TestService> StartAsync(int parallelMessages) => TestService.StartAsync(
+    private Task<TestService> StartAsync(int parallelMessages, bool keepsOrder = false) => TestService.StartAsync(
         broker,
         bus =>
         {
+            bus.KeepsOrder = keepsOrder;
             bus.RetryDelays = [];
             bus.MaxParallelMessages = parallelMessages;
         },
@@ -91,6 +95,7 @@ public sealed class InterruptedMoveTests(TestBroker broker)
     private sealed class Door : IMessageReceiver
     {
         public volatile bool IsOpen;
+        public volatile bool HoldsFirst;
 
         private int _refusals;
 
@@ -112,7 +117,9 @@ public sealed class InterruptedMoveTests(TestBroker broker)
                 return Unit.Value;
             }
 
-            if (Interlocked.Increment(ref _refusals) == 50)
+            if (HoldsFirst && envelope.Key == "0")
+                await Task.Delay(Timeout.Infinite, cancellationToken);
+            if (Interlocked.Increment(ref _refusals) == InterruptedMoveTests.Messages * 3 / 4)
                 FirstRefusals.SetResult();
             return CatgaError.Unavailable("The door is locked.");
         }
