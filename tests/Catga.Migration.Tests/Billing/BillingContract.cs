@@ -24,8 +24,6 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
 
     private protected static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    private protected TestBroker Broker => broker;
-
     private protected ShopService Shop => _shop!;
 
     private protected FailingBank Bank { get; } = new();
@@ -35,6 +33,8 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     /// <summary>Creates the queues of the service and its database, as they are before the move.</summary>
     public async ValueTask InitializeAsync()
     {
+        // The services of the test before may have stopped between an effect and its acknowledgement.
+        await DeleteQueuesAsync("order-placed", "pay-invoice", "billing", "order-event", "ship-order", "payment-failed");
         _shop = await ShopService.StartAsync(broker.Address);
         await StopAsync(await StartOldAsync());
     }
@@ -100,6 +100,14 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     private protected Task WaitForAsync(string line) =>
         Poll.UntilAsync($"The shop receives: {line}", () => Task.FromResult(Shop.Received.Contains(line)));
 
+    private protected async Task DeleteQueuesAsync(params string[] queues)
+    {
+        await using IConnection connection = await broker.ConnectAsync();
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        foreach (string queue in queues)
+            await channel.QueueDeleteAsync(queue, cancellationToken: Cancelled);
+    }
+
     private async Task<IHost> StartAsync(IHost replica)
     {
         _replicas.Add(replica);
@@ -139,10 +147,7 @@ public sealed class BillingAfterMassTransit(TestBroker broker) : BillingContract
     [Fact]
     public async Task The_shop_can_send_to_a_queue_that_the_new_service_has_declared()
     {
-        const string queue = "pay-invoice";
-        await using IConnection connection = await Broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        await channel.QueueDeleteAsync(queue, cancellationToken: Cancelled);
+        await DeleteQueuesAsync("pay-invoice");
         IHost billing = await StartNewAsync();
         await Poll.UntilAsync("The service is connected.", async () =>
             (await billing.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled)).Status

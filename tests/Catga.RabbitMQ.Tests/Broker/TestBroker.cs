@@ -5,7 +5,7 @@ using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Broker;
 
-/// <summary>The broker for all tests. Each test uses exchanges and queues with names of its own.</summary>
+/// <summary>The broker for all tests. Tests that run at the same time use exchanges and queues of their own.</summary>
 public sealed class TestBroker : IAsyncLifetime
 {
     /// <summary>The largest message that the broker accepts.</summary>

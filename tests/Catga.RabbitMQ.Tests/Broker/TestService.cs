@@ -42,6 +42,8 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
             bus.Exchange = name;
             bus.RetryDelays = [TimeSpan.Zero];
             configure?.Invoke(bus);
+            if (bus.UsesMassTransit)
+                SharedExchanges.Require();
         });
         builder.Services.AddHealthChecks().AddRabbitMqHealthCheck();
         IHost host = builder.Build();

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Catga.RabbitMQ.Tests.Interop;
 
 /// <summary>A service with Catga and a service with MassTransit exchange messages.</summary>
+[Collection(nameof(SharedExchanges))]
 public sealed class MassTransitTests(TestBroker broker)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

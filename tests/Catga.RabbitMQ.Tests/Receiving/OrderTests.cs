@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>Messages with the same key take effect in the order in which they were published.</summary>
+[Collection(nameof(SharedExchanges))]
 public sealed class OrderTests(TestBroker broker)
 {
     private static readonly TimeSpan[] Later = [TimeSpan.FromSeconds(1)];
@@ -61,9 +62,7 @@ public sealed class OrderTests(TestBroker broker)
     private Task<TestService> StartAsync(Bank bank, Action<RabbitMqOptions> configure, string? name = null) =>
         TestService.StartAsync(broker, configure, services => services.AddSingleton(bank), name);
 
-    // With MassTransit's format, the service also receives the messages of other tests.
-    private static string[] StepsOf(TestService shop) =>
-        [.. shop.Get<Journal>().Lines.Where(line => line.Length == "a1".Length)];
+    private static string[] StepsOf(TestService shop) => shop.Get<Journal>().Lines;
 
     private static async Task PublishAsync(TestService shop, params string[] steps)
     {

@@ -11,6 +11,7 @@ using RabbitMQ.Client;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>No message ends the connection, because all others would be delivered again with it.</summary>
+[Collection(nameof(SharedExchanges))]
 public sealed class PoisonedMessageTests(TestBroker broker)
 {
     private const string Id = "0199a0a0-0000-7000-8000-000000000007";
