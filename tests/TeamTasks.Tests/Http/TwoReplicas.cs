@@ -16,7 +16,14 @@ public sealed class TwoReplicas(SharedCluster shared) : HttpRules, IAsyncLifetim
         _follower = shared.Cluster.Nodes.First(node => node.IsRunning && node != leader);
     }
 
-    public ValueTask DisposeAsync() => default;
+    /// <summary>After a failure, shows the errors that the nodes have logged. A reply does not contain them.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (TestContext.Current.TestState?.Result != TestResult.Failed)
+            return;
+        foreach (TaskNode node in shared.Cluster.Nodes)
+            TestContext.Current.TestOutputHelper!.WriteLine($"{node.Address}: {await node.ReadErrorsAsync()}");
+    }
 }
 
 /// <summary>The tests of these classes run one after the other, with the same two replicas.</summary>

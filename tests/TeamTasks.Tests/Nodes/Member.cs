@@ -54,8 +54,8 @@ internal sealed class Member : IDisposable
 /// <summary>The answer to a request, without the id of its trace.</summary>
 internal sealed partial record Reply(HttpStatusCode Status, string Body)
 {
-    /// <summary>The id of the task in the body.</summary>
-    public Guid Id => JsonElement.Parse(Body).GetProperty("id").GetGuid();
+    /// <summary>The id of the task in the body. It is not public, because a refusal could then not be printed.</summary>
+    internal Guid Id => JsonElement.Parse(Body).GetProperty("id").GetGuid();
 
     public static async Task<Reply> ReadAsync(HttpResponseMessage response)
     {

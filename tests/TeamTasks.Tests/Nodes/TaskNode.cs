@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Catga.Raft.Processes.Tests.Harness;
 
 namespace TeamTasks.Tests.Nodes;
 
 /// <summary>A node of the application. Its settings stay the same when its process is killed and started again.</summary>
-internal sealed class TaskNode(
+internal sealed partial class TaskNode(
     int port, string log, IReadOnlyDictionary<string, string> settings, params string[] arguments) : IAsyncDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -24,6 +25,9 @@ internal sealed class TaskNode(
 
     /// <summary>The application, which is built into the folder of the tests.</summary>
     private static string Program => Path.Combine(AppContext.BaseDirectory, "TeamTasks");
+
+    [GeneratedRegex(@"^fail: .*\n(?: .*\n)*", RegexOptions.Multiline, 10_000)]
+    private static partial Regex Error { get; }
 
     /// <summary>Starts the process. It is not ready yet.</summary>
     public void Launch()
@@ -64,6 +68,10 @@ internal sealed class TaskNode(
             return null;
         }
     }
+
+    /// <summary>Returns the entries of the log that report errors.</summary>
+    public async Task<string> ReadErrorsAsync() =>
+        string.Concat(Error.Matches(await ReadLogAsync()).Select(entry => entry.Value));
 
     /// <summary>Ends the process immediately, as a power failure does.</summary>
     public async Task KillAsync()
