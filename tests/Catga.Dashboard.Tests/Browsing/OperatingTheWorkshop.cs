@@ -20,7 +20,10 @@ public sealed class OperatingTheWorkshop(Workshop workshop, Browser browser) : I
         await sender.SendAsync(new Weld(Succeeds: false), Cancelled);
 
         await using BrowserWindow window = await browser.OpenAsync(workshop.Page);
-        ILocator row = window.Page.Locator("#requests tr").Filter(new() { HasText = Workshop.Markup });
+
+        // The page also counts the requests of other tests in this process, and their errors contain the same text.
+        ILocator row = window.Page.Locator("#requests tr")
+            .Filter(new() { Has = window.Page.GetByTitle($"workshop.{Workshop.Markup}") });
 
         await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("3");
         await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("1");
