@@ -22,7 +22,7 @@ public sealed partial class WatchingTheCluster(OrderNodes nodes, Browser browser
         await Expect(page.GetByText("without glasses")).ToBeVisibleAsync();
         await window.TakePicturesAsync("three-nodes");
 
-        await window.Button($"Stop {leader.Name}").ClickAsync();
+        await BreakNodeAsync(window, $"Stop {leader.Name}");
         await Expect(HeadingOf(page)).Not.ToContainTextAsync(leader.Name);
         Assert.NotEqual(leader, await OrderFromTheLeaderAsync(page));
 
@@ -57,7 +57,7 @@ public sealed partial class WatchingTheCluster(OrderNodes nodes, Browser browser
         await window.Button("Place orders without pause").ClickAsync();
 
         foreach (OrderNode node in others)
-            await window.Button($"Stop {node.Name}").ClickAsync();
+            await BreakNodeAsync(window, $"Stop {node.Name}");
         await Expect(window.Page).ToHaveTitleAsync("The majority is lost: 2 of 3 nodes do not answer");
         await Expect(window.Page.Locator("#attention .down")).ToContainTextAsync(
             $"Start {others[0].Name} or {others[1].Name} again.");
@@ -80,7 +80,7 @@ public sealed partial class WatchingTheCluster(OrderNodes nodes, Browser browser
         ILocator connection = window.Page.Locator("#connection");
         OrderNode paused = await ReadNodeAsync(connection, AnyConnection);
 
-        await window.Button($"Pause {paused.Name}").ClickAsync();
+        await BreakNodeAsync(window, $"Pause {paused.Name}");
         try
         {
             await Expect(connection).Not.ToContainTextAsync(paused.Name);
@@ -117,6 +117,15 @@ public sealed partial class WatchingTheCluster(OrderNodes nodes, Browser browser
     {
         string name = text.Match(await place.InnerTextAsync()).Groups["name"].Value;
         return nodes.All.FirstOrDefault(node => node.Name == name);
+    });
+
+    /// <summary>Stops or pauses a node. The page refuses that while only one node answers in time.</summary>
+    private static Task BreakNodeAsync(BrowserWindow window, string button) => Poll.UntilAsync(button, async () =>
+    {
+        ILocator refusal = window.Page.GetByText("Start another node first.");
+        await Expect(refusal).ToBeHiddenAsync();
+        await window.Button(button).ClickAsync();
+        return !await refusal.IsVisibleAsync();
     });
 
     private static ILocator HeadingOf(IPage page) => page.GetByRole(AriaRole.Heading, new() { Level = 1 });
