@@ -6,8 +6,18 @@ const and = new Intl.ListFormat("en", { type: "conjunction" });
 const or = new Intl.ListFormat("en", { type: "disjunction" });
 
 // Shows the problems, the worst one first, and returns the title of the tab.
-export function showAttention(snapshot) {
-  const problems = [findClusterProblem(snapshot), ...findWorkProblems(snapshot)].filter(Boolean);
+export const showAttention = snapshot =>
+  showProblems([findClusterProblem(snapshot), ...findWorkProblems(snapshot)].filter(Boolean));
+
+// Says that the page gets no snapshots, and from when the last one is. Returns the title of the tab.
+export const showNoAnswer = lastAt => showProblems([{
+  text: "No node answers",
+  advice: "All nodes have stopped, or the network is interrupted."
+    + (lastAt ? ` The grey figures are from ${lastAt.toLocaleTimeString()}.` : ""),
+  isDown: true,
+}]);
+
+function showProblems(problems) {
   list(byId("attention"), problems, problem => problem.text.replace(/\d+/g, ""), createProblem, (row, problem) => {
     row.className = problem.isDown ? "down" : "";
     setText(row.querySelector("strong"), problem.text);

@@ -1,33 +1,87 @@
-// Receives the snapshots that one node sends every second. If that node fails, it goes on with the next one.
+// Receives the snapshots that one node sends every second. If that node fails, it goes on with any other one.
 import { byId, setText } from "./elements.js";
 
 const patience = 4000;
+const longestSearch = 2500;
+const usualTimeout = 15000;
 const folder = new URL(".", import.meta.url).pathname;
+const names = new Map();
+const sources = new Set();
 
 let origin = location.origin;
 let origins = [origin];
-let source;
-let silence;
+let nextSearch;
+let alarm;
 let telling;
 let show;
+let showLoss;
 
-export function connect(showSnapshot) {
-  show = showSnapshot;
-  open();
+// Calls the first function with each snapshot, and the second one when no node sends any.
+export function connect(onSnapshot, onLoss) {
+  [show, showLoss] = [onSnapshot, onLoss];
+  search();
 }
 
-function open() {
-  source = new EventSource(new URL(`${folder}events`, origin), { withCredentials: true });
+// Asks all nodes at once, because a paused node would hold up the search.
+function search() {
+  sources.forEach(close);
+  origins.forEach(open);
+  searchAfter(patience);
+}
+
+function open(address) {
+  const source = new EventSource(new URL(`${folder}events`, address), { withCredentials: true });
+  sources.add(source);
   source.onmessage = event => {
-    expectMore();
-    const snapshot = addAddress(JSON.parse(event.data));
-    origins = [...new Set([location.origin, ...snapshot.members.map(member => member.address)])];
-    setText(byId("connection"), `Live from ${snapshot.node}`);
-    byId("connection").className = "pill good";
-    show(snapshot);
+    [...sources].filter(other => other !== source).forEach(close);
+    origin = address;
+    receive(addNames(addAddress(JSON.parse(event.data))));
   };
-  source.onerror = connectToNext;
-  expectMore();
+  source.onerror = () => {
+    close(source);
+    if (sources.size > 0)
+      return;
+    markAsOld();
+    searchAfter(500);
+  };
+}
+
+function close(source) {
+  source.close();
+  sources.delete(source);
+}
+
+function receive(snapshot) {
+  searchAfter(patience); // A paused node keeps the connection open and sends nothing.
+  clearTimeout(alarm);
+  alarm = null;
+  origins = [...new Set([location.origin, ...snapshot.members.map(member => member.address)])];
+  showConnection(`Live from ${snapshot.node}`, "live");
+  show(snapshot);
+}
+
+function searchAfter(milliseconds) {
+  clearTimeout(nextSearch);
+  nextSearch = setTimeout(() => {
+    markAsOld();
+    search();
+  }, milliseconds);
+}
+
+function markAsOld() {
+  if (alarm)
+    return;
+  showConnection("Looking for another node …", "searching");
+  alarm = setTimeout(() => {
+    showConnection("Not connected", "lost");
+    showLoss();
+  }, longestSearch);
+}
+
+function showConnection(text, state) {
+  setText(byId("connection"), text);
+  byId("connection").className = `pill ${state === "live" ? "good" : "bad"}`;
+  document.body.dataset.connection = state;
 }
 
 // A node that runs alone without any settings does not know its address, so the page adds it.
@@ -42,32 +96,36 @@ function addAddress(snapshot) {
   return snapshot;
 }
 
-// A paused node keeps the connection open and sends nothing.
-function expectMore() {
-  clearTimeout(silence);
-  silence = setTimeout(connectToNext, patience);
+// A node that has just started knows only the addresses of the nodes that do not run. The page may know their names.
+function addNames(snapshot) {
+  for (const member of snapshot.members) {
+    if (member.name === member.address)
+      member.name = names.get(member.address) ?? member.name;
+    names.set(member.address, member.name);
+  }
+  return snapshot;
 }
 
-function connectToNext() {
-  clearTimeout(silence);
-  source.close();
-  setText(byId("connection"), "Looking for another node …");
-  byId("connection").className = "pill bad";
-  origin = origins[(origins.indexOf(origin) + 1) % origins.length];
-  setTimeout(open, 500);
-}
-
-// Sends a request to the node that the page is connected to, or to another address.
-export async function send(path, { method = "POST", body, address = origin } = {}) {
+// Sends a request to the node that the page is connected to, or to another address. It returns null if the node has
+// failed, or if the whole answer has not arrived within the timeout, which is in milliseconds.
+export async function send(path, { method = "POST", body, address = origin, headers, timeout } = {}) {
+  const limit = new AbortController();
+  const timer = timeout && setTimeout(() => limit.abort(), timeout);
   try {
-    return await fetch(new URL(path, address), {
+    const answer = await fetch(new URL(path, address), {
       method,
       credentials: "include",
-      headers: body ? { "Content-Type": "application/json" } : {},
+      signal: limit.signal,
+      headers: { ...body && { "Content-Type": "application/json" }, ...headers },
       body: body && JSON.stringify(body),
     });
+    if (timeout)
+      await answer.clone().arrayBuffer();
+    return answer;
   } catch {
-    return null; // The node has failed. The page is about to find another one.
+    return null;
+  } finally {
+    clearTimeout(timer);
   }
 }
 
@@ -79,12 +137,12 @@ export function tell(text) {
 }
 
 // Does what a button of the page says, and shows the result.
-export async function press(button, path, done) {
+export async function press(button, path, done, timeout = usualTimeout) {
   button.disabled = true;
-  const answer = await send(`${folder}${path}`);
+  const answer = await send(`${folder}${path}`, { timeout });
   tell(answer?.status === 204 ? done
     : answer?.ok ? "You are no longer logged in. Load the page again."
-    : await answer?.text() || "The node did not answer. Try again.");
+    : await answer?.text() || "The node did not answer. Look whether it was done, before you try again.");
   button.disabled = false;
 }
 
@@ -93,6 +151,6 @@ export const pageOf = address => new URL(folder.replace(/dashboard\/$/, ""), add
 
 // Reads a text of the page's own endpoints.
 export async function read(path) {
-  const answer = await send(`${folder}${path}`, { method: "GET" });
+  const answer = await send(`${folder}${path}`, { method: "GET", timeout: usualTimeout });
   return await answer?.text() ?? "The node did not answer. Try again.";
 }

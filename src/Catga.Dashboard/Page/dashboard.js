@@ -1,13 +1,14 @@
 // Shows each snapshot, and gives the panels of the application what they need.
-import { showAttention } from "./attention.js";
+import { showAttention, showNoAnswer } from "./attention.js";
 import { connect, send, tell } from "./connection.js";
 import { byId, element } from "./elements.js";
 import { showJobs } from "./jobs.js";
 import { showMessages } from "./messages.js";
-import { addNodeButton, showCluster } from "./nodes.js";
+import { addNodeButton, showCluster, showSilentCluster } from "./nodes.js";
 import { showRequests } from "./requests.js";
 
 const watchers = [];
+let shownAt;
 
 const dashboard = {
   element,
@@ -23,6 +24,7 @@ const dashboard = {
 };
 
 function show(snapshot) {
+  shownAt = new Date();
   const heading = showCluster(snapshot);
   document.title = showAttention(snapshot) ?? heading;
   showRequests(snapshot);
@@ -31,6 +33,17 @@ function show(snapshot) {
   watchers.forEach(watch => watch(snapshot));
 }
 
+function showLoss() {
+  showSilentCluster();
+  document.title = showNoAnswer(shownAt);
+}
+
+// A double click presses a button once. The panels of the application decide that for their own buttons.
+document.addEventListener("click", event => {
+  if (event.detail > 1 && event.target.closest("button") && !event.target.closest("#panels"))
+    event.stopPropagation();
+}, { capture: true });
+
 for (const panel of document.body.dataset.panels.split(" ").filter(Boolean))
   (await import(new URL(panel, location))).default(dashboard);
-connect(show);
+connect(show, showLoss);

@@ -8,6 +8,9 @@ const undelivered = {
 };
 const unhandled = { path: "received", repeat: "Send again", repeated: "was sent again.", never: "handled" };
 
+// Thousands of messages take their time, and the node stops working on them when the page gives up.
+const timeoutForAll = 10 * 60 * 1000;
+
 export function showMessages({ outbox, deadLetters, received }) {
   byId("messages").hidden = outbox === null && deadLetters === null;
   showFigures(outbox);
@@ -29,8 +32,9 @@ function showFigures(outbox) {
 }
 
 byId("deliver-all").onclick = event =>
-  press(event.target, "dead-letters/replay", "All of these messages will be delivered again.");
-byId("send-all").onclick = event => press(event.target, "received/replay", "All of these messages were sent again.");
+  press(event.target, "dead-letters/replay", "All of these messages will be delivered again.", timeoutForAll);
+byId("send-all").onclick = event =>
+  press(event.target, "received/replay", "All of these messages were sent again.", timeoutForAll);
 byId("discard-all").onclick = event =>
   confirm("Discard all received messages that have failed? They will never be handled.")
-    && press(event.target, "received/discard", "All of these messages were discarded.");
+    && press(event.target, "received/discard", "All of these messages were discarded.", timeoutForAll);

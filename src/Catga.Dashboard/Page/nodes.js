@@ -5,7 +5,8 @@ import { byId, count, duration, element, list, setText } from "./elements.js";
 const buttons = [];
 let latest;
 
-// Adds a button to each node. Normally, it can be pressed while the node answers.
+// Adds a button to each node. Normally, it can be pressed while the node answers. If the click returns a promise, all
+// buttons of the node wait for it.
 export const addNodeButton = (label, click, isUsable = member => member.role) =>
   buttons.push({ label, click, isUsable });
 
@@ -22,6 +23,13 @@ export function showCluster(snapshot) {
   return heading;
 }
 
+// Without a connection, the last roles are not true any more. The nodes stay, because their buttons may start them.
+export function showSilentCluster() {
+  if (latest)
+    showCluster({ ...latest, leader: null, members: latest.members.map(member => ({ ...member, role: null })) });
+  setText(byId("leader"), "The leader is not known");
+}
+
 function showSummary({ members, term, changes, leader }) {
   const answering = members.filter(member => member.role).length;
   const since = changes.at(-1);
@@ -34,12 +42,30 @@ function showSummary({ members, term, changes, leader }) {
 function createNode(member) {
   const own = buttons.map(({ label, click }) => element("button", {
     type: "button", ariaLabel: `${label} ${member.name}`,
-    onclick: () => click(latest.members.find(one => one.name === member.name)),
+    onclick: event => pressOnce(event.target.closest("li"), member.name, click),
   }, label));
   return element("li", {},
     element("div", { className: "top" }, element("a", { className: "name" }), element("span")),
     element("p", { className: "state" }),
     element("div", { className: "buttons" }, ...own));
+}
+
+async function pressOnce(card, name, click) {
+  const find = () => latest.members.find(member => member.name === name);
+  card.ariaBusy = "true";
+  showButtons(card, find());
+  try {
+    await click(find());
+  } finally {
+    card.ariaBusy = "false";
+    if (card.isConnected)
+      showButtons(card, find());
+  }
+}
+
+function showButtons(card, member) {
+  card.querySelectorAll("button").forEach((button, index) =>
+    button.disabled = card.ariaBusy === "true" || !buttons[index].isUsable(member));
 }
 
 function showNode(card, member) {
@@ -61,7 +87,7 @@ function showNode(card, member) {
   setText(card.querySelector(".state"), member.role
     ? [member.term !== latest.term && `Term ${member.term}`, lag, kind].filter(Boolean).join(" · ")
     : "It has stopped, or the network is interrupted");
-  card.querySelectorAll("button").forEach((button, index) => button.disabled = !buttons[index].isUsable(member));
+  showButtons(card, member);
 }
 
 function showChanges(changes) {
