@@ -43,6 +43,8 @@ stop_processes() {
     [[ -e $file ]] || continue
     pid=$(<"$file")
     kill -TERM "$pid" 2>/dev/null || true
+    # A paused process ends only when it goes on.
+    if [[ $(ps -o stat= -p "$pid" 2>/dev/null) == *T* ]]; then kill -CONT "$pid" 2>/dev/null || true; fi
   done
   for file in "$@"; do
     [[ -e $file ]] || continue

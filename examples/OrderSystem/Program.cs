@@ -11,6 +11,9 @@ using OrderSystem.Validation;
 // Validation runs before anything else, so an invalid request is not forwarded and uses up no idempotency key.
 [assembly: PipelineBehavior(typeof(ValidationBehavior<,>), Order = BehaviorOrder.Forward - 1)]
 
+if (await StoppedNode.TryRunAsync(args))
+    return ExitCode.Stopped;
+
 if (await OperatorCommands.TryRunAsync(args) is { } exitCode)
     return exitCode;
 

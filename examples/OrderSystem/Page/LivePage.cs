@@ -22,7 +22,7 @@ internal static class LivePage
             page.MapGet(panel, () => TypedResults.Stream(Open(panel), "text/javascript"));
         if (!hasFailures)
             return;
-        page.MapFailures();
+        page.MapFailures(app);
         page.MapGet("page/stored", async (string customer, IMediator mediator, CancellationToken cancellationToken) =>
             (await mediator.SendAsync(new CountOrders(customer), cancellationToken)).ToHttpResult());
     }

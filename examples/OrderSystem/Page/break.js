@@ -1,13 +1,12 @@
 // Adds a panel that places orders without pause, and compares those that were answered with those that are stored.
 export default function ({ addPanel, element, send, watch }) {
   const clients = 4;
-  const patience = 1000;
+  const leastPatience = 1000;
+  const mostPatience = 5000;
   const order = { items: [{ sku: "Tea", quantity: 1, unitPrice: 9.5 }] };
+  const wait = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));
   let nodes = [location.origin];
-  let customer;
-  let isRunning = false;
-  let answered = 0;
-  let longest = 0;
+  let shown; // The last run. Each press of "Place orders without pause" begins one, with a new customer.
 
   const figure = label => {
     const value = element("strong", {}, "0");
@@ -20,79 +19,86 @@ export default function ({ addPanel, element, send, watch }) {
   const hint = element("p", { className: "empty", ariaLive: "polite" },
     "Meanwhile, stop, pause and start nodes. No answered order gets lost, and none is placed twice. "
     + "Orders on their way can be stored already.");
-  addPanel("Try to break it", element("div", { className: "headline" }, answeredFigure, storedFigure, longestFigure),
-    element("div", { className: "buttons" }, button), hint).className = "large";
+  const headline = element("div", { className: "headline" }, answeredFigure, storedFigure, longestFigure);
+  addPanel("Try to break it", headline, element("div", { className: "buttons" }, button), hint)
+    .className = "large";
 
-  watch(({ members }) => nodes = members.filter(member => member.role).map(member => member.address));
+  watch(({ members }) => {
+    const answering = members.filter(member => member.role);
+    nodes = (answering.length > 0 ? answering : members).map(member => member.address);
+  });
 
-  function run(value) {
-    isRunning = value;
-    button.textContent = isRunning ? "Stop placing orders" : "Place orders without pause";
+  function stop(run) {
+    run.isPlacing = false;
+    if (run === shown)
+      button.textContent = "Place orders without pause";
   }
 
-  button.onclick = () => {
-    run(!isRunning);
-    if (!isRunning)
-      return;
-    customer = `visitor-${newId()}`;
-    answered = longest = 0;
-    compare(customer);
+  button.onclick = event => {
+    if (event.detail > 1)
+      return; // The second half of a double click would undo the first.
+    if (shown?.isPlacing)
+      return stop(shown);
+    button.textContent = "Stop placing orders";
+    headline.ariaBusy = "true";
+    shown = { customer: `visitor-${newId()}`, isPlacing: true, busyClients: clients, answered: 0, longest: 0 };
     for (let client = 0; client < clients; client++)
-      placeOrders(client);
+      placeOrders(shown, client);
+    compare(shown);
   };
 
-  async function placeOrders(client) {
-    const mine = customer;
-    for (let next = client; isRunning && customer === mine; next++) {
+  async function placeOrders(run, client) {
+    for (let next = client; run.isPlacing; next++) {
       const begun = performance.now();
-      const isPlaced = await placeOnce(next);
-      if (customer !== mine)
-        return;
-      answered += isPlaced;
-      longest = Math.max(longest, performance.now() - begun);
+      if (await placeOnce(run, next))
+        run.answered++;
+      run.longest = Math.max(run.longest, performance.now() - begun);
     }
+    run.busyClients--;
   }
 
   // Sends an order until a node answers. The key is the same each time, so the order is placed only once.
-  async function placeOnce(next) {
-    const key = newId();
-    while (true) {
-      try {
-        const answer = await fetch(new URL("/orders", nodes[next++ % nodes.length]), {
-          method: "POST",
-          credentials: "include",
-          signal: AbortSignal.timeout(patience),
-          headers: { "Content-Type": "application/json", "Idempotency-Key": key },
-          body: JSON.stringify({ ...order, customerId: customer }),
-        });
-        if (answer.ok)
-          return true;
-        if (answer.status < 500) {
-          hint.textContent = (await answer.json()).detail;
-          run(false);
-          return false;
-        }
-      } catch {
-        // The node has stopped, or it is paused.
+  async function placeOnce(run, next) {
+    const request = { body: { ...order, customerId: run.customer }, headers: { "Idempotency-Key": newId() } };
+    const begun = performance.now();
+    while (run === shown) {
+      // A paused node is left soon. If all nodes are slow, they get more and more time.
+      const timeout = Math.min(Math.max(leastPatience, (performance.now() - begun) / 2), mostPatience);
+      const answer = await send("/orders", { ...request, timeout, address: nodes[next++ % nodes.length] });
+      if (answer?.ok)
+        return true;
+      if (answer && answer.status < 500) {
+        hint.textContent = (await answer.json()).detail;
+        stop(run);
+        break;
       }
-      await new Promise(resolve => setTimeout(resolve, 50));
+      await wait(50);
+    }
+    return false;
+  }
+
+  // Only a count that was asked for after the last answer is final.
+  async function compare(run) {
+    while (run === shown) {
+      const [before, isFinal] = [run.answered, run.busyClients === 0];
+      const reply = await send(`/page/stored?customer=${run.customer}`, { method: "GET", timeout: mostPatience });
+      const stored = reply?.ok ? Number(await reply.text()) : null;
+      if (stored !== null && run === shown) {
+        show(run, before, stored);
+        headline.ariaBusy = String(!isFinal);
+        if (isFinal)
+          return;
+      }
+      await wait(300);
     }
   }
 
   // The orders are counted at some moment between the question and the reply. If both numbers were equal in between,
   // they are shown as equal.
-  async function compare(mine) {
-    while (customer === mine && (isRunning || answeredText.textContent !== storedText.textContent)) {
-      const before = answered;
-      const reply = await send(`/page/stored?customer=${mine}`, { method: "GET" });
-      if (reply?.ok) {
-        const stored = Number(await reply.text());
-        storedText.textContent = stored.toLocaleString("en");
-        answeredText.textContent = Math.min(Math.max(stored, before), answered).toLocaleString("en");
-      }
-      longestText.textContent = longest < 1000 ? `${Math.round(longest)} ms` : `${(longest / 1000).toFixed(1)} s`;
-      await new Promise(resolve => setTimeout(resolve, 300));
-    }
+  function show({ answered, longest }, before, stored) {
+    storedText.textContent = stored.toLocaleString("en");
+    answeredText.textContent = Math.min(Math.max(stored, before), answered).toLocaleString("en");
+    longestText.textContent = longest < 1000 ? `${Math.round(longest)} ms` : `${(longest / 1000).toFixed(1)} s`;
   }
 
   function newId() {

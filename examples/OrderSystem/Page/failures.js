@@ -1,19 +1,65 @@
 // Adds buttons to each node, so that you can watch what the cluster does when nodes fail and return.
 export default function ({ addNodeButton, send, tell, watch }) {
-  let running = 0;
-  watch(({ members }) => running = members.filter(member => member.role).length);
+  const timeout = 5000;
+  const longestStart = 60000;
 
-  const fail = (path, effect) => async node => {
-    if (running < 2)
-      return tell("Start another node first. This is the last one.");
-    const answer = await send(path, { address: node.address });
-    tell(`${node.name} ${answer?.ok ? effect : "did not answer."}`);
-  };
+  // The snapshots need some seconds to show that a node has failed. Meanwhile, the buttons rely on what they have done.
+  const lag = 5000;
+  const failedAt = new Map();
+  const runs = node => node.role && !(Date.now() - failedAt.get(node.address) < lag);
 
-  addNodeButton("Stop", fail("/page/stop", "has stopped."));
-  addNodeButton("Pause", fail("/page/pause", "does nothing for 10 seconds."));
-  addNodeButton("Start", async node => {
-    const answer = await send(`/page/start?node=${encodeURIComponent(node.name)}`);
-    tell(answer?.ok ? `${node.name} starts.` : `${node.name} cannot be started here.`);
-  }, member => !member.role);
+  let members = [];
+  watch(snapshot => members = snapshot.members);
+
+  addNodeButton("Stop", node => fail(node, "stop", () => "has stopped."), runs);
+  addNodeButton("Pause", node => fail(node, "pause", state => `does nothing for ${state.pauseSeconds} seconds.`), runs);
+  addNodeButton("Start", start, node => !runs(node));
+
+  async function fail(node, action, describe) {
+    const state = await readState(node);
+    if (!state)
+      return tell(`${node.name} does not answer, so nothing was done.`);
+    if (state.isStopped)
+      return tell(`${node.name} is stopped already.`);
+    const answer = await act(node, state, action);
+    if (!answer?.ok)
+      return tell(`${node.name} ${answer ? "was just stopped or paused by somebody else." : "did not answer."}`);
+    failedAt.set(node.address, Date.now());
+    tell(`${node.name} ${describe(state)}`);
+  }
+
+  // A stopped node starts itself. A paused one needs another node, or the end of its pause.
+  async function start(node) {
+    tell(`${node.name} starts …`);
+    for (const end = Date.now() + longestStart; Date.now() < end;) {
+      await wake(node);
+      const state = await readState(node);
+      if (state?.isStopped) {
+        await act(node, state, "start");
+      } else if (state) {
+        failedAt.delete(node.address);
+        return tell(`${node.name} runs.`);
+      }
+      await new Promise(resolve => setTimeout(resolve, 200));
+    }
+    tell(`${node.name} does not start. Its log may say why.`);
+  }
+
+  async function wake(node) {
+    for (const other of members.filter(member => member.address !== node.address && runs(member))) {
+      const state = await readState(other);
+      if (state && !state.isStopped && (await act(other, state, "start", { node: node.name }))?.ok)
+        return;
+    }
+  }
+
+  async function readState({ address }) {
+    const answer = await send("/page/state", { method: "GET", address, timeout });
+    return answer?.ok ? answer.json() : null;
+  }
+
+  // With the turn, the node refuses a request that has waited for the end of a pause.
+  function act({ address }, { turn }, action, query) {
+    return send(`/page/${action}?${new URLSearchParams({ ...query, turn })}`, { address, timeout });
+  }
 }

@@ -9,12 +9,14 @@ export default function ({ addPanel, element, send }) {
 
   const form = element("form", {},
     element("label", {}, "Customer", customer), element("label", {}, "Article", article), button);
+  button.onclick = event => event.detail < 2; // A double click places one order.
   form.onsubmit = async event => {
     event.preventDefault();
     button.disabled = true;
     const [sku, price] = [article.selectedOptions[0].text.split(",")[0], Number(article.value)];
     const answer = await send("/orders", {
       body: { customerId: customer.value, items: [{ sku, quantity: 1, unitPrice: price }] },
+      timeout: 15000,
     });
     button.disabled = false;
     orders.prepend(await describe(answer, `${sku} for ${customer.value}`));
@@ -24,8 +26,11 @@ export default function ({ addPanel, element, send }) {
   async function describe(answer, order) {
     if (answer?.ok)
       return element("li", {}, order, element("span", {}, `handled by ${answer.headers.get("X-Catga-Handled-By")}`));
-    const reason = answer === null ? "The node did not answer. Try again." : (await answer.json()).detail;
-    return element("li", {}, `${order} was not placed`, element("span", {}, reason));
+    if (answer === null)
+      return element("li", {}, `${order} may or may not be placed`, element("span", {}, "The node did not answer."));
+    const { code, detail } = await answer.json();
+    const outcome = code === "catga.outcome_unknown" ? "may or may not be placed" : "was not placed";
+    return element("li", {}, `${order} ${outcome}`, element("span", {}, detail));
   }
 
   addPanel("Place an order", form, orders);

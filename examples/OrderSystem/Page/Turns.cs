@@ -1,0 +1,60 @@
+using System.ComponentModel;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace OrderSystem.Page;
+
+/// <summary>Lets a node do what one button says at a time, and never what a button has said long ago.</summary>
+/// <remarks>
+/// A request to a paused node waits in its socket, and would take effect after the pause. So the page first reads the
+/// node's turn, and sends it with the request. Each stop, pause and start ends the turn.
+/// </remarks>
+internal sealed class Turns
+{
+    private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private volatile string _turn = $"{Guid.NewGuid():N}";
+    private volatile Task _action = Task.CompletedTask;
+
+    /// <summary>Returns the turn, as soon as the last action is over.</summary>
+    public async Task<string> ReadAsync()
+    {
+        await _action.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _turn;
+    }
+
+    /// <summary>Whether a request may have an effect now. One without a turn is meant for any turn.</summary>
+    public bool IsNow(string? turn) => _action.IsCompleted && (turn is null || turn == _turn);
+
+    /// <summary>Answers with 202 and then runs the action, or with 409 if it is not the request's turn.</summary>
+    public IResult Take(string? turn, HttpContext context, Action action)
+    {
+        lock (_lock)
+        {
+            if (!IsNow(turn))
+                return Results.Conflict();
+
+            // The action would cut off the answer, which has left when its connection is closed.
+            context.Response.Headers.Connection = "close";
+            _action = RunAsync(
+                action, context.Features.Get<IConnectionLifetimeFeature>()?.ConnectionClosed ?? CancellationToken.None);
+            return Results.Accepted();
+        }
+    }
+
+    private async Task RunAsync(Action action, CancellationToken answered)
+    {
+        await Task.Delay(LongestAnswer, answered)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        try
+        {
+            action();
+        }
+        catch (Win32Exception failure)
+        {
+            await Console.Error.WriteLineAsync($"The button did nothing: {failure.Message}");
+        }
+
+        _turn = $"{Guid.NewGuid():N}";
+    }
+}
