@@ -1,3 +1,4 @@
+using Catga.Dashboard.Tests.Endpoints;
 using Catga.Outbox;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
@@ -5,11 +6,19 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-public sealed class OperatingTheWorkshop(Workshop workshop, Browser browser) : IClassFixture<Workshop>
+[Collection(DashboardApplication.Collection)]
+[Trait("Kind", "RealTime")]
+public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
 {
+    private readonly Workshop _workshop = new();
+
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    private IServiceProvider Services => workshop.Application.Services;
+    private IServiceProvider Services => _workshop.Application.Services;
+
+    public ValueTask InitializeAsync() => _workshop.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _workshop.DisposeAsync();
 
     [Fact]
     public async Task The_page_shows_commands_that_were_sent_before_it_was_opened_and_their_errors_as_text()
@@ -19,11 +28,8 @@ public sealed class OperatingTheWorkshop(Workshop workshop, Browser browser) : I
         await sender.SendAsync(new Weld(Succeeds: true), Cancelled);
         await sender.SendAsync(new Weld(Succeeds: false), Cancelled);
 
-        await using BrowserWindow window = await browser.OpenAsync(workshop.Page);
-
-        // The page also counts the requests of other tests in this process, and their errors contain the same text.
-        ILocator row = window.Page.Locator("#requests tr")
-            .Filter(new() { Has = window.Page.GetByTitle($"workshop.{Workshop.Markup}") });
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
+        ILocator row = window.Page.Locator("#requests tr");
 
         await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("3");
         await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("1");
@@ -36,7 +42,7 @@ public sealed class OperatingTheWorkshop(Workshop workshop, Browser browser) : I
     [Fact]
     public async Task An_operator_pauses_a_job_and_runs_it_now()
     {
-        await using BrowserWindow window = await browser.OpenAsync(workshop.Page);
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
         ILocator job = window.Page.Locator("#jobs-rows tr").Filter(new() { HasText = nameof(SweepFloor) });
         await Expect(job.Locator("[data-label='Next run']")).ToContainTextAsync("in ");
 
@@ -47,15 +53,60 @@ public sealed class OperatingTheWorkshop(Workshop workshop, Browser browser) : I
         await window.Button("Resume SweepFloor").ClickAsync();
         await Expect(job.Locator("[data-label='Next run']")).ToContainTextAsync("in ");
 
-        Assert.Equal(1, workshop.Repairs.Sweeps);
+        Assert.Equal(1, _workshop.Repairs.Sweeps);
         Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task A_slow_double_click_does_not_undo_itself()
+    {
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
+        await window.Button("Pause SweepFloor").ClickAsync();
+        ILocator resume = window.Button("Resume SweepFloor");
+        await Expect(resume).ToBeEnabledAsync();
+
+        bool isAtWork = await resume.EvaluateAsync<bool>("""
+            button => {
+              button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 }));
+              return button.disabled;
+            }
+            """);
+
+        Assert.False(isAtWork);
+    }
+
+    [Fact]
+    public async Task A_button_whose_node_does_not_answer_says_so_and_can_be_pressed_again()
+    {
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
+        await window.Page.Clock.InstallAsync();
+        await window.Page.RouteAsync("**/jobs/run?*", _ => { });
+        await window.Button("Run SweepFloor now").ClickAsync();
+
+        await window.Page.Clock.FastForwardAsync("00:15");
+
+        await Expect(window.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("The node did not answer.");
+        await Expect(window.Button("Run SweepFloor now")).ToBeEnabledAsync();
+    }
+
+    [Fact]
+    public async Task A_node_that_falls_silent_gets_a_red_banner()
+    {
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
+        await window.Page.Clock.InstallAsync();
+        await window.Page.RouteAsync("**/events", _ => { });
+        await window.Page.RunAndWaitForRequestAsync(() => window.Page.ReloadAsync(), "**/events");
+
+        await window.Page.Clock.RunForAsync("00:07");
+
+        await Expect(window.Page.Locator("#attention .down")).ToContainTextAsync("No node answers");
     }
 
     [Fact]
     public async Task An_operator_reads_why_a_message_has_failed_and_delivers_or_discards_it()
     {
         await EnqueueAsync("lathe", "drill", "saw");
-        await using BrowserWindow window = await browser.OpenAsync(workshop.Page);
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
         await Expect(window.Page).ToHaveTitleAsync("3 messages could not be delivered");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "3 messages could not be delivered" }).ClickAsync();
         ILocator drill = window.Page.Locator("#dead-letters tr").Filter(new() { HasText = "The drill is still broken." });
@@ -67,7 +118,7 @@ public sealed class OperatingTheWorkshop(Workshop workshop, Browser browser) : I
         window.Page.Dialog += (_, dialog) => dialog.AcceptAsync();
         await drill.GetByRole(AriaRole.Button, new() { Name = "Discard part-broken.v1" }).ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("2 messages could not be delivered");
-        workshop.Repairs.AreDone = true;
+        _workshop.Repairs.AreDone = true;
         await window.Button("Deliver all").ClickAsync();
 
         await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();

@@ -21,15 +21,9 @@ internal sealed class OrderNode(string name, int port, string log, IReadOnlyDict
 
     public int ProcessId => _process!.Id;
 
-    /// <summary>Starts the node, also if the page has stopped or paused it. It is not ready yet.</summary>
+    /// <summary>Starts the node. It is not ready yet.</summary>
     public void Launch()
     {
-        if (IsRunning)
-        {
-            Signal.SendContinue(ProcessId);
-            return;
-        }
-
         // The list of the test's assemblies lets the node load this one, which contains the bookkeeper.
         string folder = AppContext.BaseDirectory;
         ProcessStartInfo start = new("/bin/sh",
@@ -42,7 +36,6 @@ internal sealed class OrderNode(string name, int port, string log, IReadOnlyDict
         ]);
         foreach ((string setting, string value) in settings)
             start.Environment[setting] = value;
-        _process?.Dispose();
         _process = Process.Start(start)!;
     }
 
@@ -53,15 +46,42 @@ internal sealed class OrderNode(string name, int port, string log, IReadOnlyDict
             throw new InvalidOperationException($"{name} has ended: {await File.ReadAllTextAsync(log)}");
         try
         {
-            JsonElement cluster = await _http.GetFromJsonAsync<JsonElement>(
-                new Uri(Address, "/cluster"), TestContext.Current.CancellationToken);
-            return cluster.GetProperty("leader").GetString();
+            return (await GetAsync("/cluster")).GetProperty("leader").GetString();
         }
         catch (HttpRequestException)
         {
             return null;
         }
     }
+
+    /// <summary>Waits until the node is frozen, and returns the ids of the processes that it has started.</summary>
+    public string[] AwaitPause()
+    {
+        Standstill.Await(ProcessId);
+        return
+        [
+            .. Directory.GetDirectories($"/proc/{ProcessId}/task").SelectMany(thread =>
+                File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+        ];
+    }
+
+    /// <summary>Reads JSON from the node.</summary>
+    public Task<JsonElement> GetAsync(string path) =>
+        _http.GetFromJsonAsync<JsonElement>(new Uri(Address, path), TestContext.Current.CancellationToken);
+
+    /// <summary>Sends a request without a body, as a page from that origin does, or as a program.</summary>
+    public async Task<HttpStatusCode> PostAsync(string path, string? origin = null)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, new Uri(Address, path));
+        if (origin is not null)
+            request.Headers.Add("Origin", origin);
+        using HttpResponseMessage answer = await _http.SendAsync(request, TestContext.Current.CancellationToken);
+        return answer.StatusCode;
+    }
+
+    /// <summary>Waits until the node answers, and says that it is stopped or that it runs.</summary>
+    public Task AwaitStateAsync(bool isStopped) => Poll.UntilAsync($"{name} is stopped: {isStopped}", async () =>
+        await NodeState.FindAsync(Address) is { } state && state.IsStopped == isStopped);
 
     /// <summary>Places an order that costs one piece of an article.</summary>
     public async Task OrderAsync(decimal price)
@@ -71,14 +91,6 @@ internal sealed class OrderNode(string name, int port, string log, IReadOnlyDict
             new { customerId = "Ben", items = new[] { new { sku = "Cup", quantity = 1, unitPrice = price } } },
             TestContext.Current.CancellationToken);
         answer.EnsureSuccessStatusCode();
-    }
-
-    /// <summary>Sends a command that the leader refuses.</summary>
-    public async Task PayForUnknownOrderAsync()
-    {
-        using HttpResponseMessage answer = await _http.PostAsync(
-            new Uri(Address, "/orders/unknown/pay"), content: null, TestContext.Current.CancellationToken);
-        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
     }
 
     public async ValueTask DisposeAsync()

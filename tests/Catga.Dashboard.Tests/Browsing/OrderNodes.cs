@@ -2,45 +2,61 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-/// <summary>Three nodes of the order system, which the tests share. One message could not be delivered.</summary>
-public sealed class OrderNodes : IAsyncLifetime
+/// <summary>Nodes of the order system that belong to one test.</summary>
+internal sealed class OrderNodes : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-dashboard-").FullName;
 
-    internal IReadOnlyList<OrderNode> All { get; private set; } = [];
-
-    public async ValueTask InitializeAsync()
+    private OrderNodes(int count)
     {
-        IReadOnlyList<int> ports = FreePorts.Choose(3);
-        All = [.. ports.Select((port, index) => Create($"node{index + 1}", port, ports))];
-        await AwaitLeaderAsync();
-        await All[0].OrderAsync(Bookkeeper.Unreadable);
+        IReadOnlyList<int> ports = FreePorts.Choose(count);
+        All = [.. ports.Select((port, index) => Create($"node{index}", port, ports))];
+    }
+
+    public IReadOnlyList<OrderNode> All { get; }
+
+    public OrderNode this[int index] => All[index];
+
+    /// <summary>Starts the nodes, and waits until all of them know the leader.</summary>
+    public static async Task<OrderNodes> StartAsync(int count = 3)
+    {
+        OrderNodes nodes = new(count);
+        try
+        {
+            await nodes.AwaitLeaderAsync();
+            return nodes;
+        }
+        catch
+        {
+            await nodes.DisposeAsync();
+            throw;
+        }
     }
 
     public async ValueTask DisposeAsync()
     {
         foreach (OrderNode node in All)
             await node.DisposeAsync();
-        string kept = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "logs")).FullName;
+
+        // The runner shows the output of a test only if it has failed.
         foreach (string log in Directory.GetFiles(_folder, "*.log"))
-            File.Copy(log, Path.Combine(kept, Path.GetFileName(log)), overwrite: true);
+        {
+            TestContext.Current.TestOutputHelper!.WriteLine(
+                $"{Path.GetFileName(log)} ends:\n{string.Join('\n', File.ReadLines(log).TakeLast(20))}");
+        }
+
         Directory.Delete(_folder, recursive: true);
     }
 
-    /// <summary>Starts the nodes that do not run, and waits until all of them know the leader.</summary>
-    internal Task<OrderNode> AwaitLeaderAsync()
+    /// <summary>Waits until all nodes know the same leader, and returns it.</summary>
+    public Task<OrderNode> AwaitLeaderAsync() => Poll.UntilAsync("all nodes know the leader", async () =>
     {
-        foreach (OrderNode node in All)
-            node.Launch();
-        return Poll.UntilAsync("all nodes know the leader", async () =>
-        {
-            string?[] leaders = await Task.WhenAll(All.Select(node => node.FindLeaderAsync()));
-            return leaders.Distinct().Count() == 1 ? All.FirstOrDefault(node => node.Name == leaders[0]) : null;
-        });
-    }
+        string?[] leaders = await Task.WhenAll(All.Select(node => node.FindLeaderAsync()));
+        return leaders.Distinct().Count() == 1 ? All.FirstOrDefault(node => node.Name == leaders[0]) : null;
+    });
 
     /// <summary>From now on, all messages can be delivered.</summary>
-    internal void GiveGlasses() => File.WriteAllText(Path.Combine(_folder, Bookkeeper.Glasses), "");
+    public void GiveGlasses() => File.WriteAllText(Path.Combine(_folder, Bookkeeper.Glasses), "");
 
     private OrderNode Create(string name, int port, IReadOnlyList<int> ports)
     {
@@ -56,9 +72,12 @@ public sealed class OrderNodes : IAsyncLifetime
             ["Cluster__ElectionTimeout"] = "00:00:01", // The machine may be busy.
             ["Cluster__HeartbeatInterval"] = "00:00:00.100",
             ["Cluster__PersistentStatePath"] = Path.Combine(_folder, "state"),
+            ["Page__PauseSeconds"] = "3600", // A pause lasts until the test ends it.
         };
         foreach ((int index, int member) in ports.Index())
             settings[$"Cluster__Members__{index}"] = $"http://localhost:{member}";
-        return new OrderNode(name, port, Path.Combine(_folder, $"{name}.log"), settings);
+        OrderNode node = new(name, port, Path.Combine(_folder, $"{name}.log"), settings);
+        node.Launch();
+        return node;
     }
 }

@@ -1,8 +1,11 @@
+using Catga.Dashboard.Tests.Endpoints;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
+[Collection(DashboardApplication.Collection)]
+[Trait("Kind", "RealTime")]
 public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) : IClassFixture<Warehouse>
 {
     [Fact]

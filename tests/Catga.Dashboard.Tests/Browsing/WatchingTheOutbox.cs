@@ -7,6 +7,8 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
+[Collection(DashboardApplication.Collection)]
+[Trait("Kind", "RealTime")]
 public sealed class WatchingTheOutbox(Browser browser)
 {
     [Fact]

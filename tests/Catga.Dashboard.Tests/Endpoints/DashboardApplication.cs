@@ -14,6 +14,12 @@ internal sealed class DashboardApplication : IAsyncDisposable
     /// <summary>The header that the policy of the tests demands.</summary>
     public const string Operator = "X-Operator";
 
+    /// <summary>
+    /// The collection of all tests with such an application. They take turns, because the page counts the requests of
+    /// its whole process.
+    /// </summary>
+    public const string Collection = "One application at a time";
+
     private readonly WebApplication _application;
 
     private DashboardApplication(WebApplication application, LogLines log)

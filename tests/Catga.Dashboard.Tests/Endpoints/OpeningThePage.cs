@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Catga.Dashboard.Tests.Endpoints;
 
+[Collection(DashboardApplication.Collection)]
 public sealed class OpeningThePage
 {
     private static readonly string[] Paths = ["/catga", "/catga/dashboard/dashboard.js", "/catga/dashboard/events"];

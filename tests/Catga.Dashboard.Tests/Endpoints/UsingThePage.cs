@@ -3,9 +3,11 @@ using System.Text.Json;
 using Catga.Jobs;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Dashboard.Tests.Endpoints;
 
+[Collection(DashboardApplication.Collection)]
 public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDashboard>
 {
     private const string Replay = "/catga/dashboard/dead-letters/019a0000-0000-7000-8000-000000000000/replay";
@@ -51,28 +53,14 @@ public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDa
     {
         using Stream stream = await Http.GetStreamAsync("/catga/dashboard/events", Cancelled);
         using StreamReader reader = new(stream);
-        JsonElement snapshot = await ReadAsync(reader);
+        JsonElement snapshot = JsonElement.Parse((await reader.ReadLineAsync(Cancelled))!["data: ".Length..]);
         JsonElement member = Assert.Single(snapshot.GetProperty("members").EnumerateArray());
 
-        // On a busy machine, the node may not have said in time that it leads.
-        while (member.GetProperty("role").GetString() != "Leader")
-        {
-            snapshot = await ReadAsync(reader);
-            member = snapshot.GetProperty("members")[0];
-        }
-
+        Assert.Equal("Leader", member.GetProperty("role").GetString());
         Assert.Equal(snapshot.GetProperty("leader").GetString(), member.GetProperty("name").GetString());
         Assert.Equal(0, snapshot.GetProperty("locks").GetArrayLength());
         Assert.Equal(0, snapshot.GetProperty("deadLetters").GetArrayLength());
         Assert.Equal(0, snapshot.GetProperty("requests").GetProperty("perSecond").GetDouble());
-    }
-
-    private static async Task<JsonElement> ReadAsync(StreamReader stream)
-    {
-        string? line = await stream.ReadLineAsync(Cancelled);
-        while (line is "")
-            line = await stream.ReadLineAsync(Cancelled);
-        return JsonElement.Parse(line!["data: ".Length..]);
     }
 }
 
@@ -85,6 +73,7 @@ public sealed class OpenDashboard : IAsyncLifetime
     public async ValueTask InitializeAsync() => Application = await DashboardApplication.StartAsync(
         "Development",
         configure: services => services
+            .AddSingleton<TimeProvider>(new FakeTimeProvider()) // So the page waits for every answer.
             .AddSingleton<IFailedDeliveries, NoBroker>()
             .AddSingleton<IJobStore>(
                 static _ => throw new InvalidOperationException("The database has no tables for jobs.")));
