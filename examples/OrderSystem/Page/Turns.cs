@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace OrderSystem.Page;
 
@@ -10,7 +11,8 @@ namespace OrderSystem.Page;
 /// </remarks>
 internal sealed class Turns
 {
-    private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan UsualAnswer = TimeSpan.FromMilliseconds(300);
 
     private readonly Lock _lock = new();
     private volatile string _turn = $"{Guid.NewGuid():N}";
@@ -34,18 +36,24 @@ internal sealed class Turns
             if (!IsNow(turn))
                 return Results.Conflict();
 
-            // The action would cut off the answer, which has left when its connection is closed.
-            context.Response.Headers.Connection = "close";
-            _action = RunAsync(
-                action, context.Features.Get<IConnectionLifetimeFeature>()?.ConnectionClosed ?? CancellationToken.None);
+            _action = RunAsync(action, AwaitAnswerAsync(context));
             return Results.Accepted();
         }
     }
 
-    private async Task RunAsync(Action action, CancellationToken answered)
+    // The action would cut off the answer, which has left when its connection is closed. HTTP/2 keeps that open.
+    private static Task AwaitAnswerAsync(HttpContext context)
     {
-        await Task.Delay(LongestAnswer, answered)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        if (!HttpProtocol.IsHttp11(context.Request.Protocol))
+            return Task.Delay(UsualAnswer, CancellationToken.None);
+        context.Response.Headers.Connection = "close";
+        return Task.Delay(
+            LongestAnswer, context.Features.GetRequiredFeature<IConnectionLifetimeFeature>().ConnectionClosed);
+    }
+
+    private async Task RunAsync(Action action, Task answered)
+    {
+        await answered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         try
         {
             action();
