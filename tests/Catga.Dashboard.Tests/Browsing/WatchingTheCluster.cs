@@ -32,15 +32,15 @@ public sealed class WatchingTheCluster(Browser browser)
     [Fact]
     public async Task Commands_are_counted_once_whichever_node_gets_them()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
         foreach (OrderNode node in nodes.All)
             Assert.Equal(HttpStatusCode.NotFound, await node.PostAsync("/orders/unknown/pay"));
 
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
         ILocator row = window.Page.Locator("#requests tr").Filter(new() { HasText = "PayOrder" });
 
-        await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("3");
-        await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("3");
+        await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("2");
+        await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("2");
     }
 
     [Fact]
@@ -55,7 +55,9 @@ public sealed class WatchingTheCluster(Browser browser)
         await Expect(banner).ToContainTextAsync("Start node1 or node2 again.");
         await window.TakePicturesAsync("lost-majority");
 
-        await window.PressAsync("Start node1", "Stop node0");
+        await window.PressAsync("Start node1");
+        await Expect(window.Page).ToHaveTitleAsync("node2 does not answer");
+        await window.PressAsync("Stop node0");
         await Expect(window.Page.Locator("#connection")).ToHaveTextAsync("Live from node1");
         await window.PressAsync("Start node2");
 
