@@ -8,6 +8,9 @@ namespace OrderSystem.Page;
 /// <summary>Pauses, wakes and replaces the process of a node, on Linux and macOS.</summary>
 internal static partial class NodeProcess
 {
+    private const int TerminateSignal = 15;
+    private const nint DefaultHandler = 0;
+
     private static readonly int StopSignal = OperatingSystem.IsLinux() ? 19 : 17;
     private static readonly int ContinueSignal = OperatingSystem.IsLinux() ? 18 : 19;
 
@@ -45,6 +48,9 @@ internal static partial class NodeProcess
         throw new Win32Exception();
     }
 
+    /// <summary>From now on, the system itself ends this process at SIGTERM, before any other code runs.</summary>
+    public static void EndAtOnceWhenTold() => _ = SetHandler(TerminateSignal, DefaultHandler);
+
     private static string[] ReadCommand() => File.Exists("/proc/self/cmdline")
         ? File.ReadAllText("/proc/self/cmdline")[..^1].Split('\0')
         : [Environment.ProcessPath!, .. Environment.GetCommandLineArgs()];
@@ -54,6 +60,9 @@ internal static partial class NodeProcess
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int SendSignal(int processId, int signal);
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    private static partial nint SetHandler(int signal, nint handler);
 
     // The signal goes to the calling thread, which therefore does not go on before the pause is over.
     [LibraryImport("libc", EntryPoint = "raise")]

@@ -50,6 +50,9 @@ internal sealed record StoppedNode(string Name, IReadOnlyList<string> Urls, IRea
         Turns turns = new();
         app.Run(context => AnswerAsync(context, turns));
         await app.StartAsync();
+
+        // systemd and "timeout" send SIGCONT after SIGTERM. During an orderly end, that would start the node.
+        NodeProcess.EndAtOnceWhenTold();
         await Console.Out.WriteLineAsync($"{Name} is stopped. Its page can start it again.");
         await app.WaitForShutdownAsync();
     }
