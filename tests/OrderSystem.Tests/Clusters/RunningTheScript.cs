@@ -19,7 +19,7 @@ public sealed partial class RunningTheScript
     public async Task The_README_starts_three_nodes_and_stop_ends_exactly_these()
     {
         await using OrderSystemProcess bystander = await OrderSystemProcess.StartAsync();
-        await using ClusterScript script = await ClusterScript.StartAsync(settings: _settings);
+        await using ClusterScript script = await ClusterScript.StartAsync(settings: _settings, options: "--no-build");
 
         ItSaysWhereTheNodesAre(script);
         await TheCurlLineOfTheReadmeWorksAsync(script);
@@ -38,6 +38,16 @@ public sealed partial class RunningTheScript
         Assert.All(nodes, id => Assert.False(IsAlive(id)));
         Assert.Empty(script.ReadProcessIds());
         Assert.Contains("Healthy", await bystander.Http.GetStringAsync("/health"), StringComparison.Ordinal);
+    }
+
+    /// <summary>A build can take minutes, and writes files that other tests use.</summary>
+    [Fact(Explicit = true)]
+    public async Task The_script_builds_the_order_system_before_it_starts_the_nodes()
+    {
+        await using ClusterScript script = await ClusterScript.StartAsync();
+
+        Assert.Contains("Building OrderSystem", script.Said, StringComparison.Ordinal);
+        ItSaysWhereTheNodesAre(script);
     }
 
     [Fact]
