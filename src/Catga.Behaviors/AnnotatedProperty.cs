@@ -8,6 +8,7 @@ internal sealed class AnnotatedProperty
 {
     private readonly PropertyInfo _property;
     private readonly Lazy<bool> _declaresRules;
+    private readonly bool _needsNoContext;
 
     private AnnotatedProperty(PropertyInfo property)
     {
@@ -20,6 +21,9 @@ internal sealed class AnnotatedProperty
             .Where(parameter => parameter.Name == property.Name && parameter.ParameterType == property.PropertyType)
             .SelectMany(parameter => parameter.GetCustomAttributes<ValidationAttribute>());
         Attributes = [.. Attribute.GetCustomAttributes(property).OfType<ValidationAttribute>(), .. ofParameters];
+        _needsNoContext = Array.TrueForAll(Attributes, attribute =>
+            attribute.GetType().Assembly == typeof(ValidationAttribute).Assembly
+            && attribute is not (CompareAttribute or CustomValidationAttribute));
         CanHoldRules = HoldableTypes.CanHoldRules(property.PropertyType);
         IsStored = property.DeclaringType.GetField(
             $"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic) is not null;
@@ -43,6 +47,28 @@ internal sealed class AnnotatedProperty
             .Where(property => property.CanRead && property.GetIndexParameters().Length == 0)
             .Where(property => !HoldableTypes.IsFromNet(property.DeclaringType!) || HoldableTypes.IsFromNet(type))
             .Select(property => new AnnotatedProperty(property));
+
+    /// <summary>
+    /// True when a value is certainly valid. For the annotations of .NET itself, this needs none of the objects that
+    /// the validator creates for each value.
+    /// </summary>
+    internal bool Accepts(object? value)
+    {
+        // As in the validator, the other annotations do not see a value that [Required] refuses.
+        foreach (ValidationAttribute attribute in Attributes)
+        {
+            if (!_needsNoContext || (attribute is RequiredAttribute && !attribute.IsValid(value)))
+                return false;
+        }
+
+        foreach (ValidationAttribute attribute in Attributes)
+        {
+            if (!attribute.IsValid(value))
+                return false;
+        }
+
+        return true;
+    }
 
     /// <summary>Reads the value. An exception of the getter is thrown unchanged.</summary>
     internal object? Read(object owner) =>

@@ -3,19 +3,23 @@ namespace Catga.Behaviors;
 /// <summary>Where a value is in a request. The name is put together only if there is an error.</summary>
 internal sealed class Place
 {
-    private readonly Place? _parent;
-    private readonly string _name;
+    private const int LongestKey = 200;
 
-    private Place(Place? parent, string name, Type? owner, bool isComputed)
+    private readonly Place? _parent;
+    private readonly object _name;
+    private readonly bool _isKey;
+
+    private Place(Place? parent, object name, bool isKey, Type? owner, bool isComputed)
     {
         _parent = parent;
         _name = name;
+        _isKey = isKey;
         Owner = owner;
         IsComputed = isComputed;
         Depth = parent is null ? 0 : parent.Depth + 1;
     }
 
-    internal static Place Request { get; } = new(parent: null, "", owner: null, isComputed: false);
+    internal static Place Request { get; } = new(parent: null, "", isKey: false, owner: null, isComputed: false);
 
     /// <summary>The number of objects and lists around the value.</summary>
     internal int Depth { get; }
@@ -26,18 +30,27 @@ internal sealed class Place
     /// <summary>True when the value belongs to an object that a getter has created.</summary>
     internal bool IsComputed { get; }
 
-    internal Place Property(string name, Type owner, bool isComputed) => new(this, name, owner, isComputed);
+    internal Place Property(string name, Type owner, bool isComputed) =>
+        new(this, name, isKey: false, owner, isComputed);
 
-    internal Place Item(string name, bool isComputed) => new(this, name, Owner, isComputed);
+    /// <summary>The place of an item, by its index or its key. The items of a tuple have names.</summary>
+    internal Place Item(object name, bool isKey, bool isComputed) => new(this, name, isKey, Owner, isComputed);
 
     /// <summary>The name of a member of the value, such as <c>Lines[0].Quantity</c>.</summary>
     internal string NameOf(string member)
     {
         Stack<string> names = new();
         for (Place place = this; place._parent is { } parent; place = parent)
-            names.Push(place._name);
+            names.Push(place._isKey ? KeyOf(place._name) : (string)place._name);
 
         string path = string.Concat(names.Select((name, index) => index == 0 || name[0] == '[' ? name : "." + name));
         return path.Length == 0 || member.Length == 0 ? path + member : $"{path}.{member}";
+    }
+
+    // A key comes from the client, and can be as long as the whole request.
+    private static string KeyOf(object key)
+    {
+        string text = key as string ?? $"{key}";
+        return text.Length <= LongestKey ? $"[{text}]" : $"[{text.AsSpan(0, LongestKey)}...]";
     }
 }

@@ -8,7 +8,8 @@ namespace Catga.Behaviors;
 /// <summary>Checks one request and everything that it contains, by the types that the objects really have.</summary>
 /// <remarks>
 /// <para>
-/// An object that several others contain is checked once, so the time grows with the size of the request.
+/// An object that several others contain is checked once, so the time grows with the size of the request. In a large
+/// request, small valid objects are not remembered, because this would take more memory than the request itself.
 /// </para>
 /// <para>
 /// A getter can also create an object at each call, and this object can have such a getter again, without an end. To
@@ -28,12 +29,24 @@ internal sealed class RequestCheck
     /// <summary>How many items are checked in a sequence that a getter computes, because it may never end.</summary>
     private const int MostComputedItems = 1_000;
 
+    /// <summary>How many errors are listed. The check ends when it has found more.</summary>
+    private const int MostErrors = 100;
+
+    /// <summary>How many objects are remembered, however small they are.</summary>
+    private const int AlwaysRemembered = 10_000;
+
+    /// <summary>How many values an object can contain and still be checked again instead of remembered.</summary>
+    private const int MostRepeatedSteps = 64;
+
     private readonly ConcurrentDictionary<Type, AnnotatedType> _types;
     private readonly List<(string Field, string Message)> _errors = [];
     private readonly HashSet<object> _contained = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _computed = new(ReferenceEqualityComparer.Instance);
+    private long _steps;
 
     private RequestCheck(ConcurrentDictionary<Type, AnnotatedType> types) => _types = types;
+
+    private bool IsFull => _errors.Count > MostErrors;
 
     /// <summary>Checks a request. Returns null if it is valid.</summary>
     /// <param name="request">The request.</param>
@@ -45,12 +58,18 @@ internal sealed class RequestCheck
 
         RequestCheck check = new(types);
         check.Check(request, request, Place.Request);
-        return check._errors.Count == 0 ? null : CatgaError.Invalid(check._errors
+        if (check._errors.Count == 0)
+            return null;
+
+        CatgaError refusal = CatgaError.Invalid(check._errors.Take(MostErrors)
             .GroupBy(error => error.Field.Length == 0 ? request.GetType().Name : error.Field, StringComparer.Ordinal)
             .ToDictionary(
                 field => field.Key,
                 IReadOnlyList<string> (field) => [.. field.Select(error => error.Message)],
                 StringComparer.Ordinal));
+        return check.IsFull
+            ? refusal with { Message = $"{refusal.Message} Only the first {MostErrors} errors are listed." }
+            : refusal;
     }
 
     private static AnnotatedType TypeOf(object value, ConcurrentDictionary<Type, AnnotatedType> types) =>
@@ -59,7 +78,8 @@ internal sealed class RequestCheck
     /// <summary>Checks a value. It differs from <paramref name="again"/> if a getter has created it.</summary>
     private void Check(object? value, object? again, Place place)
     {
-        if (value is null || TypeOf(value, _types) is not { IsEmpty: false } type)
+        long stepsBefore = ++_steps;
+        if (value is null || IsFull || TypeOf(value, _types) is not { IsEmpty: false } type)
             return;
 
         bool isCreated = !ReferenceEquals(value, again);
@@ -82,12 +102,21 @@ internal sealed class RequestCheck
             CheckItems(value, isCreated ? again : null, type, place, isComputed);
 
         // As in the rest of .NET, rules for the whole object can rely on valid properties.
-        if (_errors.Count > errorsBefore)
-            return;
-        if (type.Attributes.Length > 0)
-            Report(place, results => Validator.TryValidateValue(value, ContextOf(value), results, type.Attributes));
+        if (_errors.Count == errorsBefore && type.Attributes.Length > 0)
+            Report(place, Validate(value, ContextOf(value), type.Attributes));
         if (_errors.Count == errorsBefore && value is IValidatableObject validatable)
-            Report(place, results => results.AddRange(validatable.Validate(ContextOf(value))));
+            Report(place, validatable.Validate(ContextOf(value)));
+
+        if (value is ValueType)
+            return;
+
+        // An object that is remembered costs its owner only one step at the next visit.
+        HashSet<object> visited = isComputed ? _computed : _contained;
+        bool isSmall = _steps - stepsBefore < MostRepeatedSteps && _errors.Count == errorsBefore;
+        if (isSmall && visited.Count > AlwaysRemembered)
+            visited.Remove(value);
+        else
+            _steps = stepsBefore;
     }
 
     private bool IsFirstVisit(object value, bool isComputed) =>
@@ -111,34 +140,31 @@ internal sealed class RequestCheck
             return;
         }
 
-        if (property.Attributes.Length > 0)
-        {
-            Report(place, results => Validator.TryValidateValue(
-                value!, ContextOf(owner, property.Name), results, property.Attributes));
-        }
-
+        if (!property.Accepts(value))
+            Report(place, Validate(value, ContextOf(owner, property.Name), property.Attributes));
         if (property.CanHoldRules)
             Check(value, again, place.Property(property.Name, owner.GetType(), isComputed));
     }
 
     private void CheckItems(object list, object? again, AnnotatedType type, Place place, bool isComputed)
     {
+        bool isKey = list is not ITuple;
         if (again is null)
         {
-            foreach ((string name, object? item) in ItemsOf(list))
-                Check(item, item, place.Item(name, isComputed));
+            foreach ((object name, object? item) in ItemsOf(list).TakeWhile(_ => !IsFull))
+                Check(item, item, place.Item(name, isKey, isComputed));
             return;
         }
 
         // The list is new at each call, but its items can still be those that the request contains.
-        foreach (((string name, object? item), (_, object? same)) in ItemsOf(list).Zip(ItemsOf(again))
-            .Take(type.IsCollection ? int.MaxValue : MostComputedItems))
+        foreach (((object name, object? item), (_, object? same)) in ItemsOf(list).Zip(ItemsOf(again))
+            .Take(type.IsCollection ? int.MaxValue : MostComputedItems).TakeWhile(_ => !IsFull))
         {
-            Check(item, same, place.Item(name, place.IsComputed));
+            Check(item, same, place.Item(name, isKey, place.IsComputed));
         }
     }
 
-    private static IEnumerable<(string Name, object? Item)> ItemsOf(object list)
+    private static IEnumerable<(object Name, object? Item)> ItemsOf(object list)
     {
         if (list is ITuple tuple)
         {
@@ -149,28 +175,30 @@ internal sealed class RequestCheck
         {
             foreach (DictionaryEntry entry in dictionary)
             {
-                string name = $"[{entry.Key}]";
-                yield return (name, entry.Key);
-                yield return (name, entry.Value);
+                yield return (entry.Key, entry.Key);
+                yield return (entry.Key, entry.Value);
             }
         }
         else
         {
             int index = 0;
             foreach (object? item in (IEnumerable)list)
-                yield return ($"[{index++}]", item);
+                yield return (index++, item);
         }
     }
 
-    private void Report(Place place, Action<List<ValidationResult>> validate)
+    private void Report(Place place, IEnumerable<ValidationResult> results) => _errors.AddRange((
+        from result in results
+        where result != ValidationResult.Success
+        from member in result.MemberNames.DefaultIfEmpty("")
+        select (place.NameOf(member), result.ErrorMessage ?? "The value is not valid.")).Take(MostErrors + 1));
+
+    private static List<ValidationResult> Validate(
+        object? value, ValidationContext context, ValidationAttribute[] rules)
     {
         List<ValidationResult> results = [];
-        validate(results);
-        _errors.AddRange(
-            from result in results
-            where result != ValidationResult.Success
-            from member in result.MemberNames.DefaultIfEmpty("")
-            select (place.NameOf(member), result.ErrorMessage ?? "The value is not valid."));
+        Validator.TryValidateValue(value!, context, results, rules);
+        return results;
     }
 
     private static ValidationContext ContextOf(object value, string? member = null) =>

@@ -18,12 +18,12 @@ public sealed class ValidatedAttribute : Attribute;
 /// It checks the annotations of the properties, of the parameters of a positional record, and of the class, and it
 /// calls <see cref="System.ComponentModel.DataAnnotations.IValidatableObject"/>. The objects in the properties, lists,
 /// dictionaries and tuples of the request are checked too, by the types that they really have.
-/// <see cref="CatgaError.Details"/> contains the errors of each field.
+/// <see cref="CatgaError.Details"/> contains the errors of each field. The check ends after 100 errors.
 /// </para>
 /// <para>
-/// Each object is checked once, and its annotations are read once for each type. A request in which objects or lists
-/// are nested more than 500 levels deep is refused. An object that a getter creates at each call is checked too, but
-/// not the objects that it creates itself, because they may have no end.
+/// The annotations are read once for each type, and objects can refer to each other. A request in which objects or
+/// lists are nested more than 500 levels deep is refused. An object that a getter creates at each call is checked too,
+/// but not the objects that it creates itself, because they may have no end.
 /// </para>
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>

@@ -16,8 +16,8 @@ public sealed class FluentValidatedAttribute : Attribute;
 /// Checks a request with its validators. <see cref="FluentValidatedAttribute"/> adds it to a chain.
 /// </summary>
 /// <remarks>
-/// All validators run, one after the other, and <see cref="CatgaError.Details"/> contains the errors of each field. A
-/// request without validators is passed on directly.
+/// All validators run, one after the other, and <see cref="CatgaError.Details"/> contains the errors of each field.
+/// The check ends after 100 errors. A request without validators is passed on directly.
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
@@ -40,19 +40,20 @@ public sealed class FluentValidationBehavior<TRequest, TResponse>(IEnumerable<IV
         where TNext : struct, INext<TRequest, TResponse>
     {
         List<ValidationFailure> failures = [];
-        foreach (IValidator<TRequest> validator in _validators)
-        {
-            ValidationResult result = await validator.ValidateAsync(request, cancellationToken).ConfigureAwait(false);
-            failures.AddRange(result.Errors);
-        }
+        foreach (IValidator<TRequest> validator in _validators.TakeWhile(_ => failures.Count <= FailureLimit.Most))
+            failures.AddRange(await FailureLimit.RunAsync(validator, request, cancellationToken).ConfigureAwait(false));
+        if (failures.Count == 0)
+            return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        return failures.Count == 0
-            ? await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false)
-            : CatgaError.Invalid(DetailsOf(failures));
+        CatgaError refusal = CatgaError.Invalid(DetailsOf(failures));
+        return failures.Count > FailureLimit.Most
+            ? refusal with { Message = $"{refusal.Message} Only the first {FailureLimit.Most} errors are listed." }
+            : refusal;
     }
 
     // A rule for the whole request has no property, so the name of the request stands in its place.
     private static Dictionary<string, IReadOnlyList<string>> DetailsOf(List<ValidationFailure> failures) => failures
+        .Take(FailureLimit.Most)
         .GroupBy(failure => failure.PropertyName is { Length: > 0 } name ? name : typeof(TRequest).Name)
         .ToDictionary(
             field => field.Key, IReadOnlyList<string> (field) => [.. field.Select(failure => failure.ErrorMessage)]);

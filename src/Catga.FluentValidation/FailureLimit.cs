@@ -1,0 +1,52 @@
+using FluentValidation;
+using FluentValidation.Results;
+
+namespace Catga.FluentValidation;
+
+/// <summary>
+/// Ends a validator that has found more failures than an answer lists. A failure takes several hundred bytes, and a
+/// request can contain millions of invalid items.
+/// </summary>
+internal static class FailureLimit
+{
+    /// <summary>How many failures are listed.</summary>
+    internal const int Most = 100;
+
+    private const string Key = "Catga.Failures";
+
+    // FluentValidation reports a new failure only to this global function. It changes nothing for other callers,
+    // because their contexts do not have the key.
+    static FailureLimit()
+    {
+        var earlier = ValidatorOptions.Global.OnFailureCreated;
+        ValidatorOptions.Global.OnFailureCreated = (failure, context, value, rule, component) =>
+            Count(earlier is null ? failure : earlier(failure, context, value, rule, component), context);
+    }
+
+    internal static async Task<IEnumerable<ValidationFailure>> RunAsync<TRequest>(
+        IValidator<TRequest> validator, TRequest request, CancellationToken cancellationToken)
+    {
+        // A mock of a validator often knows only the method that takes the request.
+        if (validator is not AbstractValidator<TRequest>)
+            return (await validator.ValidateAsync(request, cancellationToken).ConfigureAwait(false)).Errors;
+
+        List<ValidationFailure> found = [];
+        ValidationContext<TRequest> context = new(request) { RootContextData = { [Key] = found } };
+        try
+        {
+            return (await validator.ValidateAsync(context, cancellationToken).ConfigureAwait(false)).Errors;
+        }
+        catch (ValidationException) when (found.Count > Most)
+        {
+            return found;
+        }
+    }
+
+    private static ValidationFailure Count(ValidationFailure failure, IValidationContext context)
+    {
+        if (!context.RootContextData.TryGetValue(Key, out object? value) || value is not List<ValidationFailure> found)
+            return failure;
+        found.Add(failure);
+        return found.Count > Most ? throw new ValidationException($"There are more than {Most} failures.") : failure;
+    }
+}
