@@ -28,7 +28,7 @@ internal sealed class ArrivalCheck
         bool isFixed = contract.Kind == JsonTypeInfoKind.Object
             ? contract.Type.IsSealed || contract.PolymorphismOptions is not null
             : contract.Type.IsArray;
-        if (isFixed && state is { Refusal: null, IsCertain: true })
+        if (isFixed && state is { Refusal: null, IsCertain: true, RunsOwnCode: false })
             return;
 
         ArrivalCheck check = new(contract, state, copying);
@@ -46,7 +46,7 @@ internal sealed class ArrivalCheck
             _accepted = type;
         }
 
-        if (!_state.IsCertain)
+        if (!_state.IsCertain || _state.RunsOwnCode)
             CompareWithCopy(value);
     }
 
@@ -88,8 +88,7 @@ internal sealed class ArrivalCheck
     {
         JsonTypeInfo contract = _copying.Value.GetTypeInfo(_contract.Type);
         JsonElement sent = JsonSerializer.SerializeToElement(value, contract);
-        JsonElement arrived = Copy(sent, contract);
-        if (JsonElement.DeepEquals(sent, arrived))
+        if (Copy(sent, contract) is not { } arrived || JsonElement.DeepEquals(sent, arrived))
             return;
 
         // A member that also changes without the copy, such as an age, has no value that can be lost.
@@ -98,15 +97,20 @@ internal sealed class ArrivalCheck
         {
             throw new NotSupportedException(
                 $"{_contract.Type} can be written as JSON, but {member} does not come back as it was. Give it a setter "
-                + "or a constructor parameter, or add a JsonConverter.");
+                + "or a constructor parameter, and let no constructor or setter change it. Or add a JsonConverter.");
         }
     }
 
-    private static JsonElement Copy(JsonElement sent, JsonTypeInfo contract)
+    private JsonElement? Copy(JsonElement sent, JsonTypeInfo contract)
     {
         try
         {
             return JsonSerializer.SerializeToElement(sent.Deserialize(contract), contract);
+        }
+        catch (Exception failure) when (_state.IsCertain && failure is not OperationCanceledException)
+        {
+            // No value is changed silently: a reader of this type fails too, and other services have their own types.
+            return null;
         }
         catch (Exception failure) when (failure is JsonException or ArgumentException or InvalidOperationException)
         {
@@ -115,22 +119,23 @@ internal sealed class ArrivalCheck
         }
     }
 
-    private static string? FindDifference(JsonElement sent, JsonElement arrived, JsonElement later)
+    private string? FindDifference(JsonElement sent, JsonElement arrived, JsonElement later)
     {
         if (sent.ValueKind != JsonValueKind.Object || arrived.ValueKind != JsonValueKind.Object)
             return JsonElement.DeepEquals(sent, later) ? "its content" : null;
 
-        foreach (JsonProperty member in sent.EnumerateObject())
-        {
-            bool isSame = arrived.TryGetProperty(member.Name, out JsonElement copy)
-                && JsonElement.DeepEquals(member.Value, copy);
-            if (!isSame && later.TryGetProperty(member.Name, out JsonElement again)
-                && JsonElement.DeepEquals(member.Value, again))
-            {
-                return $"the member '{member.Name}'";
-            }
-        }
-
-        return null;
+        // A member that was left out for its default value can come back with another one.
+        string? name = sent.EnumerateObject().Concat(arrived.EnumerateObject()).Select(member => member.Name)
+            .FirstOrDefault(each => !IsSame(each, sent, arrived) && IsSame(each, sent, later) && IsCompared(each));
+        return name is null ? null : $"the member '{name}'";
     }
+
+    private static bool IsSame(string name, JsonElement one, JsonElement other) =>
+        one.TryGetProperty(name, out JsonElement first)
+            ? other.TryGetProperty(name, out JsonElement second) && JsonElement.DeepEquals(first, second)
+            : !other.TryGetProperty(name, out _);
+
+    // If all fields are known, a computed member can only differ because of a member that the application leaves out.
+    private bool IsCompared(string name) => !_state.IsCertain || !_contract.Properties.Any(member =>
+        string.Equals(member.Name, name, StringComparison.Ordinal) && !StoredState.CanBeRead(member));
 }

@@ -50,6 +50,8 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         StoredState state = contract.Kind == JsonTypeInfoKind.Object
             ? StoredState.Restore(contract)
             : StoredState.OfCollection(contract.Type);
+        if (contract.Kind == JsonTypeInfoKind.Object)
+            OmittedDefaults.KeepIn(contract);
         if (_copying is not null)
             ArrivalCheck.AddTo(contract, state, _copying);
         return contract;

@@ -11,6 +11,12 @@ namespace Catga.Messaging;
 /// </param>
 internal sealed record StoredState(string? Refusal, bool IsCertain)
 {
+    /// <summary>
+    /// Whether a constructor or a setter can change a value while it is read. Then, each value is compared with a copy,
+    /// although all members are in the JSON.
+    /// </summary>
+    internal bool RunsOwnCode { get; private init; }
+
     // In a trimmed program, the field of a property may not be visible.
     private static bool SeesFields => JsonSerializer.IsReflectionEnabledByDefault;
 
@@ -53,7 +59,10 @@ internal sealed record StoredState(string? Refusal, bool IsCertain)
             ? new(
                 $"{contract.Type} keeps its value in the private field '{hidden}', which is not part of the JSON. Add "
                 + "a JsonConverter for this type to MessageSerializerOptions.Json.Converters.", IsCertain: false)
-            : new(Refusal: null, IsCertain: !isGuessed && !(isComputed && (hidden is not null || !SeesFields)));
+            : new(Refusal: null, IsCertain: !isGuessed && !(isComputed && (hidden is not null || !SeesFields)))
+            {
+                RunsOwnCode = OwnCode.RunsFor(contract, usesParameters),
+            };
     }
 
     /// <summary>Finds what a collection has in addition to its items. The JSON contains only the items.</summary>
@@ -88,6 +97,6 @@ internal sealed record StoredState(string? Refusal, bool IsCertain)
         }
     }
 
-    private static bool CanBeRead(JsonPropertyInfo member) =>
+    internal static bool CanBeRead(JsonPropertyInfo member) =>
         member.Set is not null || member.AssociatedParameter is not null;
 }
