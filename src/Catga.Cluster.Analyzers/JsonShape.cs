@@ -76,8 +76,17 @@ internal static class JsonShape
     {
         bool isStream = false;
         for (INamedTypeSymbol? each = type; each is not null; each = each.BaseType)
-            isStream |= each.ToDisplayString() is "System.IO.Stream";
-        string name = type.ConstructedFrom.ToDisplayString();
+            isStream |= each.OriginalDefinition.ToDisplayString() is "System.IO.Stream";
+        string name = type.OriginalDefinition.ToDisplayString();
+        if (name is "Microsoft.AspNetCore.Http.IFormFile" or "Microsoft.AspNetCore.Http.FormFile"
+            or "Microsoft.AspNetCore.Http.IFormFileCollection" or "Microsoft.AspNetCore.Http.IFormCollection"
+            or "Microsoft.AspNetCore.Http.HttpContext" or "Microsoft.AspNetCore.Http.HttpRequest"
+            or "Microsoft.AspNetCore.Http.HttpResponse" or "System.Security.Claims.ClaimsPrincipal"
+            or "System.IO.Pipelines.PipeReader")
+        {
+            return $"{path} is {type.Name}, which exists only on the node that has received the HTTP request";
+        }
+
         return isStream || name is "System.Type" or "System.Threading.CancellationToken" or "System.IntPtr"
             or "System.UIntPtr" or "System.Threading.Tasks.Task" or "System.Threading.Tasks.Task<TResult>"
             or "System.Threading.Tasks.ValueTask" or "System.Threading.Tasks.ValueTask<TResult>"

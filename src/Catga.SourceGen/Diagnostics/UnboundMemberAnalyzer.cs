@@ -56,7 +56,7 @@ internal sealed class UnboundMemberAnalyzer : CatgaAnalyzer
         }
     }
 
-    /// <summary>The parameters of the constructor, or the required properties if it has none.</summary>
+    /// <summary>The parameters of the constructor, and the other properties that clients can set.</summary>
     private static IEnumerable<(ISymbol Member, ITypeSymbol Type)> MembersOf(INamedTypeSymbol request)
     {
         IMethodSymbol[] constructors =
@@ -65,9 +65,11 @@ internal sealed class UnboundMemberAnalyzer : CatgaAnalyzer
                 constructor.DeclaredAccessibility == Accessibility.Public
                 && !(request.IsValueType && constructor.IsImplicitlyDeclared && constructor.Parameters.IsEmpty)),
         ];
-        return constructors.Length == 1 && !constructors[0].Parameters.IsEmpty
-            ? constructors[0].Parameters.Select(parameter => ((ISymbol)parameter, parameter.Type))
-            : PropertiesOf(request).Select(property => ((ISymbol)property, property.Type));
+        ImmutableArray<IParameterSymbol> parameters = constructors.Length == 1 ? constructors[0].Parameters : [];
+        return parameters.Select(parameter => ((ISymbol)parameter, parameter.Type)).Concat(PropertiesOf(request)
+            .Where(property => !parameters.Any(parameter =>
+                string.Equals(parameter.Name, property.Name, StringComparison.OrdinalIgnoreCase)))
+            .Select(property => ((ISymbol)property, property.Type)));
     }
 
     private static IEnumerable<IPropertySymbol> PropertiesOf(INamedTypeSymbol request)
@@ -76,11 +78,15 @@ internal sealed class UnboundMemberAnalyzer : CatgaAnalyzer
         {
             foreach (IPropertySymbol property in type.GetMembers().OfType<IPropertySymbol>())
             {
-                if (property is { IsRequired: true, IsStatic: false })
+                if (property.IsRequired || IsForClients(property))
                     yield return property;
             }
         }
     }
+
+    private static bool IsForClients(IPropertySymbol property) =>
+        property is { IsStatic: false, IsIndexer: false, SetMethod.DeclaredAccessibility: Accessibility.Public }
+        && !property.GetAttributes().Any(attribute => attribute.AttributeClass is { Name: "JsonIgnoreAttribute" });
 
     // Such as [FromServices] and [FromQuery]. The attributes of MVC and of minimal APIs have the same interfaces.
     private static bool IsPlace(AttributeData attribute) =>
