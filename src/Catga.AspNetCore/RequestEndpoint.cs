@@ -7,8 +7,8 @@ using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 namespace Catga.AspNetCore;
 
 /// <summary>Receives the HTTP requests of one endpoint, and sends them to the handler.</summary>
-internal sealed class RequestEndpoint<TRequest, TResponse>
-    where TRequest : IRequest<TResponse>
+internal sealed class RequestEndpoint<TRequest>
+    where TRequest : notnull
 {
     private readonly string _method;
     private readonly RoutePattern _pattern;
@@ -29,9 +29,14 @@ internal sealed class RequestEndpoint<TRequest, TResponse>
         _method = method;
         _pattern = pattern;
         _prepare = prepare;
-        RequestEndpoint<TRequest, TResponse> endpoint = this;
+        RequestEndpoint<TRequest> endpoint = this;
         _send = (request, context) => endpoint.SendAsync(request, context);
     }
+
+    internal required EndpointAnswer<TRequest> Answer { get; init; }
+
+    /// <summary>The attributes of the request and of its handler.</summary>
+    internal required IReadOnlyList<object> Attributes { get; init; }
 
     /// <summary>Adds the endpoint to the application or to a group.</summary>
     /// <exception cref="InvalidOperationException">A member of the request has no source.</exception>
@@ -46,6 +51,7 @@ internal sealed class RequestEndpoint<TRequest, TResponse>
 
         // The groups around the endpoint are not known yet. What they cannot change is checked now.
         plan.CreateBinder(pattern: null);
+        plan.WarnOfIgnoredMembers();
 
         IEndpointConventionBuilder builder = _endpoints.MapMethods(
             _pattern.RawText ?? "", [_method], static context =>
@@ -82,7 +88,9 @@ internal sealed class RequestEndpoint<TRequest, TResponse>
             .. EndpointDescription.OfInput(
                 typeof(TRequest), binder, endpoint.RoutePattern, OptionsOf<JsonOptions>().SerializerOptions),
             .. EndpointDescription.OfHeader(binder, typeof(IdempotencyKey), http.IdempotencyHeader),
-            .. EndpointDescription.OfAnswers(typeof(TResponse), http.CommonStatuses),
+            Answer.Description,
+            .. EndpointDescription.OfErrors(http.CommonStatuses),
+            .. Attributes,
         ];
     }
 
@@ -108,9 +116,7 @@ internal sealed class RequestEndpoint<TRequest, TResponse>
             throw BadRequest.Of(error);
 
         ISender sender = context.RequestServices.GetRequiredService<ISender>();
-        CatgaResult<TResponse> result =
-            await sender.SendAsync<TRequest, TResponse>(prepared, context.RequestAborted).ConfigureAwait(false);
-        return result.ToHttpResult();
+        return await Answer.SendAsync(sender, prepared, context.RequestAborted).ConfigureAwait(false);
     }
 
     private TOptions OptionsOf<TOptions>()

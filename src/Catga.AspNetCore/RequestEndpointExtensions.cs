@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Catga.Messaging;
+using Catga.Dispatch;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore;
@@ -10,7 +10,8 @@ namespace Catga.AspNetCore;
 /// <remarks>
 /// An attribute of ASP.NET Core on a member, such as <c>[FromHeader]</c>, says where its value comes from. A member
 /// with the name of a route parameter gets the value from the route, also if a group has the parameter. All other
-/// values come from the JSON body, or from the query if the method has no body.
+/// values come from the JSON body, or from the query if the method has no body. The attributes of the request and
+/// of its handler, such as <c>[Authorize]</c>, apply to the endpoint. A stream request gets server-sent events.
 /// </remarks>
 [RequiresUnreferencedCode(Reason)]
 [RequiresDynamicCode(Reason)]
@@ -82,30 +83,19 @@ public static class RequestEndpointExtensions
         where TRequest : notnull
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        EndpointMapper<TRequest> mapper = new(endpoints, pattern, method, prepare);
-        endpoints.ServiceProvider.GetService<IRequestRegistry>()?.Accept(mapper);
-        return mapper.Endpoint ?? throw new InvalidOperationException(
-            $"{method} {pattern} cannot be mapped, because {typeof(TRequest).Name} has no handler. Call AddCatga() for "
-            + "the project that contains the handler.");
-    }
-
-    /// <summary>Finds the type of the response that belongs to the request.</summary>
-    private sealed class EndpointMapper<TWanted>(
-        IEndpointRouteBuilder endpoints, string pattern, string method, Func<TWanted, HttpContext, TWanted>? prepare)
-        : IRequestVisitor
-        where TWanted : notnull
-    {
-        public IEndpointConventionBuilder? Endpoint { get; private set; }
-
-        public void Visit<TRequest, TResponse>(string name, IReadOnlyList<Type> behaviors)
-            where TRequest : IRequest<TResponse>
+        RouteCatalog? catalog = endpoints.ServiceProvider.GetService<RouteCatalog>();
+        if (catalog?.Find(typeof(TRequest)) is not HandlerRoute route)
         {
-            if (typeof(TRequest) != typeof(TWanted))
-                return;
-            RequestEndpoint<TRequest, TResponse> endpoint = new(
-                endpoints, method, RoutePatternFactory.Parse(pattern),
-                (Func<TRequest, HttpContext, TRequest>?)(object?)prepare);
-            Endpoint = endpoint.Map();
+            throw new InvalidOperationException(
+                $"{method} {pattern} cannot be mapped, because {typeof(TRequest).Name} has no handler. Call "
+                + "AddCatga() for the project that contains the handler.");
         }
+
+        RequestEndpoint<TRequest> endpoint = new(endpoints, method, RoutePatternFactory.Parse(pattern), prepare)
+        {
+            Answer = EndpointAnswer.For<TRequest>(route.HandlerService),
+            Attributes = EndpointAttributes.Of(route, catalog),
+        };
+        return endpoint.Map();
     }
 }

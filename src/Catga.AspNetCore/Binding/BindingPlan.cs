@@ -53,7 +53,10 @@ internal sealed class BindingPlan
         SourceFinder finder = new(pattern, _json, _services, takesWholeBody);
         MemberSource?[] sources = [.. _shape.Members.Select(finder.Find)];
         if (takesWholeBody && Array.TrueForAll(sources, source => source is null))
+        {
+            RefuseIfNeverCreated(_shape.Members);
             return new BodyBinder(_request.ParameterType, _shape, _json);
+        }
 
         if (takesWholeBody)
             RefuseIfWhole(_request.ParameterType);
@@ -62,6 +65,9 @@ internal sealed class BindingPlan
             && !Array.Exists(sources, source => source?.Place == ValuePlace.WholeBody);
         for (int index = 0; index < sources.Length; index++)
             sources[index] ??= RestOf(_shape.Members[index], readsForm, readsJson);
+        RefuseIfNeverCreated(
+            sources.Where(source => source is BodySource or WholeBodySource).Select(source => source!.Member));
+        RefuseSecondBody(sources!);
 
         return new MemberBinder(_shape, sources!)
         {
@@ -69,8 +75,55 @@ internal sealed class BindingPlan
             ReadsForm = readsForm,
             IsCompletedLater = IsCompletedLater,
             RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType),
-            Unnamed = UnnamedOf([.. sources.OfType<BodySource>()]),
+            Unnamed = UnnamedOf(sources!),
         };
+    }
+
+    /// <summary>Names the members that look as if clients could send them, but that the JSON does not set.</summary>
+    internal void WarnOfIgnoredMembers()
+    {
+        Type request = _request.ParameterType;
+        if (IsCompletedLater || CustomSource.MethodOf(request) is not null
+            || request.IsDefined(typeof(JsonConverterAttribute)))
+        {
+            return;
+        }
+
+        // A body that is read as a whole can fill a list without a setter.
+        bool isWhole = HasBody && !HasOwnParameters;
+        ILogger logger = _services.GetRequiredService<ILogger<BindingPlan>>();
+        foreach (MemberInfo member in _shape.Ignored.Where(member => !isWhole || !IsPopulated(member)))
+            BindingLog.CannotBeSet(logger, member.Name, request.Name);
+    }
+
+    private bool IsPopulated(MemberInfo member) => JsonObjectCreationHandling.Populate ==
+        ((member.GetCustomAttribute<JsonObjectCreationHandlingAttribute>()
+            ?? _request.ParameterType.GetCustomAttribute<JsonObjectCreationHandlingAttribute>())?.Handling
+            ?? _json.Options.PreferredObjectCreationHandling);
+
+    /// <summary>Refuses a request that needs a member which no JSON can give.</summary>
+    private void RefuseIfNeverCreated(IEnumerable<RequestMember> inJson)
+    {
+        if (!IsCompletedLater && !_request.ParameterType.IsDefined(typeof(JsonConverterAttribute))
+            && inJson.FirstOrDefault(member => member.IsRequired && _json.CannotCreate(member)) is { } never)
+        {
+            throw new InvalidOperationException(
+                $"{SourceFinder.Describe(never)} cannot be read from JSON, because {never.Type.Name} is an interface "
+                + "or an abstract class. Use a class, add [JsonDerivedType] or a converter, or add [FromServices].");
+        }
+    }
+
+    /// <summary>Refuses a member that needs the body after another one has read it.</summary>
+    private static void RefuseSecondBody(MemberSource[] sources)
+    {
+        if (sources.OfType<WholeBodySource>().FirstOrDefault() is { } first
+            && Array.Find(sources, other => other != first && other is WholeBodySource or { Place: ValuePlace.Form })
+                is { } second)
+        {
+            throw new InvalidOperationException(
+                $"{SourceFinder.Describe(second.Member)} has no source: {first.Member.Name} is the whole body. Remove "
+                + "[FromBody], or put both values into one type.");
+        }
     }
 
     /// <summary>Refuses a request whose JSON cannot be divided between several places.</summary>
@@ -89,30 +142,30 @@ internal sealed class BindingPlan
     private MemberSource RestOf(RequestMember member, bool readsForm, bool readsJson)
     {
         TextFormat? format = TextFormat.Of(member.Type);
-        if (readsForm && format is not null)
-            return new TextSource(member, ValuePlace.Form, member.JsonName, format);
+        TextSource? query = HasOwnParameters && format is { IsList: false } && !IsHidden(member)
+            ? new TextSource(member, ValuePlace.Query, member.JsonName, format)
+            : null;
+        if (readsForm && format is not null && !IsHidden(member))
+            return new TextSource(member, ValuePlace.Form, member.JsonName, format) { Query = query };
         if (format is null && (HasOwnParameters || !HasBody) && IsService(member.Type))
         {
-            return new ServerSource(member, ValuePlace.Server, member.JsonName, (input, _) =>
+            return new ServerSource(member, ValuePlace.Server, member.JsonName, input =>
                 input.Context.RequestServices.GetRequiredService(member.Type));
         }
 
         if (readsJson)
-        {
-            TextSource? query = HasOwnParameters && format is { IsList: false } && !IsHidden(member)
-                ? new TextSource(member, ValuePlace.Query, member.JsonName, format)
-                : null;
             return new BodySource(member, _json, query, needsValueTypes: HasOwnParameters);
-        }
-
         if (format is not null && !IsHidden(member))
             return new TextSource(member, ValuePlace.Query, member.JsonName, format);
-        if (member.Parameter is null && !member.IsRequired)
-            return new ServerSource(member, ValuePlace.Server, member.JsonName, static (_, _) => null);
+        if (member is { Parameter: null, IsRequired: false } && (member.IsJsonIgnored || IsCompletedLater))
+            return new ServerSource(member, ValuePlace.Server, member.JsonName, static _ => null);
+
+        string reason = HasBody ? "the body is a form or another member" : $"{Method} requests have no body for it";
         throw new InvalidOperationException(
-            $"{SourceFinder.Describe(member)} has no source: {Method} requests have no body for it, and "
-            + $"{member.Type.Name} cannot be read from text. Implement IParsable<{member.Type.Name}>, or add an "
-            + "attribute such as [FromServices] to the member.");
+            $"{SourceFinder.Describe(member)} has no source: {reason}, and {member.Type.Name} cannot be read from "
+            + $"text. Implement IParsable<{member.Type.Name}>, or add an attribute such as "
+            + $"{(readsForm ? "[FromForm]" : "[FromServices]")} to the member."
+            + (member.Parameter is null ? " If it is not for clients, add [JsonIgnore]." : ""));
     }
 
     // A property with [JsonIgnore] beside the constructor is not for clients.
@@ -124,12 +177,9 @@ internal sealed class BindingPlan
         !(type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>))
         && _services.GetService<IServiceProviderIsService>()?.IsService(type) is true;
 
-    private UnnamedMember? UnnamedOf(BodySource[] rest)
-    {
-        BodySource[] objects = [.. rest.Where(source => TextFormat.Of(source.Member.Type) is not { IsList: false })];
-        return objects is [var single]
-            ? new UnnamedMember(
-                single.Member, [.. rest.Except(objects).Select(source => source.Name)], HasOwnParameters, _json)
+    private UnnamedMember? UnnamedOf(MemberSource[] sources) =>
+        sources.OfType<BodySource>()
+            .Where(source => TextFormat.Of(source.Member.Type) is not { IsList: false }).ToArray() is [var single]
+            ? new UnnamedMember(single.Member, sources, HasOwnParameters, _json)
             : null;
-    }
 }

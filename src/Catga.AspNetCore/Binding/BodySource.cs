@@ -22,35 +22,40 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input)
     {
-        MemberValue inBody = input.Body is { } body && !Member.IsJsonIgnored ? Read(body, input) : MemberValue.Missing;
         MemberValue inQuery = query?.Read(input) ?? MemberValue.Missing;
+        MemberValue inBody = input.Body is { } body && !Member.IsJsonIgnored
+            ? Read(body, input, inQuery.IsGiven)
+            : MemberValue.Missing;
         if (inBody.IsGiven && inQuery.IsGiven && !Equals(inBody.Value, inQuery.Value))
             return new(input.Refuse(Name, $"{Name} has one value in the body and another one in the query."));
         return new(inBody.IsGiven ? inBody : inQuery);
     }
 
-    private MemberValue Read(JsonElement body, RequestInput input)
+    private MemberValue Read(JsonBody body, RequestInput input, bool isInQuery)
     {
-        if (input.Unnamed is { } unnamed)
-        {
-            if (unnamed.Member == Member)
-                return Convert(body, input);
-            if (unnamed.Owns(Name))
-                return MemberValue.Missing;
-        }
+        if (input.Unnamed?.Member == Member)
+            return Convert(body.Text, input);
+        if (!body.TryGet(Name, out ReadOnlyMemory<byte> value))
+            return MemberValue.Missing;
+        if (input.Unnamed is not { } unnamed || !unnamed.Owns(Name))
+            return Convert(value, input);
+        if (isInQuery || !unnamed.IsInDoubt(body))
+            return MemberValue.Missing;
 
-        return json.TryGet(body, Name, out JsonElement value) ? Convert(value, input) : MemberValue.Missing;
+        string other = unnamed.Member.JsonName;
+        return input.Refuse(
+            Name, $"{Name} can belong to the request or to {other}. Send the values of {other} inside \"{other}\".");
     }
 
-    private MemberValue Convert(JsonElement value, RequestInput input)
+    private MemberValue Convert(ReadOnlyMemory<byte> value, RequestInput input)
     {
-        if (value.ValueKind == JsonValueKind.Null && !Member.AcceptsNull)
-            return json.RefusesNull ? input.Refuse(Name, $"{Name} must not be null.") : MemberValue.Missing;
+        if (!Member.AcceptsNull && value.Span.SequenceEqual("null"u8))
+            return ConvertNull(input);
         try
         {
-            return MemberValue.Of(value.Deserialize(_type.Value));
+            return MemberValue.Of(JsonSerializer.Deserialize(value.Span, _type.Value));
         }
-        catch (JsonException failure)
+        catch (Exception failure) when (BadRequest.IsOfJson(failure))
         {
             CatgaError error = BadRequest.Explain(failure, input.Unnamed?.Member == Member ? "" : Name);
             if (error.Details is null)
@@ -59,5 +64,24 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
                 input.Refuse(field, string.Join(' ', sentences));
             return MemberValue.Of(null);
         }
+    }
+
+    /// <summary>Lets the converter of the type decide whether a null stands for one of its values.</summary>
+    private MemberValue ConvertNull(RequestInput input)
+    {
+        object? value;
+        try
+        {
+            value = JsonSerializer.Deserialize("null"u8, _type.Value);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // A converter that does not expect a null can throw anything.
+            value = null;
+        }
+
+        if (value is not null)
+            return MemberValue.Of(value);
+        return json.RefusesNull ? input.Refuse(Name, $"{Name} must not be null.") : MemberValue.Missing;
     }
 }

@@ -1,12 +1,18 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.Primitives;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Reads an object with <c>[FromForm]</c> from several fields. ASP.NET Core does this.</summary>
-internal sealed class FormObjectSource(RequestMember member, IServiceProvider services)
-    : MemberSource(member, ValuePlace.Form, member.JsonName)
+/// <summary>
+/// Reads an object with <c>[FromForm]</c> from several fields. ASP.NET Core does this, after the fields have been
+/// checked by the same rules as all others.
+/// </summary>
+internal sealed class FormObjectSource(RequestMember member, string name, IServiceProvider services)
+    : MemberSource(member, ValuePlace.Form, name)
 {
+    private const int MostLevels = 64;
+
     private static readonly object Key = new();
 
     private readonly Lazy<RequestDelegate> _read = new(() => RequestDelegateFactory.Create(
@@ -17,10 +23,79 @@ internal sealed class FormObjectSource(RequestMember member, IServiceProvider se
 
     internal override async ValueTask<MemberValue> ReadAsync(RequestInput input)
     {
-        await _read.Value(input.Context).ConfigureAwait(false);
-        return input.Context.Items.Remove(Key, out object? value) && value is not null
+        if (input.Form is not { } form)
+            return MemberValue.Missing;
+
+        FormCollection fields = new(FieldsOf(form, input), form.Files);
+        if (input.IsRefused)
+            return MemberValue.Of(null);
+
+        HttpContext context = input.Context;
+        context.Request.Form = fields;
+        try
+        {
+            await _read.Value(context).ConfigureAwait(false);
+        }
+        finally
+        {
+            context.Request.Form = form;
+        }
+
+        return context.Items.Remove(Key, out object? value) && value is not null
             ? MemberValue.Of(value)
             : MemberValue.Missing;
+    }
+
+    private Dictionary<string, StringValues> FieldsOf(IFormCollection form, RequestInput input)
+    {
+        Dictionary<string, StringValues> fields = new(StringComparer.OrdinalIgnoreCase);
+        foreach ((string field, StringValues sent) in form)
+        {
+            string path = TypeAt(field) is null ? WithoutName(field) : field;
+            if (path.Length == 0 && !StringValues.IsNullOrEmpty(sent))
+                input.Refuse(field, BadRequest.WrongValue(field));
+            else if (TypeAt(path) is not { } type || TextFormat.Of(type) is not { } format)
+                fields[path] = sent;
+            else if (format.AsBrowserMeans(sent) is not { Count: > 0 } text)
+                KeepIfNull(fields, path, type);
+            else if (!format.TryRead(text, out object? value))
+                input.Refuse(field, BadRequest.WrongValue(field));
+            else
+                fields[path] = value is bool or Enum ? value.ToString() : format.ItemsOf(text);
+        }
+
+        return fields;
+    }
+
+    // ASP.NET Core reads an empty field as null, but it refuses one for a type without null.
+    private static void KeepIfNull(Dictionary<string, StringValues> fields, string path, Type type)
+    {
+        if (Nullable.GetUnderlyingType(type) is not null)
+            fields[path] = "";
+    }
+
+    /// <summary>Removes the name of the member from fields such as <c>address.city</c> and <c>ids[0]</c>.</summary>
+    private string WithoutName(string field) =>
+        field.StartsWith(Name, StringComparison.OrdinalIgnoreCase)
+        && field[Name.Length..] is ([] or ['.' or '[', ..]) and var rest
+            ? rest.TrimStart('.')
+            : field;
+
+    /// <summary>Finds the type that a field is for. Returns null if the object has no such member.</summary>
+    private Type? TypeAt(string path)
+    {
+        Type? type = Member.Type;
+        foreach (string step in path.Split(['.', '['], MostLevels, StringSplitOptions.RemoveEmptyEntries))
+        {
+            type = type is null ? null : Nullable.GetUnderlyingType(type) ?? type;
+            type = step.EndsWith(']')
+                ? type?.GetElementType() ?? type?.GenericTypeArguments.LastOrDefault()
+                : type?.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+                    .FirstOrDefault(property => property.Name.Equals(step, StringComparison.OrdinalIgnoreCase))
+                    ?.PropertyType;
+        }
+
+        return type;
     }
 
     private static void Keep<T>([FromForm] T value, HttpContext context) => context.Items[Key] = value;

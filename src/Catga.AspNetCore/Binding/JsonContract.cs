@@ -19,16 +19,15 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
 
     internal JsonSerializerOptions Options => _options;
 
-    internal JsonDocumentOptions Document => new()
+    internal JsonReaderOptions Reader => new()
     {
-        AllowDuplicateProperties = _options.AllowDuplicateProperties,
         AllowTrailingCommas = _options.AllowTrailingCommas,
         CommentHandling = _options.ReadCommentHandling,
         MaxDepth = _options.MaxDepth,
     };
 
-    internal StringComparison Names =>
-        _options.PropertyNameCaseInsensitive ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+    internal StringComparer Names =>
+        _options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     /// <summary>Whether a request with unknown members is refused.</summary>
     internal bool RefusesUnknownMembers(Type request) => JsonUnmappedMemberHandling.Disallow ==
@@ -40,7 +39,10 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
     /// <summary>Describes a member, with the attributes that it has in the request.</summary>
     internal JsonTypeInfo Of(RequestMember member)
     {
-        JsonNumberHandlingAttribute? numbers = member.Attributes.OfType<JsonNumberHandlingAttribute>().FirstOrDefault();
+        JsonNumberHandlingAttribute? numbers = member.Attributes.OfType<JsonNumberHandlingAttribute>().FirstOrDefault()
+            ?? (TextFormat.Of(member.Type) is null
+                ? null
+                : member.Owner.GetCustomAttribute<JsonNumberHandlingAttribute>());
         JsonConverter? converter = member.Attributes.OfType<JsonConverterAttribute>().FirstOrDefault() is { } attribute
             ? ConverterOf(attribute, member.Type)
             : null;
@@ -53,24 +55,12 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
         return own.GetTypeInfo(member.Type);
     }
 
-    internal bool TryGet(JsonElement body, string name, out JsonElement value)
-    {
-        value = default;
-        if (body.ValueKind != JsonValueKind.Object)
-            return false;
-
-        // As everywhere in System.Text.Json, the last one counts if a name is given twice.
-        bool isGiven = false;
-        foreach (JsonProperty property in body.EnumerateObject())
-        {
-            if (!property.Name.Equals(name, Names))
-                continue;
-            value = property.Value;
-            isGiven = true;
-        }
-
-        return isGiven;
-    }
+    /// <summary>Whether a member is an interface or an abstract class for which no class is known.</summary>
+    internal bool CannotCreate(RequestMember member) =>
+        member.Type.IsAbstract
+        && !member.Attributes.OfType<JsonConverterAttribute>().Any()
+        && _options.TryGetTypeInfo(member.Type, out JsonTypeInfo? type)
+        && type is { Kind: JsonTypeInfoKind.Object, CreateObject: null, PolymorphismOptions: null };
 
     private static JsonConverter? ConverterOf(JsonConverterAttribute attribute, Type type) =>
         attribute.ConverterType is { } converter

@@ -63,27 +63,17 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
 
     internal IReadOnlyList<MemberSource> Sources => sources;
 
+    /// <summary>The names that have a meaning in the body.</summary>
+    private HashSet<string> Names =>
+        field ??= new(sources.Select(source => source.Member.JsonName).Concat(Unnamed?.Names ?? []), Json.Names);
+
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context)
     {
-        RequestInput input = new(context);
+        RequestInput input = new(context, sources);
         if (ReadsForm)
             input.Form = await RequestBody.ReadFormAsync(context).ConfigureAwait(false);
-        using JsonDocument? body = ReadsBody
-            ? await RequestBody.ReadDocumentAsync(context, Json.Document).ConfigureAwait(false)
-            : null;
-
-        // A null is a request without values, as the OpenAPI document says for an optional body.
-        input.Body = body is { RootElement: { ValueKind: not JsonValueKind.Null } root } ? root : null;
-        if (input.Body is { } content)
-        {
-            if (Unnamed?.Is(content) is true)
-                input.Unnamed = Unnamed;
-            else if (content.ValueKind != JsonValueKind.Object)
-                throw BadRequest.Of(CatgaError.Invalid("The body must be an object in JSON."));
-        }
-
-        if (RefusesUnknownMembers && input is { Body: { } json, Unnamed: null })
-            RefuseUnknownMembers(json, input);
+        if (ReadsBody && await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is { } text)
+            Divide(JsonBody.Parse(text, Names, Json), input);
 
         var values = new MemberValue[sources.Count];
         List<MissingMember> missing = [];
@@ -108,12 +98,27 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
         }
     }
 
-    private void RefuseUnknownMembers(JsonElement body, RequestInput input)
+    private void Divide(JsonBody body, RequestInput input)
     {
-        foreach (string name in body.EnumerateObject().Select(property => property.Name))
+        // A null is a request without values, as the OpenAPI document says for an optional body.
+        if (body.FirstToken == JsonTokenType.Null)
+            return;
+
+        input.Body = body;
+        if (Unnamed?.Is(body) is true)
+            input.Unnamed = Unnamed;
+        else if (body.FirstToken != JsonTokenType.StartObject)
+            throw BadRequest.Of(CatgaError.Invalid("The body must be an object in JSON."));
+        else if (RefusesUnknownMembers)
+            RefuseUnknownMembers(body, input);
+    }
+
+    private void RefuseUnknownMembers(JsonBody body, RequestInput input)
+    {
+        foreach (string name in body.Names)
         {
-            if (!sources.Any(source => source.Member.JsonName.Equals(name, Json.Names)))
-                input.Refuse(name, $"{name} is not a member of the request.");
+            if (!sources.Any(source => Json.Names.Equals(source.Member.JsonName, name)))
+                input.Refuse(name, $"{BadRequest.Shorten(name)} is not a member of the request.");
         }
     }
 }

@@ -11,27 +11,38 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Reads the body of an HTTP request. A body that cannot be read is refused with the reason.</summary>
 internal static class RequestBody
 {
-    /// <summary>Reads the body as one JSON document. Returns null if there is no body.</summary>
-    internal static async Task<JsonDocument?> ReadDocumentAsync(HttpContext context, JsonDocumentOptions options)
+    private const int FirstBufferBytes = 4096;
+    private const int Growth = 8;
+
+    /// <summary>Reads the body as UTF-8. Returns null if there is no body.</summary>
+    internal static async Task<ReadOnlyMemory<byte>?> ReadBytesAsync(HttpContext context)
     {
         if (!await IsPresentAsync(context).ConfigureAwait(false))
             return null;
 
+        // The buffer grows with what has arrived, so that a client cannot reserve memory with Content-Length alone.
+        // The last read needs one free byte to find the end.
+        long expected = Math.Min(context.Request.ContentLength ?? 0, Array.MaxLength) + 1;
+        byte[] buffer = new byte[expected > 1 ? Math.Min(expected, FirstBufferBytes) : FirstBufferBytes];
+        int length = 0;
         Stream json = JsonOf(context);
         await using (json.ConfigureAwait(false))
         {
-            try
+            while (await json.ReadAsync(buffer.AsMemory(length), context.RequestAborted).ConfigureAwait(false)
+                is > 0 and int read)
             {
-                return await JsonDocument.ParseAsync(json, options, context.RequestAborted).ConfigureAwait(false);
-            }
-            catch (JsonException failure)
-            {
-                // The parser of documents reports no inner exception, but it only ever finds text that is not JSON.
-                throw BadRequest.Of(BadRequest.Explain(new JsonException(
-                    failure.Message, failure.Path, failure.LineNumber, failure.BytePositionInLine, failure)));
+                length += read;
+                if (length == buffer.Length)
+                    Array.Resize(ref buffer, NextSize(length, expected));
             }
         }
+
+        return buffer.AsMemory(0, length);
     }
+
+    private static int NextSize(long length, long expected) => length < Array.MaxLength
+        ? (int)Math.Min(length < expected ? Math.Min(length * Growth, expected) : length * 2, Array.MaxLength)
+        : throw new BadHttpRequestException("The body is too large.", StatusCodes.Status413PayloadTooLarge);
 
     /// <summary>Reads the body as an object of a type. Returns null if there is no body.</summary>
     internal static async Task<object?> ReadAsync(HttpContext context, JsonTypeInfo type)
@@ -47,7 +58,7 @@ internal static class RequestBody
                 return await JsonSerializer.DeserializeAsync(json, type, context.RequestAborted).ConfigureAwait(false)
                     ?? throw BadRequest.Of(CatgaError.Invalid("The body must be an object in JSON."));
             }
-            catch (JsonException failure)
+            catch (Exception failure) when (BadRequest.IsOfJson(failure))
             {
                 throw BadRequest.Of(BadRequest.Explain(failure));
             }
@@ -66,9 +77,15 @@ internal static class RequestBody
         {
             return await context.Request.ReadFormAsync(context.RequestAborted).ConfigureAwait(false);
         }
-        catch (InvalidDataException failure)
+        catch (Exception failure) when (failure is InvalidDataException or NotSupportedException)
         {
-            throw BadRequest.Of(CatgaError.Invalid($"The form cannot be read: {failure.Message}"));
+            // The second exception is for an encoding that .NET has switched off, such as UTF-7.
+            throw BadRequest.Of(CatgaError.Invalid($"The form cannot be read: {BadRequest.Shorten(failure.Message)}"));
+        }
+        catch (IOException failure) when (failure is not BadHttpRequestException)
+        {
+            // The message can name a temporary file of the server.
+            throw BadRequest.Of(CatgaError.Invalid("The form cannot be read to its end."));
         }
     }
 
@@ -104,7 +121,7 @@ internal static class RequestBody
                 ? body
                 : Encoding.CreateTranscodingStream(body, encoding, Encoding.UTF8);
         }
-        catch (ArgumentException)
+        catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
         {
             throw WrongType(context, "JSON in UTF-8");
         }

@@ -1,32 +1,50 @@
-using System.Text.Json;
-
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>What one HTTP request contains, and everything that is wrong with it.</summary>
-internal sealed class RequestInput(HttpContext context)
+internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources)
 {
     private readonly List<(string Field, string Sentence)> _problems = [];
 
     internal HttpContext Context { get; } = context;
 
+    /// <summary>The sources of all members.</summary>
+    internal IReadOnlyList<MemberSource> Sources => sources;
+
     /// <summary>The body as JSON. Null if the request has none.</summary>
-    internal JsonElement? Body { get; set; }
+    internal JsonBody? Body { get; set; }
 
     /// <summary>The member that the body is, if the body does not name the members.</summary>
     internal UnnamedMember? Unnamed { get; set; }
 
     internal IFormCollection? Form { get; set; }
 
+    internal bool IsRefused => _problems.Count > 0;
+
+    /// <summary>
+    /// The names of a field. The name of the C# member is valid too, because ASP.NET Core itself expects it, unless it
+    /// is the name of another member's field.
+    /// </summary>
+    internal IEnumerable<string> NamesOf(MemberSource source)
+    {
+        yield return source.Name;
+        if (!sources.Any(other => other.Place == source.Place
+            && other.Name.Equals(source.Member.Name, StringComparison.OrdinalIgnoreCase)))
+        {
+            yield return source.Member.Name;
+        }
+    }
+
     /// <summary>Notes a mistake. All mistakes are reported together.</summary>
     internal MemberValue Refuse(string field, string sentence)
     {
-        _problems.Add((field, sentence));
+        if (_problems.Count <= BadRequest.MostErrors && !_problems.Contains((field, sentence)))
+            _problems.Add((field, sentence));
         return MemberValue.Of(null);
     }
 
     internal void ThrowIfRefused()
     {
-        if (_problems.Count > 0)
+        if (IsRefused)
             throw BadRequest.Of(BadRequest.Of(_problems));
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -39,7 +40,15 @@ internal sealed class RequestShape
                     ? RequestMember.Of(property, requiredIsSet, json)
                     : RequestMember.Of((FieldInfo)member, requiredIsSet, json)),
         ];
+        Ignored =
+        [
+            .. declared.Where(member => LooksSettable(member) && !member.IsDefined(typeof(JsonIgnoreAttribute))
+                && !Members.Any(known => HasName(member, known.Name))),
+        ];
     }
+
+    /// <summary>The public fields, and the lists without a setter, that are not among the members.</summary>
+    internal IReadOnlyList<MemberInfo> Ignored { get; }
 
     /// <summary>The parameters of the constructor in their order, and then the other members that can be set.</summary>
     internal IReadOnlyList<RequestMember> Members { get; }
@@ -83,6 +92,13 @@ internal sealed class RequestShape
         string.Equals(member.Name, name, StringComparison.OrdinalIgnoreCase);
 
     private static bool IsIncluded(MemberInfo member) => member.IsDefined(typeof(JsonIncludeAttribute));
+
+    private static bool LooksSettable(MemberInfo member) =>
+        member is FieldInfo { IsPublic: true, IsInitOnly: false }
+        || (member is PropertyInfo { SetMethod: null, GetMethod: { IsPublic: true } getter, PropertyType: var type }
+            && getter.IsDefined(typeof(CompilerGeneratedAttribute))
+            && type.GetInterfaces().Append(type).Any(each =>
+                each.IsGenericType && each.GetGenericTypeDefinition() == typeof(ICollection<>)));
 
     private static bool CanBeSet(MemberInfo member, JsonSerializerOptions json) => member switch
     {

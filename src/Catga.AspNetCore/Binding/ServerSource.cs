@@ -1,10 +1,9 @@
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Takes a value from the application, for example a service or the logged-in user, or a file.</summary>
-internal sealed class ServerSource(
-    RequestMember member, ValuePlace place, string name, Func<RequestInput, string, object?> read)
+/// <summary>Takes a value from the application, for example a service or the logged-in user, or a form.</summary>
+internal sealed class ServerSource(RequestMember member, ValuePlace place, string name, Func<RequestInput, object?> read)
     : MemberSource(member, place, name)
 {
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) =>
-        new(read(input, Name) is { } value ? MemberValue.Of(value) : MemberValue.Missing);
+        new(read(input) is { } value ? MemberValue.Of(value) : MemberValue.Missing);
 }

@@ -57,7 +57,7 @@ internal sealed class SourceFinder(
         return null;
     }
 
-    private static ServerSource? ByType(RequestMember member)
+    private static MemberSource? ByType(RequestMember member)
     {
         Type type = member.Type;
         if (type == typeof(HttpContext))
@@ -71,27 +71,23 @@ internal sealed class SourceFinder(
         if (type == typeof(CancellationToken))
             return FromServer(member, context => context.RequestAborted);
         if (type == typeof(Stream))
-            return new(member, ValuePlace.WholeBody, member.JsonName, (input, _) => input.Context.Request.Body);
+            return FromBody(member, request => request.Body);
         if (type == typeof(PipeReader))
-            return new(member, ValuePlace.WholeBody, member.JsonName, (input, _) => input.Context.Request.BodyReader);
-        return FileOf(member, member.JsonName);
+            return FromBody(member, request => request.BodyReader);
+
+        // A list that is hidden from the JSON does not turn the body into a form, unless it has [FromForm].
+        return member.IsJsonIgnored && Lists.ItemOf(type) is not null ? null : FileOf(member, member.JsonName);
     }
 
     /// <summary>Reads uploaded files and whole forms.</summary>
-    private static ServerSource? FileOf(RequestMember member, string name)
+    private static MemberSource? FileOf(RequestMember member, string name)
     {
         Type type = member.Type;
-        if (type == typeof(IFormFile))
-        {
-            return new(member, ValuePlace.Form, name, (input, field) =>
-                input.Form?.Files.GetFile(field) ?? input.Form?.Files.GetFile(member.Name));
-        }
-
         if (type == typeof(IFormFileCollection))
-            return new(member, ValuePlace.Form, name, static (input, _) => input.Form?.Files);
-        return type == typeof(IFormCollection)
-            ? new(member, ValuePlace.Form, name, static (input, _) => input.Form)
-            : null;
+            return new ServerSource(member, ValuePlace.Form, name, static input => input.Form?.Files);
+        if (type == typeof(IFormCollection))
+            return new ServerSource(member, ValuePlace.Form, name, static input => input.Form);
+        return FileSource.Reads(type) ? new FileSource(member, name) : null;
     }
 
     private CustomSource? ByOwnMethod(RequestMember member) =>
@@ -112,7 +108,7 @@ internal sealed class SourceFinder(
             return file;
         return TextFormat.Of(member.Type) is { } format
             ? new TextSource(member, ValuePlace.Form, name ?? member.JsonName, format)
-            : new FormObjectSource(member, services);
+            : new FormObjectSource(member, name ?? member.JsonName, services);
     }
 
     private string InRoute(RequestMember member, string? name)
@@ -127,5 +123,8 @@ internal sealed class SourceFinder(
     }
 
     private static ServerSource FromServer(RequestMember member, Func<HttpContext, object> read) =>
-        new(member, ValuePlace.Server, member.JsonName, (input, _) => read(input.Context));
+        new(member, ValuePlace.Server, member.JsonName, input => read(input.Context));
+
+    private static ServerSource FromBody(RequestMember member, Func<HttpRequest, object> read) =>
+        new(member, ValuePlace.WholeBody, member.JsonName, input => read(input.Context.Request));
 }

@@ -1,13 +1,18 @@
-using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.Primitives;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Reads values of one type from text, as ASP.NET Core does for routes, queries and headers.</summary>
+/// <summary>
+/// Reads values of one type from text, as ASP.NET Core does for routes, queries and headers. A text that can have
+/// several meanings is refused.
+/// </summary>
 internal sealed class TextFormat
 {
+    // A form has at most as many fields by default. One text with commas must not make a larger list.
+    private const int MostItemsInText = 1024;
+
     private delegate bool Parse(string text, out object? value);
 
     private readonly Type _type;
@@ -23,13 +28,35 @@ internal sealed class TextFormat
 
     internal bool IsList => _item is not null;
 
+    /// <summary>The type of the value or of the items, without <see cref="Nullable{T}"/>.</summary>
+    private Type Single => Nullable.GetUnderlyingType(_item ?? _type) ?? _item ?? _type;
+
+    private bool IsText => Single == typeof(string) || Single == typeof(StringValues);
+
     /// <summary>Finds out how to read a type. Returns null if its values cannot be read from text.</summary>
     internal static TextFormat? Of(Type type)
     {
         if (ParserOf(type) is { } single)
             return new TextFormat(type, item: null, single);
-        return ItemOf(type) is { } item && ParserOf(item) is { } each ? new TextFormat(type, item, each) : null;
+        return Lists.ItemOf(type) is { } item && ParserOf(item) is { } each ? new TextFormat(type, item, each) : null;
     }
+
+    /// <summary>Whether a field was left empty, and the type has no value for an empty text.</summary>
+    internal bool IsBlank(StringValues text) => !IsList && text is [""] && !HasEmptyValue();
+
+    /// <summary>Removes the empty fields of a form, and the hidden field that stands beside a checkbox.</summary>
+    internal StringValues AsBrowserMeans(StringValues text)
+    {
+        if (!IsList && Single == typeof(bool) && text is [var first, var second])
+            return IsFalse(first) ? second : IsFalse(second) ? first : text;
+        bool keepsGaps = _item is not null && _item != Single;
+        return keepsGaps || !text.Contains("") || HasEmptyValue() ? text : text.Where(each => each != "").ToArray();
+    }
+
+    /// <summary>Divides <c>Draft,Sent</c> for a list of an enum. With flags, this could also be one item.</summary>
+    internal StringValues ItemsOf(StringValues text) => IsList && Single.IsEnum && !IsFlags(Single)
+        ? text.SelectMany(each => (each ?? "").Split(',', MostItemsInText)).ToArray()
+        : text;
 
     /// <summary>Reads the value.</summary>
     /// <returns>False if the text does not fit the type.</returns>
@@ -41,56 +68,80 @@ internal sealed class TextFormat
             return true;
         }
 
-        return _item is null ? _parse(text.ToString(), out value) : TryReadList(text, _item, out value);
+        return _item is null ? _parse(text.ToString(), out value) : TryReadList(ItemsOf(text), _item, out value);
     }
+
+    private bool HasEmptyValue() => IsText || (Single != typeof(Uri) && _parse("", out _));
 
     private bool TryReadList(StringValues text, Type item, out object? value)
     {
         value = null;
-        IList items = _type.IsInterface || _type.IsArray
-            ? Array.CreateInstance(item, text.Count)
-            : (IList)Activator.CreateInstance(_type)!;
+        object?[] items = new object?[text.Count];
         for (int index = 0; index < text.Count; index++)
         {
-            object? one = null;
-            bool isNull = string.IsNullOrEmpty(text[index]) && Nullable.GetUnderlyingType(item) is not null;
-            if (!isNull && !_parse(text[index] ?? "", out one))
+            string each = text[index] ?? "";
+            if (each.Length == 0 && Nullable.GetUnderlyingType(item) is not null)
+                continue;
+            if ((Single.IsEnum && each.Contains(',')) || !_parse(each, out items[index]))
                 return false;
-            if (items.IsFixedSize)
-                items[index] = one;
-            else
-                items.Add(one);
         }
 
-        value = items;
+        value = Lists.Create(_type, items);
         return true;
-    }
-
-    private static Type? ItemOf(Type type)
-    {
-        if (type.IsArray)
-            return type.GetArrayRank() == 1 ? type.GetElementType() : null;
-        if (!type.IsGenericType || type.GetGenericArguments() is not [Type item])
-            return null;
-        return type.GetGenericTypeDefinition() == typeof(List<>) || type.IsAssignableFrom(item.MakeArrayType())
-            ? item
-            : null;
     }
 
     private static Parse? ParserOf(Type declared)
     {
         Type type = Nullable.GetUnderlyingType(declared) ?? declared;
+        Parse? parse = PlainParserOf(type);
+        return parse is null || AmbiguousText.TestFor(type) is not { } isAmbiguous
+            ? parse
+            : (string text, out object? value) =>
+            {
+                value = null;
+                return !isAmbiguous(text) && parse(text, out value) && !AmbiguousText.IsOverflow(text, value);
+            };
+    }
+
+    private static Parse? PlainParserOf(Type type)
+    {
         if (type == typeof(string) || type == typeof(StringValues))
             return Plain;
+        if (type == typeof(bool))
+            return ParseBool;
         if (type == typeof(Uri))
             return ParseUri;
         if (type == typeof(DateTime))
             return ParseDateTime;
         if (type == typeof(DateTimeOffset))
             return ParseDateTimeOffset;
-        if (type.IsEnum)
-            return (string text, out object? value) => Enum.TryParse(type, text, ignoreCase: true, out value);
-        return OwnParserOf(type);
+        return type.IsEnum ? EnumParserOf(type) : OwnParserOf(type);
+    }
+
+    // Enum.TryParse accepts any number, and combines the bits of several names also if the enum has no flags.
+    private static Parse EnumParserOf(Type type)
+    {
+        bool isFlags = IsFlags(type);
+        Int128 flags = Enum.GetValuesAsUnderlyingType(type).Cast<object>()
+            .Aggregate(Int128.Zero, (all, each) => all | BitsOf(each));
+        return (string text, out object? value) =>
+            (Enum.TryParse(type, text, out value) || Enum.TryParse(type, text, ignoreCase: true, out value))
+            && (isFlags ? (BitsOf(value) & ~flags) == 0 : !text.Contains(',') && Enum.IsDefined(type, value));
+    }
+
+    private static bool IsFlags(Type type) => type.IsDefined(typeof(FlagsAttribute), inherit: false);
+
+    private static Int128 BitsOf(object number) => (Int128)Convert.ToDecimal(number, CultureInfo.InvariantCulture);
+
+    private static bool IsFalse(string? text) => bool.TryParse(text, out bool value) && !value;
+
+    // A browser sends "on" for a checkbox that has no value of its own.
+    private static bool ParseBool(string text, out object? value)
+    {
+        bool isOn = text is "on";
+        bool isValid = isOn || bool.TryParse(text, out isOn);
+        value = isOn;
+        return isValid;
     }
 
     private static bool Plain(string text, out object? value)

@@ -7,18 +7,30 @@ namespace Catga.AspNetCore.Binding;
 internal sealed class TextSource(RequestMember member, ValuePlace place, string name, TextFormat format)
     : MemberSource(member, place, name)
 {
+    /// <summary>Reads the value if the form does not contain it. Null if the value must be in its place.</summary>
+    internal TextSource? Query { get; init; }
+
+    internal override bool IsRequired => Member.IsRequired && !IsCheckbox;
+
+    // A browser sends nothing for a checkbox without a check mark.
+    private bool IsCheckbox => Place == ValuePlace.Form && Member.Type == typeof(bool) && Member.Parameter is not null;
+
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
     internal MemberValue Read(RequestInput input)
     {
         StringValues text = TextOf(input);
+        if (Place is ValuePlace.Form or ValuePlace.Query && Member.AcceptsNull && format.IsBlank(text))
+            return MemberValue.Of(null);
+        if (Place == ValuePlace.Form)
+            text = format.AsBrowserMeans(text);
         if (text.Count == 0)
         {
             // As in minimal APIs, a parameter that is a list is empty if the client names no item.
             return format.IsList && Member.Parameter is { HasDefaultValue: false }
                 && format.TryRead(text, out object? none)
                 ? MemberValue.Of(none)
-                : MemberValue.Missing;
+                : Query?.Read(input) ?? MemberValue.Missing;
         }
 
         return format.TryRead(text, out object? value)
@@ -38,15 +50,34 @@ internal sealed class TextSource(RequestMember member, ValuePlace place, string 
             case ValuePlace.Header:
                 return format.IsList ? request.Headers.GetCommaSeparatedValues(Name) : request.Headers[Name];
             case ValuePlace.Form:
-                return input.Form is { } form ? TextOf(form.TryGetValue) : default;
+                return input.Form is { } form ? TextOf(input, form.TryGetValue, form.Keys) : default;
             default:
-                return TextOf(request.Query.TryGetValue);
+                return TextOf(input, request.Query.TryGetValue, request.Query.Keys);
         }
     }
 
     private delegate bool Lookup(string name, out StringValues text);
 
-    // The names of the C# members are valid too: they are what ASP.NET Core itself expects.
-    private StringValues TextOf(Lookup find) =>
-        find(Name, out StringValues text) || find(Member.Name, out text) ? text : default;
+    private StringValues TextOf(RequestInput input, Lookup find, ICollection<string> fields)
+    {
+        foreach (string name in input.NamesOf(this))
+        {
+            StringValues text = format.IsList ? ItemsOf(name, find, fields) : TextOf(name, find);
+            if (text.Count > 0)
+                return text;
+        }
+
+        return default;
+    }
+
+    private static StringValues TextOf(string field, Lookup find) =>
+        find(field, out StringValues text) ? text : default;
+
+    // The length comes first, so that sizes[2] is before sizes[10].
+    private static StringValues ItemsOf(string name, Lookup find, ICollection<string> fields) => fields
+        .Where(field => Lists.IsFieldOf(field, name))
+        .OrderBy(field => field.Length)
+        .ThenBy(field => field, StringComparer.OrdinalIgnoreCase)
+        .SelectMany(field => TextOf(field, find))
+        .ToArray();
 }

@@ -8,64 +8,80 @@ namespace Catga.AspNetCore.Binding;
 /// the members.
 /// </summary>
 /// <param name="member">The member.</param>
-/// <param name="others">The names of the other members that the body can contain.</param>
+/// <param name="sources">The sources of all members of the request.</param>
 /// <param name="isFirst">Whether a body that can be read in both ways is the object itself.</param>
 /// <param name="json">Reads the JSON.</param>
 internal sealed class UnnamedMember(
-    RequestMember member, IReadOnlyList<string> others, bool isFirst, JsonContract json)
+    RequestMember member, IReadOnlyList<MemberSource> sources, bool isFirst, JsonContract json)
 {
     private readonly Lazy<JsonTypeInfo> _type = new(() => json.Of(member));
 
     internal RequestMember Member { get; } = member;
 
+    /// <summary>The names that the type of the object declares.</summary>
+    internal IEnumerable<string> Names => _type.Value.Properties
+        .Where(property => !property.IsExtensionData)
+        .Select(property => property.Name)
+        .Concat(_type.Value.PolymorphismOptions is { } derived ? [derived.TypeDiscriminatorPropertyName] : []);
+
+    private bool IsDictionary => _type.Value.Kind == JsonTypeInfoKind.Dictionary;
+
+    /// <summary>Whether the object can take names that its type does not declare.</summary>
+    private bool IsOpen => _type.Value.Kind != JsonTypeInfoKind.Object
+        || _type.Value.Properties.Any(property => property.IsExtensionData);
+
     /// <summary>Whether the object has a member with this name.</summary>
-    internal bool Owns(string name) =>
-        _type.Value.Kind == JsonTypeInfoKind.Dictionary || PropertyOf(name) is not null;
+    internal bool Owns(string name) => IsDictionary || Names.Contains(name, json.Names);
 
     /// <summary>Whether a body is the object itself.</summary>
-    internal bool Is(JsonElement body)
+    internal bool Is(JsonBody body)
     {
-        if (body.ValueKind != JsonValueKind.Object || _type.Value.Kind == JsonTypeInfoKind.Enumerable)
-            return body.ValueKind != JsonValueKind.Object;
-        if (json.TryGet(body, Member.JsonName, out JsonElement value))
-            return CanContain(value);
+        if (body.FirstToken != JsonTokenType.StartObject || _type.Value.Kind == JsonTypeInfoKind.Enumerable)
+            return body.FirstToken != JsonTokenType.StartObject;
+        if (body.TryGet(Member.JsonName, out ReadOnlyMemory<byte> value))
+            return CanContain(value, body);
 
-        // A client that changes only other members does not mean to replace this one with an empty object.
-        string[] names = [.. body.EnumerateObject().Select(property => property.Name)];
-        if (!Member.IsRequired && Array.TrueForAll(names, IsOther))
-            return false;
-
-        // An object without any known name is the member too: all its values have their defaults.
-        return Array.Exists(names, Owns) || !Array.Exists(names, IsOther);
+        // An optional object is only replaced if the body has a name that no other member of the request explains.
+        string[] names = [.. body.Names.Where(name => Member.IsRequired || SourceOf(name) is null)];
+        if (names.Length == 0)
+            return Member.IsRequired;
+        return Array.Exists(names, Owns) || (IsOpen && !body.Names.Any(name => SourceOf(name) is BodySource));
     }
+
+    /// <summary>
+    /// Whether a name that both the object and the request have can be meant for the request. This is so if the body
+    /// contains other values for the request too, or if the object takes any name.
+    /// </summary>
+    internal bool IsInDoubt(JsonBody body) =>
+        IsDictionary || body.Names.Any(name => SourceOf(name) is BodySource && !Owns(name));
 
     /// <summary>Whether the value with the name of the member can be inside the object.</summary>
-    private bool CanContain(JsonElement value)
+    private bool CanContain(ReadOnlyMemory<byte> value, JsonBody body)
     {
-        Type? inside = _type.Value.Kind switch
-        {
-            JsonTypeInfoKind.Object => PropertyOf(Member.JsonName)?.PropertyType,
-            JsonTypeInfoKind.Dictionary => _type.Value.ElementType,
-            _ => null,
-        };
+        Type? inside = IsDictionary
+            ? _type.Value.ElementType
+            : _type.Value.Properties
+                .FirstOrDefault(property => json.Names.Equals(property.Name, Member.JsonName))?.PropertyType;
         if (inside is null || !Fits(value, json.Of(inside)))
             return false;
-        return isFirst || !Fits(value, _type.Value);
+
+        // The OpenAPI document shows a body with names if it has several members.
+        bool namesOthers = sources.OfType<BodySource>().Skip(1).Any()
+            && body.Names.All(name => SourceOf(name) is not null);
+        return (isFirst && !namesOthers) || !Fits(value, _type.Value);
     }
 
-    private bool IsOther(string name) => others.Any(other => other.Equals(name, json.Names));
+    private MemberSource? SourceOf(string name) =>
+        sources.FirstOrDefault(source => json.Names.Equals(source.Member.JsonName, name));
 
-    private JsonPropertyInfo? PropertyOf(string name) =>
-        _type.Value.Properties.FirstOrDefault(property => property.Name.Equals(name, json.Names));
-
-    private static bool Fits(JsonElement value, JsonTypeInfo type)
+    private static bool Fits(ReadOnlyMemory<byte> value, JsonTypeInfo type)
     {
         try
         {
-            value.Deserialize(type);
+            JsonSerializer.Deserialize(value.Span, type);
             return true;
         }
-        catch (JsonException)
+        catch (Exception failure) when (BadRequest.IsOfJson(failure))
         {
             return false;
         }

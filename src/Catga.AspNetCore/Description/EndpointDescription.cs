@@ -50,17 +50,15 @@ internal static class EndpointDescription
                         [new FromHeaderAttribute { Name = header }])))
             : [];
 
-    /// <summary>Describes the answers.</summary>
-    /// <param name="response">The type of the response.</param>
-    /// <param name="errors">The statuses of errors.</param>
-    internal static IEnumerable<object> OfAnswers(Type response, IEnumerable<int> errors) =>
-    [
-        response == typeof(Unit)
-            ? new ProducesResponseTypeAttribute(StatusCodes.Status204NoContent)
-            : new ProducesResponseTypeAttribute(response, StatusCodes.Status200OK, Json),
-        .. errors.Distinct().Order().Select(status =>
-            new ProducesResponseTypeAttribute(typeof(ProblemDetails), status, Problem)),
-    ];
+    internal static object OfResponse(Type response) => response == typeof(Unit)
+        ? new ProducesResponseTypeAttribute(StatusCodes.Status204NoContent)
+        : new ProducesResponseTypeAttribute(response, StatusCodes.Status200OK, Json);
+
+    internal static object OfEvents(Type item) =>
+        new ProducesResponseTypeMetadata(StatusCodes.Status200OK, item, ["text/event-stream"]);
+
+    internal static IEnumerable<object> OfErrors(IEnumerable<int> statuses) => statuses.Distinct().Order()
+        .Select(status => new ProducesResponseTypeAttribute(typeof(ProblemDetails), status, Problem));
 
     // The client must send a parameter of the route, even if only a filter or a function of the application reads it.
     private static DescribedValue DescribeUnread(string name, Type request) =>
@@ -88,7 +86,7 @@ internal static class EndpointDescription
         string key = source.Place == ValuePlace.Form ? source.Name : member.Name;
         return new(key, !source.IsRequired, isFormField: isText && source.Place == ValuePlace.Form, () =>
             new DescribedParameter(
-                source.Name, isText ? ShownTypeOf(member.Type) : member.Type, member.Declaration, member.Parameter,
+                source.Name, ShownTypeOf(source), member.Declaration, member.Parameter,
                 [place, .. member.Attributes.Where(attribute => !IsPlace(attribute))]));
     }
 
@@ -126,6 +124,13 @@ internal static class EndpointDescription
 
     private static bool IsPlace(Attribute attribute) => attribute
         is IFromRouteMetadata or IFromQueryMetadata or IFromHeaderMetadata or IFromFormMetadata or IFromBodyMetadata;
+
+    private static Type ShownTypeOf(MemberSource source) => source switch
+    {
+        TextSource => ShownTypeOf(source.Member.Type),
+        FileSource when source.Member.Type != typeof(IFormFile) => typeof(IFormFileCollection),
+        _ => source.Member.Type,
+    };
 
     /// <summary>A type of the application that is read from text appears as a string.</summary>
     private static Type ShownTypeOf(Type declared)

@@ -1,0 +1,11 @@
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Event ids 1900 to 1999.</summary>
+internal static partial class BindingLog
+{
+    [LoggerMessage(
+        EventId = 1900, Level = LogLevel.Warning,
+        Message = "The member {Member} of {Request} cannot be set, so the values that clients send for it are ignored. "
+            + "Make it a property with a setter, or add [JsonIgnore] if it is not for clients")]
+    internal static partial void CannotBeSet(ILogger logger, string member, string request);
+}

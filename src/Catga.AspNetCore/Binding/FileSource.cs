@@ -1,0 +1,48 @@
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Reads an uploaded file, or a list of them.</summary>
+internal sealed class FileSource(RequestMember member, string name) : MemberSource(member, ValuePlace.Form, name)
+{
+    internal static bool Reads(Type type) => type == typeof(IFormFile) || Lists.ItemOf(type) == typeof(IFormFile);
+
+    internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
+
+    private MemberValue Read(RequestInput input)
+    {
+        IFormFile[] files = [.. input.Form?.Files.Where(file => Takes(file.Name, input)) ?? []];
+        if (files.Length == 0)
+            RefuseFilesWithOtherNames(input);
+        if (Member.Type != typeof(IFormFile))
+        {
+            return files.Length > 0 || Member.Parameter is { HasDefaultValue: false }
+                ? MemberValue.Of(Lists.Create(Member.Type, files))
+                : MemberValue.Missing;
+        }
+
+        return files switch
+        {
+            [] => MemberValue.Missing,
+            [var file] => MemberValue.Of(file),
+            _ => input.Refuse(Name, $"{Name} takes one file, but the form has {files.Length}."),
+        };
+    }
+
+    // Without this, a client that misspells the name would get a success although its file is lost.
+    private void RefuseFilesWithOtherNames(RequestInput input)
+    {
+        if (input.Sources.Any(source => source is FormObjectSource || CanReadAllFiles(source.Member.Type)))
+            return;
+        foreach (string field in input.Form?.Files.Select(file => file.Name) ?? [])
+        {
+            if (!input.Sources.OfType<FileSource>().Any(source => source.Takes(field, input)))
+                input.Refuse(field, $"{field} is not a file of the request, and the form has no file {Name}.");
+        }
+    }
+
+    private bool Takes(string field, RequestInput input) =>
+        input.NamesOf(this).Any(name => Lists.IsFieldOf(field, name));
+
+    private static bool CanReadAllFiles(Type type) =>
+        type == typeof(IFormFileCollection) || type == typeof(IFormCollection) || type == typeof(HttpContext)
+        || type == typeof(HttpRequest);
+}

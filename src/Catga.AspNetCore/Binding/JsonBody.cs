@@ -1,0 +1,92 @@
+using System.Text.Json;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>A body in JSON, and the places of the values that the endpoint knows.</summary>
+/// <remarks>
+/// A <see cref="JsonDocument"/> needs twelve bytes for each token, which can be six times the size of the body.
+/// </remarks>
+internal sealed class JsonBody
+{
+    private readonly Dictionary<string, ReadOnlyMemory<byte>> _known;
+    private readonly List<string> _unknown = [];
+
+    private JsonBody(ReadOnlyMemory<byte> text, JsonContract json)
+    {
+        Text = text;
+        _known = new(json.Names);
+    }
+
+    internal ReadOnlyMemory<byte> Text { get; }
+
+    internal JsonTokenType FirstToken { get; private set; }
+
+    /// <summary>The names of the members of the object: all known ones, and the first of the others.</summary>
+    internal IEnumerable<string> Names => _known.Keys.Concat(_unknown);
+
+    /// <summary>Checks the syntax of a body, and finds its members.</summary>
+    /// <param name="text">The body in UTF-8.</param>
+    /// <param name="known">The names whose values are needed.</param>
+    /// <param name="json">The settings of the application.</param>
+    /// <exception cref="BadHttpRequestException">The body is not JSON.</exception>
+    internal static JsonBody Parse(ReadOnlyMemory<byte> text, IReadOnlySet<string> known, JsonContract json)
+    {
+        ReadOnlySpan<byte> byteOrderMark = "\uFEFF"u8;
+        JsonBody body = new(text.Span.StartsWith(byteOrderMark) ? text[byteOrderMark.Length..] : text, json);
+        try
+        {
+            body.Read(known, json);
+            return body;
+        }
+        catch (JsonException failure)
+        {
+            throw BadRequest.Of(BadRequest.NotJson(failure));
+        }
+    }
+
+    internal bool TryGet(string name, out ReadOnlyMemory<byte> value) => _known.TryGetValue(name, out value);
+
+    private void Read(IReadOnlySet<string> known, JsonContract json)
+    {
+        Utf8JsonReader reader = new(Text.Span, json.Reader);
+        reader.Read();
+        FirstToken = reader.TokenType;
+        if (FirstToken != JsonTokenType.StartObject)
+            reader.Skip();
+        while (FirstToken == JsonTokenType.StartObject && reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+        {
+            string name = NameAt(ref reader);
+            reader.Read();
+            int start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            if (known.Contains(name))
+                Add(name, Text[start..(int)reader.BytesConsumed], json);
+            else if (_unknown.Count <= BadRequest.MostErrors)
+                _unknown.Add(name);
+        }
+
+        // This refuses anything that follows the value.
+        reader.Read();
+    }
+
+    // As everywhere in System.Text.Json, the last one counts if a name may be given twice.
+    private void Add(string name, ReadOnlyMemory<byte> value, JsonContract json)
+    {
+        if (!json.Options.AllowDuplicateProperties && _known.ContainsKey(name))
+            throw BadRequest.Of(BadRequest.Of([(name, $"{name} is given twice.")]));
+        _known[name] = value;
+    }
+
+    private static string NameAt(ref Utf8JsonReader reader)
+    {
+        try
+        {
+            return reader.GetString()!;
+        }
+        catch (InvalidOperationException)
+        {
+            throw BadRequest.Of(CatgaError.Invalid(
+                $"The body is not JSON: the name at byte {reader.TokenStartIndex + 1} is not valid UTF-8."));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Net.ServerSentEvents;
+using System.Reflection;
+using Catga.AspNetCore.Description;
+
+namespace Catga.AspNetCore;
+
+/// <summary>How an endpoint gets the answer to its requests.</summary>
+/// <param name="SendAsync">Sends a request, and converts the result.</param>
+/// <param name="Description">Describes a success for the OpenAPI document.</param>
+internal sealed record EndpointAnswer<TRequest>(
+    Func<ISender, TRequest, CancellationToken, ValueTask<IResult>> SendAsync, object Description);
+
+/// <summary>Creates the answers for requests and for stream requests.</summary>
+internal static class EndpointAnswer
+{
+    /// <summary>Creates the answer from the interface of the handler, which names the type of the response.</summary>
+    internal static EndpointAnswer<TRequest> For<TRequest>(Type handlerService)
+    {
+        Type response = handlerService.GenericTypeArguments[1];
+        string method = nameof(OfRequest);
+        if (handlerService.GetGenericTypeDefinition() == typeof(IStreamRequestHandler<,>))
+        {
+            (method, response) = response.IsGenericType && response.GetGenericTypeDefinition() == typeof(SseItem<>)
+                ? (nameof(OfEvents), response.GenericTypeArguments[0])
+                : (nameof(OfItems), response);
+        }
+
+        return typeof(EndpointAnswer).GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!
+            .MakeGenericMethod(typeof(TRequest), response)
+            .CreateDelegate<Func<EndpointAnswer<TRequest>>>()();
+    }
+
+    private static EndpointAnswer<TRequest> OfRequest<TRequest, TResponse>()
+        where TRequest : IRequest<TResponse> => new(
+        static async (sender, request, cancellationToken) =>
+            (await sender.SendAsync<TRequest, TResponse>(request, cancellationToken).ConfigureAwait(false))
+                .ToHttpResult(),
+        EndpointDescription.OfResponse(typeof(TResponse)));
+
+    private static EndpointAnswer<TRequest> OfItems<TRequest, TItem>()
+        where TRequest : IStreamRequest<TItem> => new(
+        static (sender, request, cancellationToken) =>
+            new(TypedResults.ServerSentEvents(sender.StreamAsync(request, cancellationToken))),
+        EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
+
+    private static EndpointAnswer<TRequest> OfEvents<TRequest, TItem>()
+        where TRequest : IStreamRequest<SseItem<TItem>> => new(
+        static (sender, request, cancellationToken) =>
+            new(TypedResults.ServerSentEvents(sender.StreamAsync(request, cancellationToken))),
+        EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
+}

@@ -1,0 +1,42 @@
+using System.Reflection;
+using Catga.Dispatch;
+
+namespace Catga.AspNetCore;
+
+/// <summary>
+/// Finds the attributes of a request and of its handler. They become metadata of the endpoint, as the attributes of a
+/// function do in minimal APIs, so that the middleware obeys <c>[Authorize]</c> and all others.
+/// </summary>
+internal static class EndpointAttributes
+{
+    internal static object[] Of(HandlerRoute route, RouteCatalog catalog)
+    {
+        // A handler that replaces another one does not open its endpoint: the attributes of both apply.
+        Type?[] handlers =
+        [
+            route.Handler.Type,
+            catalog.HandlerByHand(route.MessageType)?.Type,
+            catalog.Services.LastOrDefault(each => each.ServiceType == route.HandlerService && !each.IsKeyedService)
+                is { } registered
+                ? registered.ImplementationType ?? registered.ImplementationInstance?.GetType()
+                : null,
+        ];
+        IEnumerable<MemberInfo> places =
+        [
+            route.MessageType,
+            .. handlers.OfType<Type>().Distinct().SelectMany(handler => PlacesIn(handler, route.HandlerService)),
+        ];
+
+        // A request can have several endpoints, but their names must be unique.
+        return
+        [
+            .. places.SelectMany(place => place.GetCustomAttributes(inherit: true))
+                .Where(attribute => attribute is not IEndpointNameMetadata),
+        ];
+    }
+
+    private static IEnumerable<MemberInfo> PlacesIn(Type handler, Type service) =>
+        !handler.IsInterface && handler.GetInterfaces().Contains(service)
+            ? [handler, .. handler.GetInterfaceMap(service).TargetMethods]
+            : [handler];
+}

@@ -1,0 +1,115 @@
+using System.Diagnostics;
+using System.Globalization;
+using FluentValidation;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.AspNetCore.Tests.Memory;
+
+/// <summary>Sends the largest bodies that Kestrel accepts to a process with a heap of 512 MiB.</summary>
+[Trait("Kind", "RealTime")]
+public sealed class SmallHeapTests
+{
+    private const string Marker = "CATGA_TESTS_SMALL_HEAP";
+    private const int LargestBody = 30_000_000;
+    private const string Json = "application/json";
+    private const string Fields = "application/x-www-form-urlencoded";
+    private const string Multipart = "multipart/form-data; boundary=b";
+    private const string Part = "--b\r\nContent-Disposition: form-data; name=";
+    private const string Numbers = """{"numbers":[|0,|0]}""";
+
+    private static readonly (string Path, string Shape, string Type, int Status)[] Bodies =
+    [
+        ("/imports", """{"lines":[|{"q":1},|{"q":1}]}""", Json, 204),
+        ("/imports", """{"lines":[|{"q":0},|{"q":0}]}""", Json, 400),
+        ("/imports/5", """{"lines":[|{"q":0},|{"q":0}]}""", Json, 400),
+        ("/lines/5", """[|{"q":1},|{"q":1}]""", Json, 204),
+        ("/numbers/5", Numbers, Json, 400),
+        ("/imports/5", """{"text":"|a|"}""", Json, 204),
+        ("/imports", """{"text":"|a|"}""", Json, 204),
+        ("/imports/5", """{"text":"|a|""", Json, 400),
+        ("/lines/5", """{|"a":0,|"a":0}""", Json, 400),
+        ("/imports/5", """{"|a|":0}""", Json, 204),
+        ("/imports/5", """{"byName":{"|a|":{"q":0}}}""", Json, 400),
+        ("/imports/5", """{"byName":{"|a|":1}}""", Json, 400),
+        ("/forms/5", Part + "file; filename=a\r\n\r\n|a|\r\n--b--\r\n", Multipart, 204),
+        ("/forms/5", Part + "text\r\n\r\n|a|\r\n--b--\r\n", Multipart, 204),
+        ("/forms/5", Part + "colors\r\n\r\n|1,|1\r\n--b--\r\n", Multipart, 400),
+        ("/forms/5", "|numbers=1&|", Fields, 400),
+    ];
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    // The limit of the heap can only be set for a new process, so the test starts itself there.
+    [Fact]
+    public Task The_largest_bodies_get_their_answers() =>
+        Environment.GetEnvironmentVariable(Marker) is null ? StartWithSmallHeapAsync() : SendBodiesAsync();
+
+    private static async Task StartWithSmallHeapAsync()
+    {
+        Type tests = typeof(SmallHeapTests);
+        ProcessStartInfo start = new("dotnet", ["exec", tests.Assembly.Location, "-noLogo", "-class", tests.FullName!])
+        {
+            RedirectStandardOutput = true,
+            Environment = { [Marker] = "1", ["DOTNET_GCHeapHardLimit"] = "0x20000000" },
+        };
+
+        // The test script turns the optimizing compiler off, but millions of items need it.
+        start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
+        using Process process = Process.Start(start)!;
+        try
+        {
+            string output = await process.StandardOutput.ReadToEndAsync(Cancelled)
+                .WaitAsync(TimeSpan.FromMinutes(5), Cancelled);
+            await process.WaitForExitAsync(Cancelled);
+
+            Assert.True(process.ExitCode == 0 && output.Contains("Total: 1,", StringComparison.Ordinal), output);
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
+    private static async Task SendBodiesAsync()
+    {
+        Assert.Equal(512 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        await using TestServer server = await TestServer.StartAsync(
+            app =>
+            {
+                app.MapPost<Import>("/imports");
+                app.MapPost<Import>("/imports/{id}");
+                app.MapPost<ImportLines>("/lines/{id}");
+                app.MapPost<ImportNumbers>("/numbers/{id}");
+                app.MapPost<ImportForm>("/forms/{id}").DisableAntiforgery();
+                app.MapPost("/theirs", (Import _) => TypedResults.NoContent());
+            },
+            services => services.AddSingleton<IValidator<ImportNumbers>, NumbersValidator>());
+        List<string> faults = [];
+
+        // The body itself is kept while it is divided between the members.
+        long theirs = await MeasureAsync(server, "/theirs");
+        long ours = await MeasureAsync(server, "/imports/5");
+        if (ours > theirs * 1.5)
+            faults.Add(string.Create(CultureInfo.InvariantCulture, $"{ours} bytes were allocated, not {theirs}."));
+
+        foreach ((string path, string shape, string type, int status) in Bodies)
+        {
+            using RepeatedContent body = new(shape, type, LargestBody);
+            Answer answer = await server.SendAsync("POST", path, body);
+            if ((int)answer.Status != status || answer.Text.Length > 20_000)
+                faults.Add($"{path} {shape}: {answer.Status} {answer.Text[..Math.Min(200, answer.Text.Length)]}");
+        }
+
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
+    }
+
+    private static async Task<long> MeasureAsync(TestServer server, string path)
+    {
+        using RepeatedContent body = new(Numbers, Json, LargestBody);
+        long before = GC.GetTotalAllocatedBytes(precise: true);
+        Answer answer = await server.SendAsync("POST", path, body);
+        return (int)answer.Status == 204 ? GC.GetTotalAllocatedBytes(precise: true) - before : long.MaxValue;
+    }
+}

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.AspNetCore.Tests;
+
+/// <summary>Checks that no member stays without a value unless the application says so, or is told.</summary>
+public sealed class UnboundMemberTests
+{
+    [Fact]
+    public Task An_optional_object_in_a_query_stops_the_mapping() => AssertStopsAsync(MapQuery<Search>, "Near");
+
+    [Fact]
+    public Task An_object_beside_a_file_stops_the_mapping() =>
+        AssertStopsAsync(app => app.MapPost<Upload>("/"), "Place");
+
+    [Fact]
+    public Task A_second_member_for_the_whole_body_stops_the_mapping() =>
+        AssertStopsAsync(app => app.MapPost<TwoBodies>("/"), "Second");
+
+    [Fact]
+    public Task A_required_member_that_json_cannot_create_stops_the_mapping() =>
+        AssertStopsAsync(app => app.MapPost<Compare>("/"), "Value");
+
+    [Fact]
+    public async Task The_application_can_keep_a_member_for_itself()
+    {
+        await using TestServer server = await TestServer.StartAsync(app =>
+        {
+            app.MapGet<OwnSearch>("/");
+            app.MapPost<Upload>("/", (upload, _) => upload with { Place = new("Main Street") });
+        });
+
+        Assert.Equal("1", (await server.SendAsync("GET", "/")).Text);
+    }
+
+    [Fact]
+    public async Task A_list_without_a_setter_is_named_in_the_log()
+    {
+        using Warnings log = new();
+
+        await using TestServer server = await TestServer.StartAsync(
+            app => app.MapPost<Tag>("/"), services => services.AddSingleton<ILoggerFactory>(log));
+
+        Assert.Contains("Tags of Tag", Assert.Single(log.Lines), StringComparison.Ordinal);
+    }
+
+    private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member)
+    {
+        InvalidOperationException refused =
+            await Assert.ThrowsAsync<InvalidOperationException>(() => TestServer.StartAsync(map));
+
+        Assert.StartsWith($"The member {member} of ", refused.Message, StringComparison.Ordinal);
+    }
+
+    // A generic method, because the analyzer would report the mistake.
+    private static void MapQuery<TQuery>(IEndpointRouteBuilder app)
+        where TQuery : notnull => app.MapGet<TQuery>("/");
+
+    public sealed record Search : IQuery<int>
+    {
+        public Address? Near { get; init; }
+    }
+
+    public sealed record OwnSearch : IQuery<int>
+    {
+        [JsonIgnore]
+        public Address? Near { get; init; }
+    }
+
+    public sealed record Upload(IFormFile File) : ICommand<int>
+    {
+        public Address? Place { get; init; }
+    }
+
+    public sealed record TwoBodies([FromBody] Address First, [FromBody] Address? Second) : ICommand<int>;
+
+    public sealed record Compare(IComparable Value) : ICommand<int>;
+
+    public sealed record Tag(IReadOnlyList<string> Names) : ICommand<int>
+    {
+        public IList<string> Tags { get; } = [];
+
+        public IList<string> Both => [.. Names, .. Tags];
+    }
+
+    internal sealed class UnboundHandler :
+        IRequestHandler<Search, int>, IRequestHandler<OwnSearch, int>, IRequestHandler<Upload, int>,
+        IRequestHandler<TwoBodies, int>, IRequestHandler<Compare, int>, IRequestHandler<Tag, int>
+    {
+        public ValueTask<CatgaResult<int>> HandleAsync(Search request, CancellationToken cancellationToken) => new(1);
+
+        public ValueTask<CatgaResult<int>> HandleAsync(OwnSearch request, CancellationToken cancellationToken) =>
+            new(1);
+
+        public ValueTask<CatgaResult<int>> HandleAsync(Upload request, CancellationToken cancellationToken) => new(1);
+
+        public ValueTask<CatgaResult<int>> HandleAsync(TwoBodies request, CancellationToken cancellationToken) =>
+            new(1);
+
+        public ValueTask<CatgaResult<int>> HandleAsync(Compare request, CancellationToken cancellationToken) => new(1);
+
+        public ValueTask<CatgaResult<int>> HandleAsync(Tag request, CancellationToken cancellationToken) => new(1);
+    }
+
+    private sealed class Warnings : ILoggerFactory, ILogger
+    {
+        internal ConcurrentQueue<string> Lines { get; } = new();
+
+        public ILogger CreateLogger(string categoryName) =>
+            categoryName.StartsWith("Catga.AspNetCore", StringComparison.Ordinal)
+                ? this
+                : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter) => Lines.Enqueue(formatter(state, exception));
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public void AddProvider(ILoggerProvider provider)
+        {
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}
