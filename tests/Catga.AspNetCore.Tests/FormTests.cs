@@ -26,8 +26,8 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
     [InlineData("/nested", "age=30&isMember=true&isMember=false&sizes[0]=1")]
     public async Task Fields_are_read_as_in_minimal_apis(string path, string fields)
     {
-        Answer ours = await PostAsync(path, fields);
-        Answer theirs = await PostAsync("/theirs/people", fields);
+        Answer ours = await PostAsync(path, $"{fields}&level=2");
+        Answer theirs = await PostAsync("/theirs/people", $"{fields}&level=2");
 
         Assert.Equal(HttpStatusCode.OK, theirs.Status);
         Assert.Equal(theirs.Text, Arrived.In(ours));
@@ -40,7 +40,6 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
     [InlineData("/people", "sizes=", "sizes", "[]")]
     [InlineData("/people", "sizes[]=1&sizes[]=2", "sizes", "[1,2]")]
     [InlineData("/nested", "isMember=on", "isMember", "true")]
-    [InlineData("/nested", "level=&age=3", "level", "1")]
     [InlineData("/nested", "person.age=30", "age", "30")]
     [InlineData("/albums/5?title=Tea", "other=1", "title", "\"Tea\"")]
     [InlineData("/albums/5", "approvedBy=Eve", "approvedBy", "null")]
@@ -57,6 +56,7 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
     [InlineData("/people", "born=01.02.2026", "400 born")]
     [InlineData("/nested", "price=1,5", "400 price")]
     [InlineData("/nested", "person.born=01.02.2026", "400 person.born")]
+    [InlineData("/nested", "level=", "400 level")]
     [InlineData("/nested", "sizes[0]=x", "400 sizes[0]")]
     public async Task A_field_without_one_meaning_is_refused_by_name(string path, string fields, string refusal) =>
         Assert.Equal(refusal, Arrived.In(await PostAsync(path, fields)));
@@ -64,20 +64,28 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
     [Fact]
     public async Task Several_files_arrive_as_in_minimal_apis()
     {
-        Answer ours = await UploadAsync("/albums/5", "photos", "photos");
-        Answer theirs = await UploadAsync("/theirs/albums", "photos", "photos");
+        Answer ours = await UploadAsync(Server, "/albums/5", "photos", "photos");
+        Answer theirs = await UploadAsync(Server, "/theirs/albums", "photos", "photos");
 
         Assert.Equal("""["0.png","1.png"]""", theirs.Text);
         Assert.Equal(theirs.Text, ours.Json.GetProperty("photos").GetRawText());
     }
 
     [Theory]
-    [InlineData("/scans", "pages,pages,back[]", "\"0.png,1.png 2.png\"")]
-    [InlineData("/scans", "pages", "\"0.png \"")]
-    [InlineData("/scans", "page,page", "400 page")]
-    [InlineData("/albums/5", "cover,cover", "400 cover")]
-    public async Task A_file_arrives_or_is_refused_by_name(string path, string fields, string outcome) =>
-        Assert.Equal(outcome, Arrived.In(await UploadAsync(path, fields.Split(','))));
+    [InlineData("pages,pages,back[]", "\"0.png,1.png 2.png\"")]
+    [InlineData("pages", "\"0.png \"")]
+    [InlineData("page,page", "400 page")]
+    public async Task Files_for_a_required_list_arrive_or_are_refused_by_name(string fields, string outcome)
+    {
+        await using TestServer server =
+            await TestServer.StartAsync(app => app.MapPost<AddScans>("/").DisableAntiforgery());
+
+        Assert.Equal(outcome, Arrived.In(await UploadAsync(server, "/", fields.Split(','))));
+    }
+
+    [Fact]
+    public async Task A_second_file_for_one_member_is_refused_by_name() =>
+        Assert.Equal("400 cover", Arrived.In(await UploadAsync(Server, "/albums/5", "cover", "cover")));
 
     [Fact]
     public async Task A_file_input_that_was_left_empty_is_no_file()
@@ -115,12 +123,12 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
         return await Server.SendAsync("POST", path, content);
     }
 
-    private async Task<Answer> UploadAsync(string path, params string[] fields)
+    private static async Task<Answer> UploadAsync(TestServer server, string path, params string[] fields)
     {
         using MultipartFormDataContent form = [];
         foreach ((int index, string field) in fields.Index())
             form.Add(new ByteArrayContent([1]), field, FormattableString.Invariant($"{index}.png"));
-        return await Server.SendAsync("POST", path, form);
+        return await server.SendAsync("POST", path, form);
     }
 
     public sealed record AddPerson(
@@ -189,7 +197,6 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
             forms.MapPost<AddPerson>("/people");
             forms.MapPost<AddNested>("/nested");
             forms.MapPost<AddAlbum>("/albums/{id}");
-            forms.MapPost<AddScans>("/scans");
             forms.MapPost<AddPhoto>("/photos/{id}");
             forms.MapPost("/theirs/people", ([FromForm] Person person) => person);
             forms.MapPost("/theirs/albums", ([FromForm] Album album) => NamesOf(album.Photos));

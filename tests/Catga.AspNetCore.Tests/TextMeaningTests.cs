@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Catga.AspNetCore.Tests;
 
-/// <summary>Checks texts that ASP.NET Core itself reads as another value than the client means, or not at all.</summary>
+/// <summary>Checks texts that ASP.NET Core reads as another value than the client means, or not at all.</summary>
 public sealed class TextMeaningTests(TextMeaningTests.Endpoints endpoints) : IClassFixture<TextMeaningTests.Endpoints>
 {
     [Theory]

@@ -56,22 +56,22 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
                 input.Refuse(field, BadRequest.WrongValue(field));
             else if (TypeAt(path) is not { } type || TextFormat.Of(type) is not { } format)
                 fields[path] = sent;
-            else if (format.AsBrowserMeans(sent) is not { Count: > 0 } text)
-                KeepIfNull(fields, path, type);
-            else if (!format.TryRead(text, out object? value))
-                input.Refuse(field, BadRequest.WrongValue(field));
-            else
-                fields[path] = value is bool or Enum ? value.ToString() : format.ItemsOf(text);
+            else if (format.IsBlank(sent) && (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null))
+                fields[path] = sent;
+            else if (Check(field, format.AsBrowserMeans(sent), format, input) is { Count: > 0 } text)
+                fields[path] = text;
         }
 
         return fields;
     }
 
-    // ASP.NET Core reads an empty field as null, but it refuses one for a type without null.
-    private static void KeepIfNull(Dictionary<string, StringValues> fields, string path, Type type)
+    /// <summary>Returns the text as ASP.NET Core understands it, or refuses the field.</summary>
+    private static StringValues Check(string field, StringValues text, TextFormat format, RequestInput input)
     {
-        if (Nullable.GetUnderlyingType(type) is not null)
-            fields[path] = "";
+        if (format.TryRead(text, out object? value))
+            return value is bool or Enum ? value.ToString() : format.ItemsOf(text);
+        input.Refuse(field, BadRequest.WrongValue(field));
+        return default;
     }
 
     /// <summary>Removes the name of the member from fields such as <c>address.city</c> and <c>ids[0]</c>.</summary>

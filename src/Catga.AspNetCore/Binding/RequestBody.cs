@@ -40,9 +40,16 @@ internal static class RequestBody
         return buffer.AsMemory(0, length);
     }
 
-    private static int NextSize(long length, long expected) => length < Array.MaxLength
-        ? (int)Math.Min(length < expected ? Math.Min(length * Growth, expected) : length * 2, Array.MaxLength)
-        : throw new BadHttpRequestException("The body is too large.", StatusCodes.Status413PayloadTooLarge);
+    // The steps end at the announced size, so that all earlier buffers together are a small part of it.
+    private static int NextSize(long length, long expected)
+    {
+        if (length >= Array.MaxLength)
+            throw new BadHttpRequestException("The body is too large.", StatusCodes.Status413PayloadTooLarge);
+        long size = length < expected ? expected : length * 2;
+        while (size / Growth > length)
+            size /= Growth;
+        return (int)Math.Min(size, Array.MaxLength);
+    }
 
     /// <summary>Reads the body as an object of a type. Returns null if there is no body.</summary>
     internal static async Task<object?> ReadAsync(HttpContext context, JsonTypeInfo type)

@@ -60,9 +60,9 @@ internal sealed class TextSource(RequestMember member, ValuePlace place, string 
 
     private StringValues TextOf(RequestInput input, Lookup find, ICollection<string> fields)
     {
-        foreach (string name in input.NamesOf(this))
+        foreach (string each in input.NamesOf(this))
         {
-            StringValues text = format.IsList ? ItemsOf(name, find, fields) : TextOf(name, find);
+            StringValues text = format.IsList ? ItemsOf(each, find, fields) : TextOf(each, find);
             if (text.Count > 0)
                 return text;
         }

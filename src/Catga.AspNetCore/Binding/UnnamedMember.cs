@@ -66,9 +66,9 @@ internal sealed class UnnamedMember(
             return false;
 
         // The OpenAPI document shows a body with names if it has several members.
-        bool namesOthers = sources.OfType<BodySource>().Skip(1).Any()
+        bool isAsShown = value.Span is [(byte)'{', ..] && sources.OfType<BodySource>().Skip(1).Any()
             && body.Names.All(name => SourceOf(name) is not null);
-        return (isFirst && !namesOthers) || !Fits(value, _type.Value);
+        return !isAsShown && (isFirst || !Fits(value, _type.Value));
     }
 
     private MemberSource? SourceOf(string name) =>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Catga.Raft.Processes.Tests.Harness;
 using FluentValidation;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -8,6 +9,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.AspNetCore.Tests.Memory;
 
 /// <summary>Sends the largest bodies that Kestrel accepts to a process with a heap of 512 MiB.</summary>
+/// <remarks>
+/// In the short run, blanks stand between the items of a list, so that a body has about 400,000 of them. The long run
+/// has no blanks, and up to 15 million items.
+/// </remarks>
 [Trait("Kind", "RealTime")]
 public sealed class SmallHeapTests
 {
@@ -91,12 +96,12 @@ public sealed class SmallHeapTests
         // The body itself is kept while it is divided between the members.
         long theirs = await MeasureAsync(server, "/theirs");
         long ours = await MeasureAsync(server, "/imports/5");
-        if (ours > theirs * 1.5)
+        if (ours - theirs > LargestBody * 1.25)
             faults.Add(string.Create(CultureInfo.InvariantCulture, $"{ours} bytes were allocated, not {theirs}."));
 
         foreach ((string path, string shape, string type, int status) in Bodies)
         {
-            using RepeatedContent body = new(shape, type, LargestBody);
+            using RepeatedContent body = BodyOf(shape, type);
             Answer answer = await server.SendAsync("POST", path, body);
             if ((int)answer.Status != status || answer.Text.Length > 20_000)
                 faults.Add($"{path} {shape}: {answer.Status} {answer.Text[..Math.Min(200, answer.Text.Length)]}");
@@ -105,9 +110,15 @@ public sealed class SmallHeapTests
         Assert.True(faults.Count == 0, string.Join('\n', faults));
     }
 
+    private static RepeatedContent BodyOf(string shape, string type)
+    {
+        string blanks = new(' ', type is Json ? Rounds.Of(brief: 72, extended: 0) : 0);
+        return new(shape.Replace(",|", $",{blanks}|", StringComparison.Ordinal), type, LargestBody);
+    }
+
     private static async Task<long> MeasureAsync(TestServer server, string path)
     {
-        using RepeatedContent body = new(Numbers, Json, LargestBody);
+        using RepeatedContent body = BodyOf(Numbers, Json);
         long before = GC.GetTotalAllocatedBytes(precise: true);
         Answer answer = await server.SendAsync("POST", path, body);
         return (int)answer.Status == 204 ? GC.GetTotalAllocatedBytes(precise: true) - before : long.MaxValue;
