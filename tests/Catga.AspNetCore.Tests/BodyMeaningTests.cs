@@ -72,7 +72,7 @@ public sealed class BodyMeaningTests(BodyMeaningTests.Endpoints endpoints) : ICl
     public sealed record EditClient(int Id, string? Name = null, Company? Company = null, string? Phone = null)
         : ICommand<JsonElement>;
 
-    public sealed record EditLabels(int Id, string? Name = null, Dictionary<string, object>? Labels = null)
+    internal sealed record EditLabels(int Id, string? Name = null, Dictionary<string, object>? Labels = null)
         : ICommand<JsonElement>;
 
     public sealed record EditNote(int Id, Note Note, Note Extra = default) : ICommand<JsonElement>;

@@ -160,7 +160,7 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
         public string? ApprovedBy { get; init; }
     }
 
-    public sealed record AddScans(List<IFormFile> Pages, [FromForm(Name = "back")] IFormFile[] Backs)
+    internal sealed record AddScans(List<IFormFile> Pages, [FromForm(Name = "back")] IFormFile[] Backs)
         : ICommand<JsonElement>;
 
     public sealed class Album

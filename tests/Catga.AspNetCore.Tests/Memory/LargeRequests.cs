@@ -8,16 +8,16 @@ namespace Catga.AspNetCore.Tests.Memory;
 
 // The requests of SmallHeapTests.
 
-public sealed record Line([Range(1, 100)] int Q, Line? Next = null);
+internal sealed record Line([Range(1, 100)] int Q, Line? Next = null);
 
-public sealed record Import(
+internal sealed record Import(
     int Id, List<Line>? Lines, List<int>? Numbers, string? Text, Dictionary<string, Line>? ByName) : ICommand;
 
-public sealed record ImportLines(int Id, List<Line> Lines) : ICommand;
+internal sealed record ImportLines(int Id, List<Line> Lines) : ICommand;
 
-public sealed record ImportNumbers(int Id, List<int> Numbers) : ICommand;
+internal sealed record ImportNumbers(int Id, List<int> Numbers) : ICommand;
 
-public sealed record ImportForm(int Id, IFormFile? File, string? Text, int[]? Numbers, Color[]? Colors) : ICommand;
+internal sealed record ImportForm(int Id, IFormFile? File, string? Text, int[]? Numbers, Color[]? Colors) : ICommand;
 
 [Validated, FluentValidated]
 internal sealed class ImportHandler :

@@ -56,6 +56,7 @@ public sealed class SmallHeapTests
         Type tests = typeof(SmallHeapTests);
         ProcessStartInfo start = new("dotnet", ["exec", tests.Assembly.Location, "-noLogo", "-class", tests.FullName!])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             Environment = { [Marker] = "1", ["DOTNET_GCHeapHardLimit"] = "0x20000000" },
         };
