@@ -25,7 +25,6 @@ internal sealed class BrokerConnection(
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
-    private readonly RabbitMqOptions _options = options.Value;
     private volatile TaskCompletionSource<BrokerSession> _session = CreatePromise();
 
     /// <summary>Why the service is not connected; null while it is.</summary>
@@ -95,14 +94,7 @@ internal sealed class BrokerConnection(
     /// <summary>Connects, and returns only by an exception that says why the connection has ended.</summary>
     private async Task RunSessionAsync(CancellationToken cancellationToken)
     {
-        ConnectionFactory factory = new()
-        {
-            Uri = _options.Broker,
-            ClientProvidedName = application.ApplicationName,
-            AutomaticRecoveryEnabled = false,
-            TopologyRecoveryEnabled = false,
-        };
-        _options.ConfigureConnection?.Invoke(factory);
+        ConnectionFactory factory = BrokerFactory.Create(options.Value, application.ApplicationName);
         IConnection connection = await factory.CreateConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Authentication;
 using RabbitMQ.Client.Events;
 using RabbitMQ.Client.Exceptions;
 
@@ -18,6 +19,8 @@ internal static class BrokerErrors
         OperationInterruptedException { ShutdownReason: { } reason } => Describe(reason),
         BrokerUnreachableException { InnerException: { } inner } => Describe(inner),
         AggregateException { InnerExceptions: [var only] } => Describe(only),
+        AuthenticationException => $"TLS has failed: {failure.Message} The broker needs a trusted certificate for the "
+            + "host in its address. To expect another name, set Ssl.ServerName in RabbitMqOptions.ConfigureConnection.",
         IOException => failure.Message,
         _ => $"{failure.GetType().Name}: {failure.Message}",
     };
