@@ -30,4 +30,8 @@ internal static partial class RabbitMqLog
     [LoggerMessage(EventId = 4605, Level = LogLevel.Warning,
         Message = "The sender of a message in the queue {Queue} could not be told about its failure. {Reason}")]
     internal static partial void FailureNotReported(ILogger logger, string queue, string reason);
+
+    [LoggerMessage(EventId = 4606, Level = LogLevel.Error,
+        Message = "{Problem} Such messages stay in the queue of the service.")]
+    internal static partial void NotMoved(ILogger logger, string problem);
 }

@@ -53,6 +53,7 @@ public static class RabbitMqRegistrationExtensions
                 : ActivatorUtilities.CreateInstance<PlainFormat>(provider));
         services.AddSingleton<QueueTopology>();
         services.AddSingleton<MessageHandling>();
+        services.AddSingleton<MessageMoves>();
         services.AddSingleton<ISessionPart, MessageConsumer>();
         services.AddSingleton<FailureReader>();
         services.AddSingleton<FailedQueue>();

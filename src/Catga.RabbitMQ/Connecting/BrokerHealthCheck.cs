@@ -1,15 +1,16 @@
+using Catga.RabbitMQ.Receiving;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.RabbitMQ.Connecting;
 
 /// <summary>Reports whether the service can send and receive messages.</summary>
-internal sealed class BrokerHealthCheck(BrokerConnection connection) : IHealthCheck
+internal sealed class BrokerHealthCheck(BrokerConnection connection, MessageMoves moves) : IHealthCheck
 {
     internal const string Name = "rabbitmq";
 
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(connection.Problem is { } problem
+        Task.FromResult((connection.Problem ?? moves.Problem) is { } problem
             ? new HealthCheckResult(context.Registration.FailureStatus, problem)
             : HealthCheckResult.Healthy("The service is connected"));
 }

@@ -33,6 +33,12 @@ internal static class HeaderNames
     /// <summary>When the last attempt has failed.</summary>
     internal const string FailedAt = "catga-failed-at";
 
+    /// <summary>
+    /// The message only waits for room in the queue of failed messages. Because of the prefix, no version of this
+    /// package copies the header.
+    /// </summary>
+    internal const string GivenUp = "x-catga-given-up";
+
     /// <summary>What MassTransit calls <see cref="Error"/>.</summary>
     internal const string MassTransitError = "MT-Fault-Message";
 

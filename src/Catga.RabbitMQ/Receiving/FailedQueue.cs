@@ -8,24 +8,37 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>The queue of failed messages.</summary>
 /// <remarks>
-/// A queue shows a message only to somebody who takes it. Messages that stay there are given back.
+/// A queue shows a message only to somebody who takes it. To give it back would count as a delivery, and a queue can
+/// have a limit, which a client cannot read, after which it deletes the message. So a copy replaces each message that
+/// stays.
 /// </remarks>
 internal sealed class FailedQueue(BrokerConnection connection, QueueTopology queues, FailureReader reader)
 {
-    // Since version 4.0, RabbitMQ deletes a message after 20 deliveries, unless the queue has another limit. Before
-    // version 4.3, each look counts as a delivery. A copy starts from zero.
-    private const int MostLooks = 10;
+    // Copies go to the end of the queue, which therefore keeps its order only if all messages are copied.
+    private const int MostInOrder = 1_000;
 
-    /// <summary>
-    /// Counts the messages that nobody has taken. The broker counts a message that was given back a moment later.
-    /// </summary>
+    // Several messages are taken before the first is copied, so that a full queue has room.
+    private const int MostTaken = 100;
+    private const int MostTakenBytes = 16 * 1024 * 1024;
+
+    /// <summary>Counts the messages that nobody has taken.</summary>
     internal async Task<int> CountAsync(CancellationToken cancellationToken)
     {
+        BrokerSession session = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         uint count = 0;
-        await UseAsync(
-            async (_, channel) => count = await channel.MessageCountAsync(queues.FailedQueue, cancellationToken)
-                .ConfigureAwait(false),
-            cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await session.UseChannelAsync(
+                async channel => count = await channel.MessageCountAsync(queues.FailedQueue, cancellationToken)
+                    .ConfigureAwait(false),
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationInterruptedException refusal)
+            when (refusal.ShutdownReason?.ReplyCode == BrokerErrors.NotFound)
+        {
+            // There is no queue, because the service receives nothing.
+        }
+
         return (int)count;
     }
 
@@ -33,64 +46,120 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     /// Asks for a decision about each message, the oldest first. A message that fails again meanwhile returns to the
     /// queue, and stays there.
     /// </summary>
-    /// <remarks>It is cancelled only between two messages, so that none of them is left in two queues.</remarks>
+    /// <remarks>After a cancellation or a refusal, it still puts back the messages that it has taken.</remarks>
     /// <returns>The number of messages that have left the queue.</returns>
+    /// <exception cref="PublishException">The queue of the service has refused a message.</exception>
     internal async Task<int> OfferAsync(
         Func<FailedDelivery, FailureDecision> decide, CancellationToken cancellationToken)
     {
-        int left = 0;
-        HashSet<Guid> seen = [];
-        await UseAsync(
-            async (session, channel) =>
-            {
-                while (await channel.BasicGetAsync(queues.FailedQueue, autoAck: false, CancellationToken.None)
-                    .ConfigureAwait(false) is { } taken)
-                {
-                    FailedDelivery message = reader.Read(taken);
-                    FailureDecision decision = seen.Add(message.Id) ? decide(message) : FailureDecision.Keep;
-                    if (decision == FailureDecision.Stop)
-                        break;
-                    if (await SettleAsync(session, channel, taken, message, decision).ConfigureAwait(false))
-                        left++;
-                    cancellationToken.ThrowIfCancellationRequested();
-                }
-
-                await channel.BasicNackAsync(0, multiple: true, requeue: true, cancellationToken).ConfigureAwait(false);
-            },
-            cancellationToken).ConfigureAwait(false);
-        return left;
-    }
-
-    private async Task UseAsync(Func<BrokerSession, IChannel, Task> use, CancellationToken cancellationToken)
-    {
         BrokerSession session = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
-        try
+        Round round = new(await CountAsync(cancellationToken).ConfigureAwait(false), decide, cancellationToken);
+        while (round.Continues)
         {
-            await session.UseChannelAsync(channel => use(session, channel), cancellationToken).ConfigureAwait(false);
+            // A queue that was full refuses a channel until it has much room again, but accepts a new one.
+            IChannel channel = await session.Connection.CreateChannelAsync(Publisher.Confirms, CancellationToken.None)
+                .ConfigureAwait(false);
+            await using (channel.ConfigureAwait(false))
+            {
+                foreach (BasicGetResult taken in await TakeAsync(channel, round).ConfigureAwait(false))
+                    await SettleAsync(channel, taken, round).ConfigureAwait(false);
+            }
         }
-        catch (OperationInterruptedException refusal)
-            when (refusal.ShutdownReason?.ReplyCode == BrokerErrors.NotFound)
-        {
-            // There is no queue, because the service receives nothing.
-        }
+
+        if (round.IsCancelled)
+            throw new OperationCanceledException(cancellationToken);
+        return round.Refusal is { } refusal ? throw refusal : round.Left;
     }
 
-    private async Task<bool> SettleAsync(
-        BrokerSession session, IChannel channel, BasicGetResult taken, FailedDelivery message, FailureDecision decision)
+    private async Task<List<BasicGetResult>> TakeAsync(IChannel channel, Round round)
     {
-        if (decision == FailureDecision.Keep && taken.BasicProperties.ReadNumber(HeaderNames.Deliveries) < MostLooks)
-            return false;
-
-        if (decision != FailureDecision.Discard)
+        // No queue gets this message. It fails if the user has no right to put messages back.
+        await channel.BasicPublishAsync(exchange: "", routingKey: "", ReadOnlyMemory<byte>.Empty).ConfigureAwait(false);
+        List<BasicGetResult> taken = [];
+        long bytes = 0;
+        while (round.Remaining > 0 && taken.Count < MostTaken && bytes < MostTakenBytes)
         {
-            Publication copy = decision == FailureDecision.SendAgain
-                ? MessageCopy.CreateAgain(taken, queues.Queue)
-                : MessageCopy.CreateFresh(taken, queues.FailedQueue, message);
-            await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
+            BasicGetResult? next = await channel.BasicGetAsync(queues.FailedQueue, autoAck: false)
+                .ConfigureAwait(false);
+            round.Remaining = next is null ? 0 : round.Remaining - 1;
+            if (next is null)
+                break;
+            taken.Add(next);
+            bytes += next.Body.Length;
+        }
+
+        return taken;
+    }
+
+    private async Task SettleAsync(IChannel channel, BasicGetResult taken, Round round)
+    {
+        FailureDecision decision = round.IsStopped ? FailureDecision.Keep : round.Decide(reader.Read(taken));
+        if (decision == FailureDecision.SendAgain)
+        {
+            round.Refusal = await TryPublishAsync(channel, MessageCopy.CreateAgain(taken, queues.Queue))
+                .ConfigureAwait(false);
+        }
+
+        if (decision is FailureDecision.SendAgain or FailureDecision.Discard && round.Refusal is null)
+        {
+            round.Left++;
+        }
+        else
+        {
+            Publication copy = MessageCopy.CreateFresh(taken.BasicProperties, taken.RoutingKey, taken.Body, queues);
+            if (await TryPublishAsync(channel, copy).ConfigureAwait(false) is not null
+                && await TryPublishAsync(channel, MessageCopy.CreateDetour(copy, queues)).ConfigureAwait(false)
+                    is not null)
+            {
+                return; // Both queues are full. The end of the channel gives the message back.
+            }
         }
 
         await channel.BasicAckAsync(taken.DeliveryTag, multiple: false).ConfigureAwait(false);
-        return decision != FailureDecision.Keep;
+    }
+
+    private static async Task<PublishException?> TryPublishAsync(IChannel channel, Publication copy)
+    {
+        try
+        {
+            await channel.BasicPublishAsync(copy.Exchange, copy.RoutingKey, mandatory: true, copy.Properties, copy.Body)
+                .ConfigureAwait(false);
+            return null;
+        }
+        catch (PublishException refusal)
+        {
+            return refusal;
+        }
+    }
+
+    /// <summary>One pass through the messages that were in the queue when it began.</summary>
+    private sealed class Round(
+        int count, Func<FailedDelivery, FailureDecision> decide, CancellationToken cancellationToken)
+    {
+        private readonly HashSet<Guid> _seen = [];
+        private readonly bool _keepsOrder = count <= MostInOrder;
+        private bool _hasEnough;
+
+        internal int Remaining { get; set; } = count;
+
+        internal int Left { get; set; }
+
+        internal PublishException? Refusal { get; set; }
+
+        internal bool IsCancelled { get; private set; }
+
+        /// <summary>Whether all further messages stay in the queue.</summary>
+        internal bool IsStopped => _hasEnough || IsCancelled || Refusal is not null;
+
+        internal bool Continues => Remaining > 0 && (_keepsOrder || !IsStopped);
+
+        internal FailureDecision Decide(FailedDelivery message)
+        {
+            IsCancelled = cancellationToken.IsCancellationRequested;
+            FailureDecision decision = !IsCancelled && _seen.Add(message.Id) ? decide(message) : FailureDecision.Keep;
+            _hasEnough = decision == FailureDecision.Stop;
+            return decision;
+        }
     }
 }
 

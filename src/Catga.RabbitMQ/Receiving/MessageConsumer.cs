@@ -14,6 +14,7 @@ namespace Catga.RabbitMQ.Receiving;
 internal sealed class MessageConsumer(
     IMessageReceiver receiver,
     MessageHandling handling,
+    MessageMoves moves,
     QueueTopology queues,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock) : ISessionPart
@@ -121,8 +122,7 @@ internal sealed class MessageConsumer(
                 move = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 _moves[move.Task] = true;
                 cancellationToken.ThrowIfCancellationRequested();
-                await session.PublishAsync(replacement.Copy, requiresQueue: true, CancellationToken.None)
-                    .ConfigureAwait(false);
+                await moves.MoveAsync(session, replacement.Copy, cancellationToken).ConfigureAwait(false);
                 if (replacement.FinalError is { } error)
                     await handling.ReportFailureAsync(session, arrival.Delivery, error).ConfigureAwait(false);
             }

@@ -1,4 +1,3 @@
-using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -25,13 +24,33 @@ internal static class MessageCopy
     }
 
     /// <summary>
-    /// Creates a copy that stays in the queue of failed messages. The broker counts its deliveries from zero.
+    /// Copies a failed message to the queue of failed messages. The broker counts its deliveries from zero.
     /// </summary>
-    internal static Publication CreateFresh(BasicGetResult failed, string queue, FailedDelivery known)
+    internal static Publication CreateFresh(
+        IReadOnlyBasicProperties failed, string routingKey, ReadOnlyMemory<byte> body, QueueTopology queues)
     {
-        BasicProperties properties = Copy(failed.BasicProperties, failed.RoutingKey);
-        properties.Headers![HeaderNames.Error] = known.LastError;
-        return new("", queue, properties, failed.Body);
+        BasicProperties properties = Copy(failed, routingKey);
+
+        // A look should not change what other tools see in the message.
+        foreach ((string name, object? value) in failed.Headers ?? new Dictionary<string, object?>())
+        {
+            if (name.StartsWith("x-", StringComparison.Ordinal)
+                && name is not (HeaderNames.Deliveries or HeaderNames.GivenUp))
+            {
+                properties.Headers![name] = value;
+            }
+        }
+
+        return new("", queues.FailedQueue, properties, body);
+    }
+
+    /// <summary>Sends a copy that its queue has refused to the queue of the service.</summary>
+    internal static Publication CreateDetour(Publication refused, QueueTopology queues)
+    {
+        BasicProperties properties = Copy(refused.Properties, refused.RoutingKey);
+        if (refused.RoutingKey == queues.FailedQueue)
+            properties.Headers![HeaderNames.GivenUp] = true;
+        return new("", queues.Queue, properties, refused.Body);
     }
 
     /// <summary>

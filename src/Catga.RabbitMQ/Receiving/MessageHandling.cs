@@ -27,6 +27,9 @@ internal sealed class MessageHandling(
     internal async Task<Replacement?> HandleAsync(Arrival arrival, CancellationToken cancellationToken)
     {
         BasicDeliverEventArgs delivery = arrival.Delivery;
+        if (delivery.BasicProperties.ReadText(HeaderNames.GivenUp) is not null)
+            return new(MessageCopy.CreateFresh(delivery.BasicProperties, delivery.RoutingKey, delivery.Body, queues));
+
         MessageEnvelope[] envelopes;
         try
         {

@@ -24,6 +24,12 @@ internal sealed class BrokerServer(string folder) : IAsyncDisposable
     /// <summary>A user who may not send to exchanges whose names begin with <c>closed</c>.</summary>
     internal const string UserWithoutSending = "reader";
 
+    /// <summary>A user who may not send directly to a queue.</summary>
+    internal const string UserWithoutMoving = "watcher";
+
+    /// <summary>A policy lets the broker delete a message after six deliveries from a queue with this prefix.</summary>
+    internal const string LimitedPrefix = "limited-";
+
     // Debian's commands in /usr/sbin change the user, and use the folders of the system.
     private static readonly string Program =
         Environment.GetEnvironmentVariable("CATGA_RABBITMQ_SERVER") ?? "/usr/lib/rabbitmq/bin/rabbitmq-server";
@@ -168,12 +174,24 @@ internal sealed class BrokerServer(string folder) : IAsyncDisposable
             new { name = User, password_hash = Hash(User), tags = "administrator" },
             new { name = UserWithoutDeclaring, password_hash = Hash(UserWithoutDeclaring), tags = "" },
             new { name = UserWithoutSending, password_hash = Hash(UserWithoutSending), tags = "" },
+            new { name = UserWithoutMoving, password_hash = Hash(UserWithoutMoving), tags = "" },
         },
         permissions = new[]
         {
             new { user = User, vhost = "/", configure = ".*", write = ".*", read = ".*" },
             new { user = UserWithoutDeclaring, vhost = "/", configure = "^$", write = ".*", read = ".*" },
             new { user = UserWithoutSending, vhost = "/", configure = ".*", write = "^(?!closed)", read = ".*" },
+            new { user = UserWithoutMoving, vhost = "/", configure = ".*", write = "^(?!amq)", read = ".*" },
+        },
+        policies = new[]
+        {
+            new
+            {
+                vhost = "/",
+                name = "limit",
+                pattern = $"^{LimitedPrefix}",
+                definition = new Dictionary<string, int> { ["delivery-limit"] = 5 },
+            },
         },
     });
 
