@@ -32,7 +32,8 @@ public static class DatabaseExtensions
     /// </summary>
     /// <remarks>
     /// Call this method in the transaction that writes, so that the database refuses a former leader or a former holder
-    /// of a lock. Transactions with the same resource wait for each other.
+    /// of a lock. Transactions with the same resource wait for each other. This holds at every isolation level, but a
+    /// database can itself end a transaction whose snapshot is older than the last check, with an exception.
     /// </remarks>
     /// <param name="context">The context of the transaction. Its changes are saved first.</param>
     /// <param name="resource">The name of what is written, with at most 200 characters.</param>
@@ -60,7 +61,7 @@ public static class DatabaseExtensions
             .ConfigureAwait(false) is { } newest
             ? new CatgaError(
                 CatgaErrorCodes.Fenced,
-                $"The fencing token {token} is too old for {resource}, because {newest} was used before.")
+                $"The fencing token {token} is too old for {resource}, because at least {newest} was used before.")
             : CatgaResult.Success();
     }
 }

@@ -12,7 +12,9 @@ internal static class FenceTable
     /// Stores a token, unless the resource has a newer one. The row stays locked until the transaction ends, so a newer
     /// holder waits for it.
     /// </summary>
-    /// <returns>The newer token; null when the token was accepted.</returns>
+    /// <returns>
+    /// Null when the token was accepted. Otherwise the newer token, or its lower bound if a snapshot hides it.
+    /// </returns>
     internal static async Task<FencingToken?> EnterAsync(
         DbContext context, string resource, FencingToken token, CancellationToken cancellationToken)
     {
@@ -22,21 +24,26 @@ internal static class FenceTable
         {
             foreach (string candidate in (string[])[resource, otherName])
             {
+                // Only changes decide. A query can read a snapshot that is older than the token of the next holder.
                 int accepted = await Rows(context, candidate)
                     .Where(fence => fence.Token <= token.Value)
                     .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, token.Value), cancellationToken)
                     .ConfigureAwait(false);
                 if (accepted == 1)
                     return null;
-                if (await FindAsync(context, candidate, cancellationToken).ConfigureAwait(false) is { } newest
-                    && newest > token.Value)
+                int newer = await Rows(context, candidate)
+                    .Where(fence => fence.Token > token.Value)
+                    .ExecuteUpdateAsync(
+                        fence => fence.SetProperty(row => row.Token, row => row.Token), cancellationToken)
+                    .ConfigureAwait(false);
+                if (newer == 1)
                 {
-                    return new FencingToken(newest);
+                    long? visible = await FindAsync(context, candidate, cancellationToken).ConfigureAwait(false);
+                    return new FencingToken(visible > token.Value ? visible.Value : token.Value + 1);
                 }
             }
 
-            FenceRow row = new() { Resource = name, Token = token.Value };
-            if (await context.TryInsertAsync(row, cancellationToken).ConfigureAwait(false))
+            if (await TryInsertAsync(context, name, token, cancellationToken).ConfigureAwait(false))
                 return null;
 
             // Another process has added the row at the same time, and the next iteration compares the tokens. Or the
@@ -72,6 +79,22 @@ internal static class FenceTable
     /// <summary>Returns the newest token of a resource; null when there is none.</summary>
     internal static Task<long?> FindAsync(DbContext context, string resource, CancellationToken cancellationToken) =>
         Rows(context, resource).Select(fence => (long?)fence.Token).FirstOrDefaultAsync(cancellationToken);
+
+    private static async Task<bool> TryInsertAsync(
+        DbContext context, string name, FencingToken token, CancellationToken cancellationToken)
+    {
+        if (!context.UsesPostgres())
+        {
+            FenceRow row = new() { Resource = name, Token = token.Value };
+            return await context.TryInsertAsync(row, cancellationToken).ConfigureAwait(false);
+        }
+
+        // If a snapshot hides the row, this statement ends the transaction with an error that allows another attempt.
+        DbCommand insert = new TableStatements(context, typeof(FenceRow))
+            .TryInsert((nameof(FenceRow.Resource), name), (nameof(FenceRow.Token), token.Value));
+        await using (insert.ConfigureAwait(false))
+            return await insert.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1;
+    }
 
     private static IQueryable<FenceRow> Rows(DbContext context, string resource) =>
         context.Set<FenceRow>().WhereExactly(context, nameof(FenceRow.Resource), resource);

@@ -69,20 +69,23 @@ internal sealed class ReplyTable(
             {
                 if (await context.TryInsertAsync(reply, cancellationToken).ConfigureAwait(false))
                     return null;
+                if (earlier is not null && await FindHiddenAsync().ConfigureAwait(false) is { } replacement)
+                    return replacement;
             }
-            catch (DbUpdateException) when (context.Database.CurrentTransaction is not null)
+            catch (DbUpdateException)
             {
-                // With a strict isolation level, this transaction does not see a reply that was committed after its
-                // beginning. Another connection sees it.
-                if (await database.RunAsync((other, token) => FindAsync(other, reply.Id, token), cancellationToken)
-                    .ConfigureAwait(false) is not { } committed)
-                {
+                if (await FindHiddenAsync().ConfigureAwait(false) is not { } committed)
                     throw;
-                }
-
                 return committed;
             }
         }
+
+        // With a strict isolation level, a transaction does not see a reply that was committed after its beginning.
+        // Another connection sees it.
+        async Task<ReplyRow?> FindHiddenAsync() => context.Database.CurrentTransaction is null
+            ? null
+            : await database.RunAsync((other, token) => FindAsync(other, reply.Id, token), cancellationToken)
+                .ConfigureAwait(false);
     }
 
     /// <summary>Inserts a reply with one round trip, where the database can do that.</summary>

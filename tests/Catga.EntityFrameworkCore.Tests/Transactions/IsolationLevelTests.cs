@@ -1,0 +1,108 @@
+using System.Data;
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
+using OutboxShop;
+
+namespace Catga.EntityFrameworkCore.Tests.Transactions;
+
+/// <summary>A transaction that has begun to read may not see what another one has committed since then.</summary>
+public sealed class IsolationLevelTests(TestServers servers)
+{
+    private static readonly IsolationLevel[] Levels =
+    [
+        IsolationLevel.ReadUncommitted, IsolationLevel.ReadCommitted, IsolationLevel.RepeatableRead,
+        IsolationLevel.Serializable, IsolationLevel.Unspecified,
+    ];
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [EveryDatabase]
+    public async Task An_old_token_is_refused_at_every_isolation_level(DatabaseKind kind)
+    {
+        await using var database = TestDatabase.Create(servers, kind, retries: false);
+        List<string> wrong = [];
+
+        foreach (IsolationLevel level in Levels)
+        {
+            // The resource has a row, has none yet, or differs only in case from one that has a row.
+            await CommitAsync(database, $"used {level}", token: 1);
+            await CommitAsync(database, $"SIMILAR {level}", token: 1);
+            foreach (string resource in (string[])[$"used {level}", $"new {level}", $"similar {level}"])
+            {
+                string outcome = await CheckLateAsync(database, kind, level, resource);
+
+                // PostgreSQL itself refuses to write a row that is newer than the snapshot of the transaction.
+                bool isStrict = kind == DatabaseKind.Postgres
+                    && level is IsolationLevel.RepeatableRead or IsolationLevel.Serializable;
+                if (!string.Equals(outcome, isStrict ? "40001" : CatgaErrorCodes.Fenced, StringComparison.Ordinal))
+                    wrong.Add($"{resource}: {outcome}");
+            }
+        }
+
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+    }
+
+    [Fact]
+    public async Task A_reply_that_has_replaced_an_expired_one_is_found_by_an_older_transaction()
+    {
+        await using var database = TestDatabase.Create(servers, DatabaseKind.MariaDb, retries: false);
+        ReplyTable replies = database.Get<ReplyTable>();
+        ReplyKey key = new(Guid.NewGuid(), "Order", Guid.NewGuid(), Digest: null);
+        await database.ReadAsync(shop => replies.AddAsync(shop, replies.CreateRow(key, "expired"), Cancelled));
+        await database.ReadAsync(shop => shop.Set<ReplyRow>()
+            .ExecuteUpdateAsync(row => row.SetProperty(reply => reply.ExpiresAt, DateTime.UnixEpoch), Cancelled));
+        using CancellationTokenSource patience = new(TimeSpan.FromMinutes(1));
+
+        ReplyRow? found = await database.ReadAsync(async shop =>
+        {
+            await using IDbContextTransaction transaction = await BeginAsync(shop, IsolationLevel.RepeatableRead);
+            await database.ReadAsync(other => replies.AddAsync(other, replies.CreateRow(key, "first"), Cancelled));
+            return await replies.AddAsync(shop, replies.CreateRow(key, "second"), patience.Token);
+        });
+
+        Assert.Equal("first", found?.Response);
+    }
+
+    /// <summary>Checks token 1 in a transaction that is older than the commit of token 2.</summary>
+    private static async Task<string> CheckLateAsync(
+        TestDatabase database, DatabaseKind kind, IsolationLevel level, string resource)
+    {
+        // SQLite has only one transaction that writes at a time.
+        if (kind == DatabaseKind.Sqlite)
+            await CommitAsync(database, resource, token: 2);
+        return await database.ReadAsync(async shop =>
+        {
+            await using IDbContextTransaction transaction = await BeginAsync(shop, level);
+            if (kind != DatabaseKind.Sqlite)
+                await CommitAsync(database, resource, token: 2);
+            try
+            {
+                return (await shop.CheckFenceAsync(resource, new(1), Cancelled)).Error?.Code ?? "accepted";
+            }
+            catch (Exception failure) when (failure.GetBaseException() is DbException refusal)
+            {
+                return refusal.SqlState ?? refusal.Message;
+            }
+        });
+    }
+
+    private static async Task<IDbContextTransaction> BeginAsync(ShopContext shop, IsolationLevel level)
+    {
+        IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(level, Cancelled);
+        _ = await shop.Orders.CountAsync(Cancelled); // The first query takes the snapshot.
+        return transaction;
+    }
+
+    private static async Task CommitAsync(TestDatabase database, string resource, long token) =>
+        Assert.True(await database.ReadAsync(async shop =>
+        {
+            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(Cancelled);
+            CatgaResult<Unit> result = await shop.CheckFenceAsync(resource, new(token), Cancelled);
+            await transaction.CommitAsync(Cancelled);
+            return result.IsSuccess;
+        }));
+}
