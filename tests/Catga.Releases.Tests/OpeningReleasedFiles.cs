@@ -6,11 +6,24 @@ namespace Catga.Releases.Tests;
 /// <summary>Opens the data of each release with today's programs. They must answer like the release itself.</summary>
 /// <remarks>
 /// The data contains orders and tasks in every state, the keys of their requests, messages that still wait, and dead
-/// letters. The nodes ended with kill -9.
+/// letters. It also contains jobs and delayed commands in every state, a fencing token, and the lease of the leader.
+/// The nodes ended with kill -9.
 /// </remarks>
+[Trait("Kind", "RealTime")]
 public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFixture<ReleasedAddresses>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-released-data-").FullName;
+
+    // With a long lease, a busy machine does not end the term of a single node.
+    private readonly Dictionary<string, string> _settings = new()
+    {
+        ["ASPNETCORE_ENVIRONMENT"] = "Development",
+        ["Cluster__Secret"] = "a secret of the test data",
+        ["Cluster__ElectionTimeout"] = "00:00:01",
+        ["Cluster__HeartbeatInterval"] = "00:00:00.1",
+        ["Lease"] = "00:02:00",
+        ["Sqlite"] = "Data Source=team-tasks.db",
+    };
 
     [Theory]
     [MemberData(nameof(Release.All), MemberType = typeof(Release))]
@@ -32,7 +45,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         try
         {
             foreach (Node node in nodes)
-                node.Launch(ProgramOf("OrderSystem"));
+                node.Launch(Node.TodaysProgram("OrderSystem"));
             foreach (Node node in nodes)
                 await node.UntilHealthyAsync();
 
@@ -51,7 +64,8 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     {
         await release.UnpackAsync("backup", _folder);
         await Command.RunAsync(
-            "dotnet", ProgramOf("OrderSystem"), "restore", "--backup", Path.Combine(_folder, "orders.backup"),
+            "dotnet", Node.TodaysProgram("OrderSystem"), "restore",
+            "--backup", Path.Combine(_folder, "orders.backup"),
             "--data", _folder, "--url", $"{addresses[0]}", "--node-id", "node0");
 
         await using Node node = await StartAsync("OrderSystem");
@@ -70,6 +84,29 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         await RepeatAsync(release, "team-tasks", node);
     }
 
+    [Theory]
+    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    public async Task The_replicated_store_keeps_its_jobs_and_delayed_commands(Release release)
+    {
+        await release.UnpackAsync("jobs-in-store", _folder);
+
+        await using Node node = await StartAsync("Agenda");
+
+        await RepeatAsync(release, "jobs-in-store", node);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_without_a_migration(Release release)
+    {
+        await release.UnpackAsync("jobs-in-database", _folder);
+        _settings["Database"] = "Data Source=agenda.db";
+
+        await using Node node = await StartAsync("Agenda");
+
+        await RepeatAsync(release, "jobs-in-database", node);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>Sends the requests to each node in turn.</summary>
@@ -81,25 +118,24 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
             await exchange.RepeatAsync(nodes[index % nodes.Length].Http);
     }
 
-    private static string ProgramOf(string example) => Path.Combine(AppContext.BaseDirectory, $"{example}.dll");
-
     private async Task<Node> StartAsync(string example)
     {
         Node node = CreateNode(0, size: 1);
-        await node.StartAsync(ProgramOf(example));
-        return node;
+        try
+        {
+            await node.StartAsync(Node.TodaysProgram(example));
+            return node;
+        }
+        catch
+        {
+            await node.DisposeAsync(); // The next test needs the address.
+            throw;
+        }
     }
 
     private Node CreateNode(int number, int size)
     {
-        Dictionary<string, string> settings = new()
-        {
-            ["ASPNETCORE_ENVIRONMENT"] = "Development",
-            ["Cluster__Secret"] = "a secret of the test data",
-            ["Cluster__ElectionTimeout"] = "00:00:01",
-            ["Cluster__HeartbeatInterval"] = "00:00:00.1",
-            ["Sqlite"] = $"Data Source={Path.Combine(_folder, "team-tasks.db")}",
-        };
+        Dictionary<string, string> settings = new(_settings);
         for (int member = 0; member < size && size > 1; member++)
             settings[$"Cluster__Members__{member}"] = $"{addresses[member]}".TrimEnd('/');
         return new Node($"node{number}", addresses[number], _folder, settings);

@@ -9,8 +9,10 @@ namespace Catga.Releases.Tests;
 public sealed record Release(string Commit)
 {
     /// <summary>All releases. <c>eng/make-release-fixtures</c> adds the folder of a new one.</summary>
-    public static TheoryData<Release> All =>
-        [.. Directory.GetDirectories(DataFolder).Select(folder => new Release(Path.GetFileName(folder)))];
+    public static TheoryData<Release> All => [.. FindAll()];
+
+    /// <summary>The releases that have jobs, the database engine and RabbitMQ: all but the first.</summary>
+    public static TheoryData<Release> WithJobs => [.. FindAll().Where(release => release.Commit is not "aa03a88")];
 
     /// <summary>The folder of the repository.</summary>
     internal static string Repository { get; } = FindRepository(AppContext.BaseDirectory);
@@ -21,6 +23,9 @@ public sealed record Release(string Commit)
     private static string DataFolder => Path.Combine(Repository, "tests", "Catga.Releases.Tests", "Data");
 
     public override string ToString() => Commit;
+
+    internal static IEnumerable<Release> FindAll() =>
+        Directory.GetDirectories(DataFolder).Select(folder => new Release(Path.GetFileName(folder)));
 
     /// <summary>Writes the content of an archive of this release into a folder.</summary>
     internal async Task UnpackAsync(string name, string folder)

@@ -8,6 +8,8 @@ namespace Catga.Releases.Tests;
 /// </summary>
 public sealed class ReleasedAddresses : IAsyncLifetime
 {
+    private static readonly TimeSpan LongestRun = TimeSpan.FromMinutes(20);
+
     private FileStream? _lock;
 
     /// <summary>The address of a node. <c>eng/make-release-fixtures</c> has the same addresses.</summary>
@@ -18,7 +20,8 @@ public sealed class ReleasedAddresses : IAsyncLifetime
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems have one loopback address only.");
         string path = Path.Combine(Path.GetTempPath(), "catga-released-addresses.lock");
-        _lock = await Poll.UntilAsync("no other test run uses the addresses", () => Task.FromResult(TryOpen(path)));
+        _lock = await Poll.UntilAsync(
+            "no other test run uses the addresses", () => Task.FromResult(TryOpen(path)), LongestRun);
     }
 
     public async ValueTask DisposeAsync()

@@ -26,6 +26,7 @@ internal sealed record Exchange(
     public async Task RepeatAsync(HttpClient http)
     {
         string last = "";
+        bool mayHaveRun = false;
         try
         {
             await Poll.UntilAsync($"{Method} {Path} has the same answer", async () =>
@@ -33,6 +34,12 @@ internal sealed record Exchange(
                 (HttpStatusCode status, string answer) = await SendAsync(http);
                 last = $"{(int)status} {answer}";
                 bool isSame = status == Status && (Answer is null || Contains(JsonElement.Parse(answer), Answer.Value));
+
+                // If the leader changes, the outcome of a request is unknown. The repeat then finds nothing left to do,
+                // and the following questions check the effect.
+                if (mayHaveRun && Key.Length == 0 && status is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
+                    return true;
+                mayHaveRun |= Method == "POST" && Status < HttpStatusCode.BadRequest && TryAgain.Contains(status);
                 return isSame || Method == "GET" || TryAgain.Contains(status)
                     ? isSame
                     : throw new InvalidOperationException("Another answer.");

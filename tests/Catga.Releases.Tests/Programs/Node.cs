@@ -21,6 +21,9 @@ internal sealed class Node(
 
     private string Log => Path.Combine(folder, $"{name}.log");
 
+    /// <summary>The path of a program that was built together with the tests.</summary>
+    public static string TodaysProgram(string name) => Path.Combine(AppContext.BaseDirectory, $"{name}.dll");
+
     /// <summary>Starts a program, and waits until it is healthy.</summary>
     /// <param name="program">The path of the program.</param>
     public Task StartAsync(string program)
