@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Catga.Releases.Tests;
 
 namespace Catga.Package.Tests;
@@ -22,35 +23,40 @@ public sealed class ReleasedExampleTests(PackedCatga package)
         </Project>
         """;
 
-    private const string Solution =
-        """
-        <Solution>
-          <Project Path="examples/ConsoleSample/ConsoleSample.csproj" />
-          <Project Path="examples/CounterNode/CounterNode.csproj" />
-          <Project Path="examples/OrderSystem/OrderSystem.csproj" />
-          <Project Path="examples/TeamTasks/TeamTasks.csproj" />
-        </Solution>
-        """;
-
-    [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
-    public async Task The_examples_of_a_release_build_unchanged_with_the_packages_of_today(Release release)
+    // One build for all releases takes much less time than one for each.
+    [Fact]
+    public async Task The_examples_of_each_release_build_unchanged_with_the_packages_of_today()
     {
         using FreshFolder folder = new();
-        await release.UnpackAsync("sources", folder.Path);
+        Release[] releases = [.. Release.FindAll()];
+        foreach (Release release in releases)
+            await release.UnpackAsync("sources", Directory.CreateDirectory(FolderOf(release)).FullName);
         File.Copy(
             Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples", "Directory.Build.props"),
             Path.Combine(folder.Path, "Directory.Build.props"));
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "Directory.Build.targets"), PackagesForProjects);
-        await File.WriteAllTextAsync(Path.Combine(folder.Path, "Examples.slnx"), Solution);
+        new XElement("Solution", releases.Select(Describe)).Save(Path.Combine(folder.Path, "Examples.slnx"));
 
         // A new release may warn about old code, but it must build it.
         await DotNet.RunAsync(
             folder.Path, package.Environment, "build", "Examples.slnx", "-p:TreatWarningsAsErrors=false");
 
-        string sample = Path.Combine(
-            folder.Path, "examples", "ConsoleSample", "bin", "Debug", "net10.0", "ConsoleSample.dll");
-        string output = await DotNet.RunAsync(folder.Path, package.Environment, "exec", sample);
-        Assert.StartsWith("Lent: Emma", output, StringComparison.Ordinal);
+        foreach (Release release in releases)
+        {
+            string sample = Path.Combine(
+                FolderOf(release), "examples", "ConsoleSample", "bin", "Debug", "net10.0", "ConsoleSample.dll");
+            string output = await DotNet.RunAsync(folder.Path, package.Environment, "exec", sample);
+            Assert.StartsWith("Lent: Emma", output, StringComparison.Ordinal);
+        }
+
+        string FolderOf(Release release) => Path.Combine(folder.Path, release.Commit);
+
+        // The host for Aspire uses no package of Catga.
+        XElement Describe(Release release) => new(
+            "Folder",
+            new XAttribute("Name", $"/{release}/"),
+            Directory.GetFiles(Path.Combine(FolderOf(release), "examples"), "*.csproj", SearchOption.AllDirectories)
+                .Where(project => !project.EndsWith(".AppHost.csproj", StringComparison.Ordinal))
+                .Select(project => new XElement("Project", new XAttribute("Path", project))));
     }
 }
