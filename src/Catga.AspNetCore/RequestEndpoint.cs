@@ -50,8 +50,7 @@ internal sealed class RequestEndpoint<TRequest>
         };
 
         // The groups around the endpoint are not known yet. What they cannot change is checked now.
-        plan.CreateBinder(pattern: null);
-        plan.WarnOfIgnoredMembers();
+        plan.WarnOfIgnoredMembers(plan.CreateBinder(pattern: null));
 
         IEndpointConventionBuilder builder = _endpoints.MapMethods(
             _pattern.RawText ?? "", [_method], static context =>

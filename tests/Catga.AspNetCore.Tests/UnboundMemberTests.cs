@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
@@ -11,12 +12,36 @@ namespace Catga.AspNetCore.Tests;
 /// <summary>Checks that no member stays without a value unless the application says so, or is told.</summary>
 public sealed class UnboundMemberTests
 {
-    [Fact]
-    public Task An_optional_object_in_a_query_stops_the_mapping() => AssertStopsAsync(MapQuery<Search>, "Near");
+    [Theory]
+    [InlineData("near=Rome")]
+    [InlineData("Near.Street=Main")]
+    [InlineData("near[street]=Main")]
+    public async Task An_optional_object_in_a_query_is_named_in_the_log_and_refused_if_it_is_sent(string query)
+    {
+        using Warnings log = new();
+        await using TestServer server =
+            await TestServer.StartAsync(MapQuery<Search>, services => services.AddSingleton<ILoggerFactory>(log));
+
+        Answer without = await server.SendAsync("GET", "/?nearest=1");
+        Answer with = await server.SendAsync("GET", $"/?{query}");
+
+        Assert.Equal("1", without.Text);
+        Assert.Equal("near", Assert.Single(with.Refused));
+        Assert.Contains("Near of Search", Assert.Single(log.Lines), StringComparison.Ordinal);
+    }
 
     [Fact]
-    public Task An_object_beside_a_file_stops_the_mapping() =>
-        AssertStopsAsync(app => app.MapPost<Upload>("/"), "Place");
+    public async Task An_optional_object_beside_a_file_is_refused_if_it_is_sent()
+    {
+        await using TestServer server = await TestServer.StartAsync(app => app.MapPost<Upload>("/").DisableAntiforgery());
+        using StringContent file = new("tea");
+        using StringContent street = new("Main Street");
+        using MultipartFormDataContent form = new() { { file, "file", "tea.txt" }, { street, "place.street" } };
+
+        Answer answer = await server.SendAsync("POST", "/", form);
+
+        Assert.Equal("place", Assert.Single(answer.Refused));
+    }
 
     [Fact]
     public Task A_second_member_for_the_whole_body_stops_the_mapping() =>

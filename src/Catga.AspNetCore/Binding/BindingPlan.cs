@@ -79,8 +79,8 @@ internal sealed class BindingPlan
         };
     }
 
-    /// <summary>Names the members that look as if clients could send them, but that the JSON does not set.</summary>
-    internal void WarnOfIgnoredMembers()
+    /// <summary>Names the members that look as if clients could send them, but that never get a value.</summary>
+    internal void WarnOfIgnoredMembers(RequestBinder binder)
     {
         Type request = _request.ParameterType;
         if (IsCompletedLater || CustomSource.MethodOf(request) is not null
@@ -94,6 +94,8 @@ internal sealed class BindingPlan
         ILogger logger = _services.GetRequiredService<ILogger<BindingPlan>>();
         foreach (MemberInfo member in _shape.Ignored.Where(member => !isWhole || !IsPopulated(member)))
             BindingLog.CannotBeSet(logger, member.Name, request.Name);
+        foreach (UnreadableSource source in (binder as MemberBinder)?.Sources.OfType<UnreadableSource>() ?? [])
+            BindingLog.CannotBeRead(logger, source.Member.Name, request.Name, source.Member.Type.Name);
     }
 
     private bool IsPopulated(MemberInfo member) => JsonObjectCreationHandling.Populate ==
@@ -157,15 +159,20 @@ internal sealed class BindingPlan
             return new BodySource(member, _json, query, needsValueTypes: HasOwnParameters);
         if (format is not null && !IsHidden(member))
             return new TextSource(member, ValuePlace.Query, member.JsonName, format);
-        if (member is { Parameter: null, IsRequired: false } && (member.IsJsonIgnored || IsCompletedLater))
-            return new ServerSource(member, ValuePlace.Server, member.JsonName, static _ => null);
+
+        // Programs that work have such properties, so these do not stop the mapping.
+        if (member is { Parameter: null, IsRequired: false })
+        {
+            return member.IsJsonIgnored || IsCompletedLater
+                ? new ServerSource(member, ValuePlace.Server, member.JsonName, static _ => null)
+                : new UnreadableSource(member);
+        }
 
         string reason = HasBody ? "the body is a form or another member" : $"{Method} requests have no body for it";
         throw new InvalidOperationException(
             $"{SourceFinder.Describe(member)} has no source: {reason}, and {member.Type.Name} cannot be read from "
             + $"text. Implement IParsable<{member.Type.Name}>, or add an attribute such as "
-            + $"{(readsForm ? "[FromForm]" : "[FromServices]")} to the member."
-            + (member.Parameter is null ? " If it is not for clients, add [JsonIgnore]." : ""));
+            + $"{(readsForm ? "[FromForm]" : "[FromServices]")} to the member.");
     }
 
     // A property with [JsonIgnore] beside the constructor is not for clients.
