@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using Catga.AspNetCore;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

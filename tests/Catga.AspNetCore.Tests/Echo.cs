@@ -37,7 +37,7 @@ public sealed record ReplaceAddress([FromRoute(Name = "key")] int Id, [FromBody]
 
 public sealed record AskServer(
     [property: JsonIgnore] HttpContext Context, ClaimsPrincipal User, [FromServices] IServiceProvider Services,
-    CancellationToken Cancelled, string Name) : ICommand<string>;
+    string Name, CancellationToken Cancelled) : ICommand<string>;
 
 public sealed record AddKeyed(string Name, IdempotencyKey Key) : ICommand<string>;
 

@@ -2,8 +2,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Reflection;
-using Catga.AspNetCore;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Validation;
 

@@ -5,6 +5,7 @@ using MediatorNode;
 namespace Catga.Cluster.Mediator.Tests;
 
 /// <summary>An application with the Mediator package, on three nodes.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class ThreeNodesTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("catga-mediator-");

@@ -1,5 +1,3 @@
-using Catga.Jobs;
-
 namespace Catga.Jobs.Tests;
 
 /// <summary>Tests the promises of every job store. Each store has a class that derives from this one.</summary>

@@ -65,9 +65,9 @@ internal sealed class CreatedService : IAsyncDisposable
                 _said.AppendLine(line ?? throw new InvalidOperationException($"The service has ended:\n{_said}"));
             }
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        catch (OperationCanceledException late) when (limit.IsCancellationRequested)
         {
-            throw new TimeoutException($"The service has not said \"{text}\":\n{_said}");
+            throw new TimeoutException($"The service has not said \"{text}\":\n{_said}", late);
         }
     }
 

@@ -42,6 +42,7 @@ public sealed record Release(string Commit)
         using Process build = Process.Start(
             new ProcessStartInfo(Path.Combine(Repository, "eng", "build-release"), [Commit])
             {
+                UseShellExecute = false,
                 RedirectStandardOutput = true,
             })!;
         string folder = await build.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);

@@ -17,6 +17,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests;
 
 /// <summary>Messages of the outbox on every node of a real cluster in this process.</summary>
+[Trait("Kind", "Elections")]
 public sealed class BroadcastTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

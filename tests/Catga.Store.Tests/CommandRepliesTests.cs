@@ -1,7 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Raft.Hosting;
-using Catga.Store.Machine;
 using Catga.Store.State;
 
 namespace Catga.Store.Tests;

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests;
 
 /// <summary>The leader of a real cluster fails while other nodes wait for the answers to their commands.</summary>
+[Trait("Kind", "Elections")]
 public sealed class FailoverTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -137,25 +138,14 @@ public sealed class FailoverTests
             await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, Cancelled);
     }
 
-    /// <summary>Forwards a command from a follower.</summary>
-    /// <remarks>
-    /// Only the answers of forwarded commands are recorded. If the follower has become the leader, its forwarder refuses
-    /// the command. Its mediator would run the command without recording the answer.
-    /// </remarks>
+    /// <summary>Forwards a command from a follower. Only the answers of forwarded commands are recorded.</summary>
     private static async Task<CatgaResult<string>> ForwardAsync(RealCluster cluster, Refund refund)
     {
-        while (true)
-        {
-            WebApplication leader = await cluster.LeaderAsync();
-            WebApplication follower = cluster.Nodes.First(node => node != leader);
-            string? endpoint = RealCluster.CoordinatorOf(follower).LeaderEndpoint;
-            if (endpoint is null)
-                continue;
-            CatgaResult<string> result = await follower.Services.GetRequiredService<IClusterForwarder>()
-                .ForwardAsync<Refund, string>(refund, endpoint, Cancelled).InTimeAsync();
-            if (result.Error?.Code != ClusterErrorCodes.NotLeader)
-                return result;
-        }
+        WebApplication leader = await cluster.LeaderAsync();
+        WebApplication follower = cluster.Nodes.First(node => node != leader);
+        return await follower.Services.GetRequiredService<IClusterForwarder>()
+            .ForwardAsync<Refund, string>(refund, RealCluster.CoordinatorOf(follower).LeaderEndpoint!, Cancelled)
+            .InTimeAsync();
     }
 
     private static string? Answer(CatgaResult<string> result, RealCluster cluster)
@@ -166,7 +156,7 @@ public sealed class FailoverTests
 
     private static Task<RealCluster> StartAsync() => RealCluster.StartAsync(3, builder =>
     {
-        // Elections take longer when all tests run at the same time.
+        // Nodes that have just started wait for a silent leader for five election timeouts.
         builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:30";
         builder.Configuration["Cluster:Forwarding:RetryDelay"] = "00:00:00.200";
         builder.Services

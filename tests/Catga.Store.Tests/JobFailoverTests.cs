@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using Catga.Cluster;
-using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Jobs;
@@ -11,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests;
 
 /// <summary>Jobs and delayed commands in a real cluster whose leader changes.</summary>
+[Trait("Kind", "Elections")]
 public sealed class JobFailoverTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

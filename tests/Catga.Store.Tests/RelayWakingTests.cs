@@ -12,9 +12,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests;
 
 /// <summary>The relay waits until a message is committed, and does nothing in the meantime.</summary>
+[Trait("Kind", "Elections")]
 public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
 {
-    private const int MostTries = 5;
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-relay-").FullName;
@@ -27,21 +27,12 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     public async Task An_idle_cluster_writes_no_log_entries_and_does_not_call_the_outbox()
     {
         await using RealCluster cluster = await RealCluster.StartAsync(3, Configure);
-        CatgaResult<string> reply;
-        do
-        {
-            // On a busy machine, the leader can change before it answers.
-            IMediator leader = RealCluster.MediatorOf(await cluster.LeaderAsync());
-            reply = await leader.SendAsync(new Buy(Guid.NewGuid(), "tea"), Cancelled);
-        }
-        while (!reply.IsSuccess);
+        IMediator leader = RealCluster.MediatorOf(await cluster.LeaderAsync());
+        Assert.Null((await leader.SendAsync(new Buy(Guid.NewGuid(), "tea"), Cancelled)).Error);
 
         Seen before = await SettledAsync(cluster);
         Seen after = await LookAfterAWhileAsync(cluster);
 
-        // On a busy machine, the leader can change, and a new leader writes an entry.
-        for (int tries = 0; tries < MostTries && after.Term != before.Term; tries++)
-            (before, after) = (await SettledAsync(cluster), await LookAfterAWhileAsync(cluster));
         Assert.Equal(before, after);
     }
 

@@ -1,4 +1,3 @@
-using Catga.Store.Machine;
 using Catga.Store.State;
 
 namespace Catga.Store.Tests;

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests;
 
 /// <summary>The store with several real nodes in this process.</summary>
+[Trait("Kind", "Elections")]
 public sealed class StoreClusterTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

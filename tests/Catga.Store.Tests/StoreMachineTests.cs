@@ -1,6 +1,5 @@
 using Catga.Outbox;
 using Catga.Raft.Hosting;
-using Catga.Raft.Hosting.Format;
 using Catga.Raft.Identity;
 using Catga.Store.Machine;
 using Catga.Store.State;

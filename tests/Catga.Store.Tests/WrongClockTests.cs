@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests;
 
 /// <summary>Three real nodes in this process. The clock of one node is two days ahead.</summary>
+[Trait("Kind", "Elections")]
 public sealed class WrongClockTests
 {
     private static readonly TimeSpan TwoDays = TimeSpan.FromDays(2);
@@ -38,23 +39,18 @@ public sealed class WrongClockTests
             line => line.Contains("clock of this node differs by 2.", StringComparison.Ordinal));
     }
 
-    /// <summary>Makes a node the leader and sends a command to it. Repeats this if the leader changes in the meantime.</summary>
+    /// <summary>Makes a node the leader and sends a command to it.</summary>
     private static async Task<string> SendAsync(RealCluster cluster, WebApplication node, Buy command)
     {
-        while (true)
+        WebApplication leader = await cluster.LeaderAsync();
+        if (leader != node)
         {
-            WebApplication leader = await cluster.LeaderAsync();
-            if (leader != node)
-            {
-                string name = RealCluster.CoordinatorOf(node).NodeId;
-                await RealCluster.CoordinatorOf(leader).HandOverAsync(name, Cancelled).InTimeAsync();
-                continue;
-            }
-
-            CatgaResult<string> reply = await RealCluster.MediatorOf(node).SendAsync(command, Cancelled).InTimeAsync();
-            if (reply.IsSuccess)
-                return reply.Value;
+            string name = RealCluster.CoordinatorOf(node).NodeId;
+            Assert.Null((await RealCluster.CoordinatorOf(leader).HandOverAsync(name, Cancelled).InTimeAsync()).Error);
+            Assert.Same(node, await cluster.LeaderAsync());
         }
+
+        return (await RealCluster.MediatorOf(node).SendAsync(command, Cancelled).InTimeAsync()).Value;
     }
 
     /// <summary>A clock with a wrong date. Its monotonic time is correct.</summary>

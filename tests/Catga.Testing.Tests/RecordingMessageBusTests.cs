@@ -36,6 +36,7 @@ public sealed class RecordingMessageBusTests
     }
 
     [Fact]
+    [Trait("Kind", "RealTime")]
     public async Task A_message_that_always_fails_ends_the_wait_with_the_reason()
     {
         using IHost host = await StartAsync(options => options.FirstRetryDelay = TimeSpan.FromMinutes(1));

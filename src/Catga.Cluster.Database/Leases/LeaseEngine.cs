@@ -12,6 +12,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     private readonly LeaseRules _rules;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger _logger;
+    private readonly TimeProvider _clock;
     private readonly Subscribers<LeaseEngine> _subscribers;
     private readonly CancellationTokenSource _stopped = new();
     private Task _running = Task.CompletedTask;
@@ -19,11 +20,12 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     private volatile bool _isFailing;
 
     public LeaseEngine(
-        ILeaseStore store, LeaseRules rules, IHostApplicationLifetime lifetime, ILogger<LeaseEngine> logger)
+        ILeaseStore store, LeaseRules rules, IHostApplicationLifetime lifetime, ILogger<LeaseEngine> logger,
+        LeaseClock? clock = null)
     {
-        (_rules, _lifetime, _logger) = (rules, lifetime, logger);
+        (_rules, _lifetime, _logger, _clock) = (rules, lifetime, logger, clock?.Value ?? BootClock.Best);
         _subscribers = new Subscribers<LeaseEngine>(keepsAll: false, logger);
-        _node = new LeaseNode(store, rules, BootClock.Best, () => _subscribers.Publish(this));
+        _node = new LeaseNode(store, rules, _clock, () => _subscribers.Publish(this));
     }
 
     public string? FencingRefusal => null;
@@ -171,7 +173,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
             }
 
             TellRival();
-            await Task.Delay(NextPause(pause), _stopped.Token)
+            await Task.Delay(NextPause(pause), _clock, _stopped.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -194,3 +196,9 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         _rival = rival;
     }
 }
+
+/// <summary>
+/// Replaces the clock of the leases. The application's own <see cref="TimeProvider"/> does not, because a lease needs a
+/// clock that also counts while the machine sleeps.
+/// </summary>
+internal sealed record LeaseClock(TimeProvider Value);

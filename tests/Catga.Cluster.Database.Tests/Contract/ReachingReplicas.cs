@@ -1,6 +1,5 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,8 +16,6 @@ public sealed class ReachingReplicas(TestServers servers)
 
         foreach (WebApplication node in replicas.Nodes)
         {
-            await Poll.UntilAsync(
-                "it knows both", () => Task.FromResult(Replicas.CoordinatorOf(node).Members.Count == 2));
             IReadOnlyList<NodeAnswer<string>> answers = await node.Services.GetRequiredService<IClusterMessenger>()
                 .SendToAllAsync(new GetName(), TestContext.Current.CancellationToken);
 

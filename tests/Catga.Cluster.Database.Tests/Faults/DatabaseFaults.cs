@@ -5,6 +5,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>Replicas under load, whose database is paused for longer than a lease, or crashes.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class DatabaseFaults
 {
     private static readonly TimeSpan LongerThanALease = TimeSpan.FromSeconds(4);

@@ -1,7 +1,6 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Tests.Faults;
@@ -9,25 +8,18 @@ namespace Catga.Cluster.Database.Tests.Faults;
 public sealed class IdleReplicas(TestServers servers)
 {
     private const int Renewals = 10;
-    private const int MostAttempts = 5;
 
     [Fact]
     public async Task Idle_replicas_write_nothing_to_the_log()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
         await using Replicas replicas = await Replicas.StartAsync(DatabaseKind.Sqlite, connection);
+        await replicas.LeaderAsync();
+        replicas.Log.Clear();
+        long version = await ReadVersionAsync(connection);
 
-        // On a busy machine, the lease can end before it is renewed, and the replicas rightly report that.
-        int attempts = 0;
-        do
-        {
-            await replicas.LeaderAsync();
-            replicas.Log.Clear();
-            long version = await ReadVersionAsync(connection);
-            await Poll.UntilAsync(
-                "the lease is renewed", async () => await ReadVersionAsync(connection) >= version + Renewals);
-        }
-        while (!replicas.Log.IsEmpty && ++attempts < MostAttempts);
+        await replicas.UntilAsync(
+            "the lease is renewed", async () => await ReadVersionAsync(connection) >= version + Renewals);
 
         Assert.Empty(replicas.Log);
     }

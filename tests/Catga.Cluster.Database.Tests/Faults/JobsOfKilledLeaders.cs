@@ -9,6 +9,7 @@ using LedgerNode;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>Two jobs that run every second on three nodes, whose leaders are killed with kill -9.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class JobsOfKilledLeaders(TestServers servers)
 {
     private static readonly TimeSpan Duration = Rounds.IsLong ? TimeSpan.FromMinutes(2) : TimeSpan.Zero;

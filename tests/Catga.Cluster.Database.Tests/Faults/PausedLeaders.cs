@@ -11,6 +11,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// Two replicas under load, whose leader is paused with SIGSTOP for longer than its lease. <see cref="StaleLeaders"/>
 /// does the same faster, in one process.
 /// </summary>
+[Trait("Kind", "RealTime")]
 public sealed class PausedLeaders(TestServers servers)
 {
     private const int Clients = 4;

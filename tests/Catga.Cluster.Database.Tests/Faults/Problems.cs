@@ -1,7 +1,6 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -57,7 +56,7 @@ public sealed class Problems(TestServers servers)
     {
         await using Replicas replica = await Replicas.StartAsync(kind, connection, count: 1);
         string[] Reports() => [.. replica.Log.Where(line => line.Contains("The leases cannot", StringComparison.Ordinal))];
-        await Poll.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
+        await replica.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
         HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, Cancelled);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.StartsWith("This node cannot reach the leases", health.Description, StringComparison.Ordinal);

@@ -36,7 +36,8 @@ internal sealed class BusyReplicas : IAsyncDisposable
             $"{server.Connection};Database=notes_{Guid.NewGuid():N};Timeout=5;Command Timeout=5";
         await using (NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection))
             await database.Database.EnsureCreatedAsync(Cancelled);
-        return new BusyReplicas(connection, await Replicas.StartAsync(DatabaseKind.Postgres, connection));
+        return new BusyReplicas(
+            connection, await Replicas.StartAsync(DatabaseKind.Postgres, connection, usesRealTime: true));
     }
 
     /// <summary>Waits until a node leads and more notes are written.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Cluster.Database.Leases;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Tests.Databases;
@@ -11,10 +12,19 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Cluster.Database.Tests.Notes;
 
 /// <summary>Replicas of an application in this process, which share a database and know nothing else.</summary>
+/// <remarks>For their leases, time passes only while a test waits, unless it asks for real time.</remarks>
 internal sealed class Replicas : IAsyncDisposable
 {
-    private Replicas(DatabaseKind kind, string connection, int count, Action<IServiceCollection>? more) =>
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Turn = Lease / 8;
+
+    private readonly TurnClock? _clock;
+
+    private Replicas(DatabaseKind kind, string connection, int count, Action<IServiceCollection>? more, TurnClock? clock)
+    {
+        _clock = clock;
         Nodes = [.. FreePorts.Choose(count).Select(port => Build(port, kind, connection, more))];
+    }
 
     public IReadOnlyList<WebApplication> Nodes { get; }
 
@@ -22,9 +32,12 @@ internal sealed class Replicas : IAsyncDisposable
     public ConcurrentQueue<string> Log { get; } = [];
 
     public static async Task<Replicas> StartAsync(
-        DatabaseKind kind, string connection, int count = 2, Action<IServiceCollection>? more = null)
+        DatabaseKind kind, string connection, int count = 2, Action<IServiceCollection>? more = null,
+        bool usesRealTime = false)
     {
-        Replicas replicas = new(kind, connection, count, more);
+        if (usesRealTime)
+            TestKind.Require("RealTime");
+        Replicas replicas = new(kind, connection, count, more, usesRealTime ? null : new TurnClock(count));
         await Task.WhenAll(replicas.Nodes.Select(node => node.StartAsync()));
         return replicas;
     }
@@ -37,13 +50,28 @@ internal sealed class Replicas : IAsyncDisposable
             .SendAsync(new WriteNote(text), cancellationToken);
     }
 
-    /// <summary>Waits until a node leads, and the other one knows it.</summary>
-    public Task<IClusterCoordinator> LeaderAsync() => Poll.UntilAsync("a node leads", () =>
+    /// <summary>Gives the replicas one turn after the other until a condition holds.</summary>
+    public Task UntilAsync(string what, Func<Task<bool>> condition) => Poll.UntilAsync(what, async () =>
+    {
+        if (await condition())
+            return true;
+        _clock?.TryAdvance(Turn);
+        return false;
+    });
+
+    /// <summary>Waits until a node leads, and all nodes know it and each other.</summary>
+    public async Task<IClusterCoordinator> LeaderAsync()
     {
         IClusterCoordinator[] all = [.. Nodes.Select(CoordinatorOf)];
-        return Task.FromResult(all.FirstOrDefault(
-            node => node.IsLeader && all.All(other => other.Status.LeaderNodeId == node.NodeId)));
-    });
+        IClusterCoordinator? leader = null;
+        await UntilAsync("a node leads", () =>
+        {
+            leader = all.FirstOrDefault(node => node.IsLeader && all.All(
+                other => other.Status.LeaderNodeId == node.NodeId && other.Members.Count == all.Length));
+            return Task.FromResult(leader is not null);
+        });
+        return leader!;
+    }
 
     /// <summary>Returns what the health check of a node says.</summary>
     public async Task<HealthReportEntry> CheckHealthAsync(int node) =>
@@ -70,7 +98,9 @@ internal sealed class Replicas : IAsyncDisposable
         builder.Services.AddCatga();
         builder.Services.AddCatgaEntityFramework<NoteContext>();
         builder.Services.AddCatgaCluster();
-        builder.Services.AddDatabaseEngine(options => options.Lease = TimeSpan.FromSeconds(3));
+        builder.Services.AddDatabaseEngine(options => options.Lease = Lease);
+        if (_clock is not null)
+            builder.Services.AddSingleton(new LeaseClock(_clock));
         builder.Services.AddHealthChecks().AddClusterHealthCheck();
         more?.Invoke(builder.Services);
         return builder.Build();

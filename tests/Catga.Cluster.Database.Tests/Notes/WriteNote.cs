@@ -1,5 +1,3 @@
-using Catga.EntityFrameworkCore;
-
 namespace Catga.Cluster.Database.Tests.Notes;
 
 /// <summary>Writes a note on the leader.</summary>

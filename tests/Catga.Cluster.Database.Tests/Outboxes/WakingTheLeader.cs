@@ -8,12 +8,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Database.Tests.Outboxes;
 
+/// <summary>A follower gives the leader five seconds of real time to take its notification.</summary>
+[Trait("Kind", "Elections")]
 public sealed class WakingTheLeader(TestServers servers)
 {
     private const int Messages = 3;
-
-    // Both nodes share it, because the lease can pass to the other one on a busy machine.
-    private readonly HandledNotices _handled = new();
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -24,26 +23,23 @@ public sealed class WakingTheLeader(TestServers servers)
         string connection = await NoteContext.CreateAsync(servers, kind);
         await using Replicas replicas = await Replicas.StartAsync(kind, connection, more: AddOutbox);
         string leader = (await replicas.LeaderAsync()).NodeId;
-        int follower = NameOf(replicas.Nodes[0]) == leader ? 1 : 0;
-
-        // The first request between two nodes is slow, and a node does not repeat a notification that takes too long.
-        await Poll.UntilAsync("the follower reaches the leader", async () =>
-            (await replicas.WriteAsync(follower, "first", Cancelled)).IsSuccess);
+        WebApplication[] nodes = [.. replicas.Nodes.OrderByDescending(node => NameOf(node) == leader)];
+        HandledNotices handled = nodes[0].Services.GetRequiredService<HandledNotices>();
 
         for (int number = 1; number <= Messages; number++)
         {
-            CatgaResult<Unit> sent = await SendAsync(replicas.Nodes[follower], new SendNotice(number));
+            CatgaResult<Unit> sent = await SendAsync(nodes[1], new SendNotice(number));
 
             Assert.True(sent.IsSuccess, $"{sent.Error}");
             await Poll.UntilAsync(
-                $"message {number} is handled", () => Task.FromResult(_handled.Numbers.Contains(number)));
+                $"message {number} is handled", () => Task.FromResult(handled.Numbers.Contains(number)));
         }
     }
 
     // The leader would find the messages by itself only after many hours.
-    private void AddOutbox(IServiceCollection services) => services
+    private static void AddOutbox(IServiceCollection services) => services
         .Configure<EntityFrameworkOptions>(options => options.PollingInterval = TimeSpan.FromDays(1))
-        .AddSingleton(_handled)
+        .AddSingleton<HandledNotices>()
         .AddOutboxProcessor();
 
     private static string NameOf(WebApplication node) => Replicas.CoordinatorOf(node).NodeId;

@@ -19,6 +19,8 @@ internal sealed class EngineCluster(Action<WebApplicationBuilder> choose, Action
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-engine-").FullName;
     private readonly string[] _endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
+    private readonly ConcurrentQueue<IClusterEngine> _watched = [];
+    private readonly ConcurrentQueue<string> _overlaps = [];
     private WebApplication[] _nodes = [];
 
     /// <summary>Every leadership that a node was seen to hold, in the order in which its node told of it.</summary>
@@ -32,6 +34,7 @@ internal sealed class EngineCluster(Action<WebApplicationBuilder> choose, Action
 
     public async Task StartAsync()
     {
+        TestKind.Require("Elections");
         _nodes = [.. _endpoints.Select(Build)];
         await Task.WhenAll(_nodes.Select(node => node.StartAsync()));
     }
@@ -49,7 +52,12 @@ internal sealed class EngineCluster(Action<WebApplicationBuilder> choose, Action
 
     public async Task StopAsync()
     {
-        await Task.WhenAll(_nodes.Select(node => node.StopAsync()));
+        // The leader stops last. Otherwise, it would wait for a successor that stops too.
+        WebApplication[] leaders =
+            [.. _nodes.Where(node => node.Services.GetRequiredService<IClusterEngine>().Leadership is not null)];
+        await Task.WhenAll(_nodes.Except(leaders).Select(node => node.StopAsync()));
+        await Task.WhenAll(leaders.Select(node => node.StopAsync()));
+        _watched.Clear();
         foreach (WebApplication node in _nodes)
             await node.DisposeAsync();
         _nodes = [];
@@ -65,10 +73,16 @@ internal sealed class EngineCluster(Action<WebApplicationBuilder> choose, Action
         .Single(node => node.Services.GetRequiredService<IClusterEngine>() == engine)
         .Services.GetRequiredService<IClusterCoordinator>();
 
+    /// <summary>Stops the nodes. Fails if two of them have led in one term, or at the same time.</summary>
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
         Directory.Delete(_folder, recursive: true);
+
+        Assert.Empty(_overlaps);
+        Assert.All(
+            Leaderships.GroupBy(one => one.Term),
+            inTerm => Assert.Single(inTerm.Select(one => one.Node).Distinct()));
     }
 
     private WebApplication Build(string endpoint)
@@ -99,10 +113,16 @@ internal sealed class EngineCluster(Action<WebApplicationBuilder> choose, Action
     private void Listen(WebApplication node, string endpoint)
     {
         IClusterEngine engine = node.Services.GetRequiredService<IClusterEngine>();
+        _watched.Enqueue(engine);
         engine.OnChanged(() =>
         {
-            if (engine.Leadership is { } leadership)
-                Leaderships.Enqueue((endpoint, leadership.Term));
+            if (engine.Leadership is not { } leadership)
+                return;
+            Leaderships.Enqueue((endpoint, leadership.Term));
+
+            // Two leaderships can only begin to overlap when one begins. The second read shows that it still lasts.
+            if (_watched.Any(other => other != engine && other.Leadership is not null) && engine.Leadership == leadership)
+                _overlaps.Enqueue($"Another node led while {endpoint} led in term {leadership.Term}.");
         });
         node.Services.GetRequiredService<IClusterCoordinator>().LeadershipChanged +=
             isLeader => Events.Enqueue((endpoint, isLeader));

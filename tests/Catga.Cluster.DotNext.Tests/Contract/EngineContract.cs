@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Builder;
 namespace Catga.Cluster.DotNext.Tests.Contract;
 
 /// <summary>What every engine promises, tried on three real nodes.</summary>
+/// <remarks>In each test, the cluster checks all the time that at most one node leads.</remarks>
+[Trait("Kind", "Elections")]
 public abstract class EngineContract
 {
     private const int Changes = 3;
@@ -17,25 +19,6 @@ public abstract class EngineContract
     protected virtual void Map(WebApplication node)
     {
         // Most engines put their endpoints in place themselves.
-    }
-
-    [Fact]
-    public async Task At_most_one_node_leads_in_a_term()
-    {
-        await using EngineCluster cluster = await StartAsync();
-        long term = 0;
-
-        for (int change = 0; change < Changes; change++)
-        {
-            IClusterEngine leader = await cluster.LeaderAsync(after: term);
-            term = leader.Leadership?.Term ?? term;
-            Assert.Null(await leader.StepDownAsync(null, TestContext.Current.CancellationToken));
-        }
-
-        await cluster.LeaderAsync(after: term);
-        Assert.All(
-            cluster.Leaderships.GroupBy(one => one.Term),
-            inTerm => Assert.Single(inTerm.Select(one => one.Node).Distinct()));
     }
 
     [Fact]
@@ -56,23 +39,22 @@ public abstract class EngineContract
     }
 
     [Fact]
-    public async Task Each_node_is_told_of_its_leadership_in_order()
+    public async Task One_node_after_the_other_leads_and_each_is_told_of_it_in_order()
     {
         await using EngineCluster cluster = await StartAsync();
         long term = 0;
 
-        for (int change = 0; change < Changes; change++)
+        for (int change = 0; change <= Changes; change++)
         {
             IClusterEngine leader = await cluster.LeaderAsync(after: term);
-            term = leader.Leadership?.Term ?? term;
-            Assert.True((await cluster.CoordinatorOf(leader).HandOverAsync()).IsSuccess);
+            term = leader.Leadership!.Value.Term;
+            int events = (2 * change) + 1;
+            await Poll.UntilAsync("the nodes are told", () => Task.FromResult(cluster.Events.Count >= events));
+            if (change < Changes)
+                Assert.Null((await cluster.CoordinatorOf(leader).HandOverAsync()).Error);
         }
 
-        await cluster.LeaderAsync(after: term);
-
-        // On a busy machine, a node may lose its leadership before it is told of it. It is then told of neither.
-        await Poll.UntilAsync("one node is told that it leads", () => Task.FromResult(
-            cluster.Events.Count > Changes && cluster.Events.Sum(one => one.IsLeader ? 1 : -1) == 1));
+        Assert.Equal((2 * Changes) + 1, cluster.Events.Count);
         Assert.All(cluster.Events.GroupBy(one => one.Node), ofNode => Assert.Equal(
             ofNode.Select((_, index) => index % 2 == 0), ofNode.Select(one => one.IsLeader)));
         Assert.All(cluster.Leaderships.GroupBy(one => one.Node), ofNode => Assert.Equal(
@@ -83,16 +65,13 @@ public abstract class EngineContract
     public async Task Only_the_leader_is_confirmed_by_a_quorum()
     {
         await using EngineCluster cluster = await StartAsync();
+        IClusterEngine leader = await cluster.LeaderAsync();
 
-        // On a busy machine, the leader can change in between.
-        await Poll.UntilAsync("the leader and no other node is confirmed", async () =>
-        {
-            IClusterEngine leader = await cluster.LeaderAsync();
-            EngineLeadership?[] confirmed = await Task.WhenAll(cluster.Engines.Select(engine =>
-                engine.ConfirmLeadershipAsync(TestContext.Current.CancellationToken).AsTask()));
-            return cluster.Engines.Select(engine => engine == leader)
-                .SequenceEqual(confirmed.Select(leadership => leadership is not null));
-        });
+        EngineLeadership?[] confirmed = await Task.WhenAll(cluster.Engines.Select(engine =>
+            engine.ConfirmLeadershipAsync(TestContext.Current.CancellationToken).AsTask()));
+
+        Assert.Equal(
+            cluster.Engines.Select(engine => engine == leader), confirmed.Select(leadership => leadership is not null));
     }
 
     [Fact]
@@ -142,7 +121,7 @@ public abstract class EngineContract
             Task.FromResult(cluster.Engines.SkipLast(1).All(engine => engine.Status.Members.Count == 3)));
     }
 
-    // A busy machine may change its leader at any time.
+    // A leader refuses a change until it has seen the new node, and until the change before is complete.
     private static Task ChangeAsync(EngineCluster cluster, MemberChange change, string member) =>
         Poll.UntilAsync($"{change} {member}", async () =>
             cluster.Engines.FirstOrDefault(engine => engine.Leadership is not null) is { } leader

@@ -4,13 +4,14 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace Catga.Cluster.DotNext.Tests.Processes;
 
 /// <summary>The part of the engines' contract that needs a process of its own: a process that is paused.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class PausingTheLeader
 {
     private const int Waiting = 16;
 
     [Theory]
     [InlineData("dotnext")]
-    [InlineData("raft")]
+    [InlineData("raft", Explicit = true)] // The tests of the order system pause a leader of the embedded Raft too.
     public async Task A_paused_leader_refuses_at_once_when_it_resumes(string engine)
     {
         await using PrinterCluster cluster = await PrinterCluster.StartAsync(engine);

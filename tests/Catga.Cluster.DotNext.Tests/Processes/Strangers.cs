@@ -2,6 +2,7 @@ using System.Net;
 
 namespace Catga.Cluster.DotNext.Tests.Processes;
 
+[Trait("Kind", "RealTime")]
 public sealed class Strangers
 {
     [Fact]

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Broadcasting;
 
+[Trait("Kind", "Elections")]
 public sealed class MessengerTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Clusters;
 
+[Trait("Kind", "Elections")]
 public sealed class AllowedNetworkTests
 {
     [Fact(Timeout = 120_000)]

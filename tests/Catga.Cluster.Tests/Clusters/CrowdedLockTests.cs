@@ -4,17 +4,18 @@ using Microsoft.AspNetCore.Builder;
 namespace Catga.Cluster.Tests.Clusters;
 
 /// <summary>Many callers, on three nodes, wait for one lock at the same time.</summary>
+[Trait("Kind", "Elections")]
 public sealed class CrowdedLockTests(ITestOutputHelper output)
 {
     [Fact]
     public Task Every_caller_gets_the_lock_alone_and_the_leader_stays() => TakeTurnsAsync(callers: 300);
 
-    /// <summary>Prints the time for each caller. It must grow by at most the logarithm of their number.</summary>
+    /// <summary>Also prints the time for each caller, which should hardly depend on their number.</summary>
     [Theory(Explicit = true)]
     [InlineData(50)]
     [InlineData(500)]
     [InlineData(5_000)]
-    public Task The_time_for_each_caller_hardly_depends_on_their_number(int callers) => TakeTurnsAsync(callers);
+    public Task Any_number_of_callers_get_the_lock_alone(int callers) => TakeTurnsAsync(callers);
 
     private async Task TakeTurnsAsync(int callers)
     {

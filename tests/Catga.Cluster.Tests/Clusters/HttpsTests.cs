@@ -14,6 +14,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Tests.Clusters;
 
 /// <summary>Three nodes whose endpoints are https, with a certificate that no machine trusts by itself.</summary>
+[Trait("Kind", "Elections")]
 public sealed class HttpsTests : IDisposable
 {
     private readonly X509Certificate2 _members = Issue("CN=members");
@@ -64,7 +65,7 @@ public sealed class HttpsTests : IDisposable
         await Eventually.HoldsAsync(
             () => members.Log.Lines.Any(line => line.Contains("accepts: it is not trusted (CN=stranger, valid until ")), "it is refused");
         await Eventually.HoldsAsync(
-            () => cluster.Log.Lines.Any(line => line.StartsWith("Warning: No connection to ")
+            () => cluster.Log.Lines.Any(line => line.StartsWith("Warning: No connection to ", StringComparison.Ordinal)
                 && line.Contains("it refuses the certificate of this node: it is not trusted (CN=stranger")),
             "the refused node knows the reason");
         CatgaResult<string> refused =

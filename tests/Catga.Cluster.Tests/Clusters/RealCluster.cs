@@ -99,6 +99,10 @@ internal sealed class RealCluster : IAsyncDisposable
         Action<WebApplicationBuilder>? configure,
         Action<WebApplication>? map)
     {
+        // A single node leads however long it stands still.
+        if (endpoints.Length > 1 || endpoints[0] != endpoint)
+            Raft.Processes.Tests.Harness.TestKind.Require("Elections");
+
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(Log);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
@@ -106,8 +110,8 @@ internal sealed class RealCluster : IAsyncDisposable
             ["Cluster:LocalNodeEndpoint"] = endpoint,
             ["Cluster:Secret"] = "a secret of many letters",
 
-            // Several nodes share two busy cores with all other tests.
-            ["Cluster:ElectionTimeout"] = "00:00:01",
+            // Nodes that have just started wait five times as long for a silent leader.
+            ["Cluster:ElectionTimeout"] = "00:00:00.500",
             ["Cluster:HeartbeatInterval"] = "00:00:00.100",
         });
         for (int number = 0; number < endpoints.Length; number++)

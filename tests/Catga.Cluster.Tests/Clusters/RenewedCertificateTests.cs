@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Tests.Clusters;
 
 /// <summary>Nodes with https whose certificate files are replaced while they run.</summary>
+[Trait("Kind", "Elections")]
 public sealed class RenewedCertificateTests : IDisposable
 {
     private readonly NodeCertificates _certificates = new();
@@ -68,7 +69,9 @@ public sealed class RenewedCertificateTests : IDisposable
 
         // When each node is connected to both others, only commands open new connections.
         int before = await SendUntilAsync(
-            cluster, () => cluster.Log.Lines.Count(line => line.StartsWith("Information: Connected to ")) == 6);
+            cluster,
+            () => cluster.Log.Lines.Count(
+                line => line.StartsWith("Information: Connected to ", StringComparison.Ordinal)) == 6);
 
         _certificates.Renew();
         long start = TimeProvider.System.GetTimestamp();
@@ -129,7 +132,8 @@ public sealed class RenewedCertificateTests : IDisposable
     }
 
     private static Task LoggedAsync(RealCluster cluster, string beginning, string content) => Eventually.HoldsAsync(
-        () => cluster.Log.Lines.Any(line => line.StartsWith(beginning) && line.Contains(content)),
+        () => cluster.Log.Lines.Any(
+            line => line.StartsWith(beginning, StringComparison.Ordinal) && line.Contains(content)),
         $"{beginning} … {content}");
 
     private static string[] Endpoints(int count) =>

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Cluster.Tests.Clusters;
 
+[Trait("Kind", "Elections")]
 public sealed class ReturningNodeTests : IDisposable
 {
     private readonly string _state = Directory.CreateTempSubdirectory("catga-returning-").FullName;

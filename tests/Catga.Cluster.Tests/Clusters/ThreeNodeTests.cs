@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 namespace Catga.Cluster.Tests.Clusters;
 
 /// <summary>The quick start of the guide, with three nodes.</summary>
+[Trait("Kind", "Elections")]
 public sealed class ThreeNodeTests
 {
     [Fact]

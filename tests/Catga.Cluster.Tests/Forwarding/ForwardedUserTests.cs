@@ -50,7 +50,7 @@ public sealed class ForwardedUserTests
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         HttpContext context = Substitute.For<HttpContext>();
-        context.User.Returns(_ => throw new NullReferenceException("Another thread has just filled the cache."));
+        context.User.Returns(_ => throw new InvalidOperationException("Another thread has just filled the cache."));
         context.Features.Returns(new FeatureCollection());
         context.Features.Set<IHttpAuthenticationFeature>(new HttpAuthenticationFeature { User = Ann() });
         nodes.Follower.Services.GetRequiredService<IHttpContextAccessor>().HttpContext = context;

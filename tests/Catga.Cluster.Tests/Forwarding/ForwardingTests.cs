@@ -177,6 +177,7 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    [Trait("Kind", "RealTime")]
     public async Task The_deadline_travels_and_ends_the_handler()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync(builder =>

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Tests.Membership;
 
 /// <summary>Changes of the members, on real nodes in this process.</summary>
+[Trait("Kind", "Elections")]
 public sealed class ClusterMembershipTests
 {
     [Fact]

@@ -47,7 +47,7 @@ public sealed class MessageReceiverTests
         CatgaResult<Unit> second = await ReceiveAsync(nodes.Leader.Services, envelope, failedAttempts: 1);
 
         Assert.All([first, second], result => Assert.Equal(CatgaErrorCodes.Unavailable, result.Error?.Code));
-        Assert.Equal(2, nodes.Leader.Journal.Lines.Count());
+        Assert.Equal(2, nodes.Leader.Journal.Lines.Length);
     }
 
     [Theory]

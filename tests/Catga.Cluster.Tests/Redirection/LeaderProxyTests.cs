@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Redirection;
 
+[Trait("Kind", "Elections")]
 public sealed class LeaderProxyTests : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });

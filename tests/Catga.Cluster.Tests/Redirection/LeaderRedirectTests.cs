@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Catga.Cluster.Tests.Redirection;
 
+[Trait("Kind", "Elections")]
 public sealed class LeaderRedirectTests : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false });

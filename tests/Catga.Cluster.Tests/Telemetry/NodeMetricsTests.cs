@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Cluster.Tests.Telemetry;
 
+[Trait("Kind", "Elections")]
 public sealed class NodeMetricsTests
 {
     [Fact(Timeout = 120_000)]

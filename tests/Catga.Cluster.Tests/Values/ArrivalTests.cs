@@ -8,6 +8,7 @@ namespace Catga.Cluster.Tests.Values;
 /// <summary>
 /// Random values of random types arrive as they were sent, or are refused by name. A failure prints its seed.
 /// </summary>
+[Trait("Kind", "Elections")]
 public sealed class ArrivalTests
 {
     private const int Types = 150;

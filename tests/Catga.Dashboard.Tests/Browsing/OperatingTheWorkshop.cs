@@ -115,7 +115,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
         await Expect(drill.Locator("pre")).ToContainTextAsync("\"drill\"");
         await window.TakePicturesAsync("failed-messages");
 
-        window.Page.Dialog += (_, dialog) => dialog.AcceptAsync();
+        window.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync();
         await drill.GetByRole(AriaRole.Button, new() { Name = "Discard part-broken.v1" }).ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("2 messages could not be delivered");
         _workshop.Repairs.AreDone = true;

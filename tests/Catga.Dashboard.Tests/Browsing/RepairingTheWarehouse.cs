@@ -26,7 +26,7 @@ public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) 
         await Expect(drill.Locator("pre")).ToContainTextAsync("\"drill\"");
         await window.TakePicturesAsync("received-messages");
 
-        window.Page.Dialog += (_, dialog) => dialog.AcceptAsync();
+        window.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync();
         await drill.GetByRole(AriaRole.Button, new() { Name = "Discard part-made.v1" }).ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("3 received messages could not be handled");
         warehouse.Door.IsOpen = true;

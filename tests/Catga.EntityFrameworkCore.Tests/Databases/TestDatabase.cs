@@ -1,6 +1,5 @@
 using Catga.Cluster;
 using Catga.Cluster.Commands;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;

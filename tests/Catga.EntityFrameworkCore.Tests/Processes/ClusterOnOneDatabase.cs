@@ -12,6 +12,7 @@ using OutboxShop;
 namespace Catga.EntityFrameworkCore.Tests.Processes;
 
 /// <summary>Three nodes of a cluster that share one database.</summary>
+[Trait("Kind", "Elections")]
 public sealed class ClusterOnOneDatabase(TestServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

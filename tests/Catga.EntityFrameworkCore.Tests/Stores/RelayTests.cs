@@ -106,14 +106,12 @@ public sealed class RelayTests(TestServers servers)
             servers, DatabaseKind.Postgres, interceptor: reads, more: services => AddRelay(services, bus, Day));
         await StartAsync(shop);
 
-        // The relay also reads the outbox when it has begun to listen for the messages of other processes.
-        int messages = 0;
-        await Poll.UntilAsync("A message is published that was not read", async () =>
-        {
-            int before = reads.Count;
-            await PlaceAndAwaitAsync(shop, bus, ++messages);
-            return reads.Count == before;
-        });
+        for (int messages = 1; messages <= 20; messages++)
+            await PlaceAndAwaitAsync(shop, bus, messages);
+
+        // The relay reads when it starts, and when it has begun to listen for the messages of other processes. If it
+        // finds a message then, it reads once more.
+        Assert.InRange(reads.Count, 0, 4);
     }
 
     [Theory]

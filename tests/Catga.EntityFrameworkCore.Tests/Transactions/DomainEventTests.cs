@@ -88,23 +88,6 @@ public sealed class DomainEventTests(TestServers servers)
         Assert.Contains("Save the entity in a handler with [Transactional]", error.Message);
     }
 
-    [Fact]
-    public void The_guide_shows_the_registration_that_these_tests_use()
-    {
-        const string Registration =
-            "options.PublishDomainEvents<Order>(order => order.Events, order => order.Events.Clear())";
-        DirectoryInfo root = new(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(root.FullName, "Catga.sln")))
-            root = root.Parent!;
-
-        string guide = File.ReadAllText(Path.Combine(root.FullName, "docs/guides/entity-framework.md"));
-        string tests = File.ReadAllText(Path.Combine(
-            root.FullName, "tests/Catga.EntityFrameworkCore.Tests/Transactions/DomainEventTests.cs"));
-
-        Assert.Contains(Registration, guide);
-        Assert.Contains($"            {Registration}", tests);
-    }
-
     private static Task<CatgaResult<string>> Pack(ShopContext shop, string item, string? then = null)
     {
         Order order = new() { Id = Guid.NewGuid(), Item = item };

@@ -34,6 +34,7 @@ internal sealed class RedisServer : IAsyncDisposable
     {
         ProcessStartInfo start = new(Program, ["--port", $"{_port}", "--bind", "127.0.0.1", "--save", ""])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
         };
         Process server = Process.Start(start)!;

@@ -58,7 +58,8 @@ internal sealed class BrokerServer(string folder) : IAsyncDisposable
     {
         string cookie = Path.Combine(folder, ".erlang.cookie");
         File.WriteAllText(cookie, "CATGATESTS");
-        File.SetUnixFileMode(cookie, UnixFileMode.UserRead);
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(cookie, UnixFileMode.UserRead);
         File.WriteAllText(Path.Combine(folder, "plugins"), "[].");
         File.WriteAllText(Path.Combine(folder, "environment"), "");
         File.WriteAllText(Path.Combine(folder, "definitions.json"), Definitions());

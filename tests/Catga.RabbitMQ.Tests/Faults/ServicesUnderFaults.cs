@@ -35,7 +35,8 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled && BrokerServer.IsInstalled, "A server is not installed.");
-        File.SetUnixFileMode(_folder, (UnixFileMode)0b111_101_101);
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(_folder, (UnixFileMode)0b111_101_101);
         _broker.Start();
         await _database.StartAsync();
         await _broker.WaitAsync();

@@ -1,4 +1,3 @@
-using Catga.Messaging;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Interop.Contracts;
 

@@ -10,7 +10,6 @@ using RabbitMQ.Client.Exceptions;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>A queue with a delivery limit deletes a message that is given back too often.</summary>
-[Trait("Kind", "RealTime")]
 public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
 {
     private const int Messages = 6;

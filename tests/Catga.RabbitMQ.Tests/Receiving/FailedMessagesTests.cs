@@ -48,7 +48,8 @@ public sealed class FailedMessagesTests(TestBroker broker)
         Assert.True((await failed.SendAgainAsync(repeated, Cancelled)).IsSuccess);
         CatgaResult<Unit> again = await failed.DiscardAsync(discarded, Cancelled);
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines[^1].StartsWith("2 "), "the repeated message");
+        await Eventually.HoldsAsync(
+            () => shop.Get<Journal>().Lines[^1].StartsWith("2 ", StringComparison.Ordinal), "the repeated message");
         Assert.Equal(CatgaErrorCodes.NotFound, again.Error?.Code);
         Assert.Equal([kept], (await failed.GetFailedAsync(10, Cancelled)).Select(message => message.Id));
         Assert.Equal(1, await failed.DiscardAllAsync(Cancelled));

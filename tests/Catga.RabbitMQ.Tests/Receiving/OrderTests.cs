@@ -33,10 +33,14 @@ public sealed class OrderTests(TestBroker broker)
     public async Task A_message_that_is_tried_again_later_holds_back_the_next_ones_only_with_the_option(
         bool keepsOrder, string expected)
     {
+        TaskCompletionSource opening = new();
         await using TestService shop = await StartAsync(
-            new Bank { Failures = 1 }, bus => (bus.KeepsOrder, bus.RetryDelays) = (keepsOrder, Later));
+            new Bank { Opening = opening.Task, Failures = 1 },
+            bus => (bus.KeepsOrder, bus.RetryDelays) = (keepsOrder, Later));
 
+        // The first message fails only when the others are in the queue, so it cannot return before them.
         await PublishAsync(shop, "a1", "a2", "a3");
+        opening.SetResult();
 
         await Eventually.HoldsAsync(() => StepsOf(shop).Length == 3, "all messages");
         Assert.Equal(expected.Split(' '), StepsOf(shop));

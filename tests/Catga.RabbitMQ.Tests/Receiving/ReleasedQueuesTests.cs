@@ -14,7 +14,6 @@ namespace Catga.RabbitMQ.Tests.Receiving;
 /// Today's program takes over the queues that a release has declared, with the messages that it has left there: one
 /// that waits, one in the queue of a delay, and one that has failed.
 /// </summary>
-[Trait("Kind", "RealTime")]
 public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-released-queues-").FullName;

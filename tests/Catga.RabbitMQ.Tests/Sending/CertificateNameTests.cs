@@ -7,7 +7,6 @@ using RabbitMQ.Client;
 namespace Catga.RabbitMQ.Tests.Sending;
 
 /// <summary>The password goes only to a server whose certificate has the name of the broker.</summary>
-[Trait("Kind", "RealTime")]
 public sealed class CertificateNameTests(TestBroker broker)
 {
     private const string OtherName = "other.example";

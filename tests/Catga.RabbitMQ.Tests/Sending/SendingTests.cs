@@ -6,7 +6,6 @@ using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Receiving;
 using Catga.Raft.Processes.Tests.Harness;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RabbitMQ.Client;
 

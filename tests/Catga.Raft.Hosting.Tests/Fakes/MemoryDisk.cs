@@ -11,6 +11,9 @@ internal sealed class MemoryDisk
 
     public MemberId? VotedFor { get; set; }
 
+    /// <summary>The vote as the last complete flush has left it.</summary>
+    public (Term Term, MemberId? VotedFor) FlushedVote { get; set; }
+
     public TimeSpan LongestPromise { get; set; }
 
     public LogPosition? LastAcknowledged { get; set; }

@@ -68,6 +68,7 @@ internal sealed class MemoryStorage(MemoryDisk disk) : IRaftStorage
         disk.Flushes.Wait(TimeSpan.FromSeconds(30));
         if (disk.FailsToSync)
             throw new IOException("No space left on device");
+        disk.FlushedVote = (disk.Term, disk.VotedFor);
     }
 
     public IReadOnlyList<LogEntry> ReadEntries(LogIndex from, int maxEntries, int maxBytes) =>

@@ -1,5 +1,4 @@
 using System.Text;
-using Catga.Raft.Hosting.Storage.Journals;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Raft.Processes.Tests.Oracle;
 using Catga.Raft.Processes.Tests.Tracing;
@@ -9,38 +8,25 @@ namespace Catga.Raft.Processes.Tests.Faults;
 /// <summary>
 /// Kill -9 proves nothing about a disk, for the page cache survives it. The order of system calls does.
 /// </summary>
+/// <remarks>
+/// A trace cannot show what an encrypted frame between nodes says. So votes are checked where they are not yet
+/// encrypted, by <c>DurableVoteTests</c>.
+/// </remarks>
 public sealed class DurabilityBeforeSpeech
 {
     private const int Writes = 40;
 
-    // The frames between nodes are encrypted, so the trace shows when a frame left, and not what it says. On a busy
-    // machine, a frame from an earlier step can leave just before a flush ends. This coincidence does not happen in each
-    // of three elections, but a node that does not wait for its flush is too early in every one.
-    private const int Elections = 3;
-
     [Fact]
-    public async Task No_acknowledgement_and_no_vote_leaves_a_socket_before_its_flush_has_returned()
+    public async Task No_acknowledgement_leaves_a_socket_before_its_flush_has_returned()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Command.Exists("strace"), "strace: eng/install-test-servers.");
-        VoteProof votes = new();
+        AcknowledgementProof acknowledgements = new(quorum: 2);
 
-        for (int election = 1; election <= Elections; election++)
-        {
-            IReadOnlyList<TraceEvent> trace = await TraceAnElectionAsync();
-            AcknowledgementProof acknowledgements = new(quorum: 2);
-            acknowledgements.Follow(trace);
-            Assert.Empty(acknowledgements.TooEarly);
-            // The kill can come before strace has written down that the last answer of the first leader was sent.
-            Assert.InRange(acknowledgements.Proven, (2 * Writes) - 1, 2 * Writes);
+        acknowledgements.Follow(await TraceAnElectionAsync());
 
-            votes = new VoteProof();
-            votes.Follow(trace);
-            Assert.InRange(votes.Proven, 2, int.MaxValue);
-            if (votes.TooEarly.Count == 0)
-                break;
-        }
-
-        Assert.Empty(votes.TooEarly);
+        Assert.Empty(acknowledgements.TooEarly);
+        // The kill can come before strace has written down that the last answer of the first leader was sent.
+        Assert.InRange(acknowledgements.Proven, (2 * Writes) - 1, 2 * Writes);
     }
 
     [Theory]
@@ -61,34 +47,6 @@ public sealed class DurabilityBeforeSpeech
             isEarly ? flush : answer,
         ];
         AcknowledgementProof proof = new(quorum: 1);
-
-        proof.Follow(new TraceReader(new Dictionary<int, int> { [7] = 7, [8] = 7 }).Read(trace));
-
-        Assert.Equal(1, proof.Proven);
-        Assert.Equal(found, proof.TooEarly.Count);
-    }
-
-    [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 1)]
-    public void The_proof_sees_a_word_that_leaves_before_its_vote_is_flushed(bool isEarly, int found)
-    {
-        const string peer = "9<TCP:[127.0.0.1:1->127.0.0.1:2]>";
-        SectorBatch batch = new();
-        batch.Begin(number: 1, segment: 1, Sector.Bytes);
-        batch.BeginRecord(RecordKind.Vote).Number(2);
-        batch.EndRecord();
-        byte[] sector = batch.SealWhole().ToArray();
-        string answer = $"7 sendto({peer}, \"{Escape([0, 0, 0, 0, 1, 2])}\", 6, 0, NULL, 0) = 6";
-        const string flush = "8 fdatasync(3</a/log>) = 0";
-        string[] trace =
-        [
-            $"7 recvfrom({peer}, \"{Escape([0, 0, 0, 0, 1, 2])}\", 99, 0, NULL, NULL) = 6",
-            $"7 pwrite64(3</a/log>, \"{Escape(sector)}\", 512, 512) = 512",
-            isEarly ? answer : flush,
-            isEarly ? flush : answer,
-        ];
-        VoteProof proof = new();
 
         proof.Follow(new TraceReader(new Dictionary<int, int> { [7] = 7, [8] = 7 }).Read(trace));
 

@@ -9,7 +9,8 @@ public sealed class Failover
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Stuck = TimeSpan.FromSeconds(30);
 
-    [Fact]
+    // DurabilityBeforeSpeech and ClusterTests check the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Writes_go_on_soon_after_kill_9_of_the_leader()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(
@@ -39,7 +40,7 @@ public sealed class Failover
             ordered[(int)Math.Ceiling(ordered.Length * 0.99) - 1].TotalMilliseconds,
             ordered[^1].TotalMilliseconds);
         await history.ProveAsync(cluster);
-        // The aim is 400 ms. The short form runs beside other tests, where a time says nothing.
+        // The aim is 400 ms. The one round of the short form says nothing about it.
         if (Rounds.IsLong)
             Assert.InRange(ordered[ordered.Length / 2], TimeSpan.Zero, Soon);
     }

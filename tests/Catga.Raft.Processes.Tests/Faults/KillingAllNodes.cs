@@ -4,14 +4,14 @@ using Catga.Raft.Processes.Tests.Oracle;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 
-public sealed class KillingAllNodes(SharedCluster shared)
+public sealed class KillingAllNodes
 {
     private const int MostWritesBetween = 1000;
 
     [Fact]
     public async Task What_was_acknowledged_survives_kill_9_of_all_three_and_is_there_once()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
 
         for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)

@@ -4,14 +4,14 @@ using Catga.Raft.Processes.Tests.Oracle;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 
-public sealed class PausingTheLeader(SharedCluster shared)
+public sealed class PausingTheLeader
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
 
     [Fact]
     public async Task A_leader_that_wakes_after_three_seconds_answers_no_stale_read_and_rules_no_more()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         await using Writers writers = Writers.Start(cluster, history);
         await writers.ProgressAsync();
@@ -36,10 +36,11 @@ public sealed class PausingTheLeader(SharedCluster shared)
         await history.ProveAsync(cluster);
     }
 
-    [Fact]
+    // The test above and the simulation check the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Reads_on_every_node_are_fresh_while_leaders_sleep_and_wake()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         await using Writers writers = Writers.Start(cluster, history);
         ConcurrentQueue<string> stale = new();

@@ -6,12 +6,12 @@ namespace Catga.Raft.Processes.Tests.Faults;
 /// <summary>
 /// Somebody restores the folder of one node from a copy that is older than what the node has acknowledged since.
 /// </summary>
-public sealed class RestoringAnOldCopy(SharedCluster shared)
+public sealed class RestoringAnOldCopy
 {
     [Fact(Explicit = true)]
     public async Task A_restored_node_learns_what_it_lacks_from_the_leader_in_office()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         ClusterNode restored = await CopyAFollowerAsync(cluster, history);
         await WriteAsync(cluster, history);
@@ -25,12 +25,13 @@ public sealed class RestoringAnOldCopy(SharedCluster shared)
             "was restored from an older copy", await File.ReadAllTextAsync(restored.Log), StringComparison.Ordinal);
     }
 
-    [Fact]
+    // OldCopyTests and the simulation check the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Nothing_is_lost_when_an_old_copy_and_an_absent_node_come_back_to_a_node_that_remembers()
     {
         for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)
         {
-            TestCluster cluster = await shared.StartAllAsync();
+            await using TestCluster cluster = await TestCluster.StartAsync();
             History history = new();
             (_, ClusterNode restored, ClusterNode absent) = await AcknowledgeWithoutOneAsync(cluster, history);
 
@@ -42,13 +43,14 @@ public sealed class RestoringAnOldCopy(SharedCluster shared)
         }
     }
 
+    // OldCopyTests checks the same more quickly, so this runs only in eng/faults.
     /// <summary>The one node that remembers is down: the writes are lost, and nobody could prevent it.</summary>
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_node_whose_committed_entries_were_replaced_stops_alone_and_names_its_folder()
     {
         for (int round = 0; round < Rounds.Of(brief: 1, extended: 10); round++)
         {
-            TestCluster cluster = await shared.StartAllAsync();
+            await using TestCluster cluster = await TestCluster.StartAsync();
             (ClusterNode leader, ClusterNode restored, ClusterNode absent) =
                 await AcknowledgeWithoutOneAsync(cluster, new History());
             await Task.WhenAll(leader.Process!.KillAsync(), restored.Process!.KillAsync());

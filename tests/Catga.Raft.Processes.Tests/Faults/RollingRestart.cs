@@ -4,7 +4,7 @@ using Catga.Raft.Processes.Tests.Oracle;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 
-public sealed class RollingRestart(SharedCluster shared)
+public sealed class RollingRestart
 {
     // A host whose requests do not end gives them thirty seconds.
     private static readonly TimeSpan SoonEnough = TimeSpan.FromSeconds(Rounds.IsLong ? 10 : 20);
@@ -12,7 +12,7 @@ public sealed class RollingRestart(SharedCluster shared)
     [Fact(Explicit = true)]
     public async Task Each_node_is_asked_to_stop_and_started_again_under_load()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         await using Writers writers = Writers.Start(cluster, history);
 

@@ -3,9 +3,10 @@ using Catga.Raft.Processes.Tests.Oracle;
 
 namespace Catga.Raft.Processes.Tests.Membership;
 
-public sealed class AddingAndRemoving(SharedCluster shared)
+public sealed class AddingAndRemoving
 {
-    [Fact]
+    // ReplacementTests checks the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task A_fourth_member_is_added_and_removed_under_load()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
@@ -53,10 +54,11 @@ public sealed class AddingAndRemoving(SharedCluster shared)
         await history.ProveAsync(cluster);
     }
 
-    [Fact]
+    // ClusterTests checks the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Leadership_is_handed_over_under_load()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         await using Writers writers = Writers.Start(cluster, history);
         await writers.ProgressAsync();

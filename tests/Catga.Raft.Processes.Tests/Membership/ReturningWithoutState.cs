@@ -3,12 +3,13 @@ using Catga.Raft.Processes.Tests.Oracle;
 
 namespace Catga.Raft.Processes.Tests.Membership;
 
-public sealed class ReturningWithoutState(SharedCluster shared)
+public sealed class ReturningWithoutState
 {
-    [Fact]
+    // ReplacementTests checks the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task A_wiped_node_is_replaced_by_its_new_incarnation_under_load()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         await using Writers writers = Writers.Start(cluster, history);
         await writers.ProgressAsync();
@@ -28,7 +29,8 @@ public sealed class ReturningWithoutState(SharedCluster shared)
         await history.ProveAsync(cluster);
     }
 
-    [Fact]
+    // StateTests and the simulation check the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task A_node_that_lags_beyond_the_logs_start_is_brought_back_by_a_snapshot()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(("SnapshotEveryEntries", "300"));
@@ -50,7 +52,7 @@ public sealed class ReturningWithoutState(SharedCluster shared)
     [Fact(Explicit = true)]
     public async Task When_two_of_three_lost_their_state_the_operator_forms_the_cluster_anew()
     {
-        TestCluster cluster = await shared.StartAllAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
         await using Writers writers = Writers.Start(cluster, history);
         await writers.ProgressAsync();

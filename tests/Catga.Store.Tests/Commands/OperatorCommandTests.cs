@@ -6,6 +6,7 @@ using Microsoft.Extensions.Configuration;
 namespace Catga.Store.Tests.Commands;
 
 /// <summary>The commands with the settings of an application. OrderSystem.Tests runs them as processes.</summary>
+[Trait("Kind", "Elections")]
 public sealed class OperatorCommandTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("catga-commands-").FullName;

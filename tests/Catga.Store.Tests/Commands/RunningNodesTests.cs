@@ -4,6 +4,7 @@ using Catga.Store.Commands;
 
 namespace Catga.Store.Tests.Commands;
 
+[Trait("Kind", "Elections")]
 public sealed class RunningNodesTests
 {
     private const string Secret = "a secret of many letters";

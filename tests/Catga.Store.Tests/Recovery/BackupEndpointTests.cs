@@ -8,6 +8,7 @@ using Catga.Store.Recovery;
 
 namespace Catga.Store.Tests.Recovery;
 
+[Trait("Kind", "Elections")]
 public sealed class BackupEndpointTests : IDisposable
 {
     private const string Secret = "a secret of many letters";

@@ -12,10 +12,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Store.Tests.Recovery;
 
 /// <summary>Backup, restore and recovery with real nodes and folders.</summary>
+[Trait("Kind", "Elections")]
 public sealed class RecoveryTests : IDisposable
 {
-    private const int MostTries = 10;
-
     private readonly string _root = Directory.CreateTempSubdirectory("catga-recovery-").FullName;
     private readonly string[] _endpoints = FreePorts.Endpoints(3);
 
@@ -139,25 +138,16 @@ public sealed class RecoveryTests : IDisposable
         return held!.FencingToken;
     }
 
-    /// <summary>Writes an entry. Repeats this if the leader changes in the meantime.</summary>
     private static async Task WriteAsync(RealCluster cluster, int number, string value)
     {
-        CatgaResult<Unit> written = CatgaError.Unavailable("There was no attempt.");
-        for (int tries = 0; tries < MostTries && !written.IsSuccess; tries++)
-        {
-            WebApplication? leader = null;
-            await Eventually.HoldsAsync(
-                () => (leader = cluster.Nodes.FirstOrDefault(node => RealCluster.CoordinatorOf(node).IsLeader)) is not null,
-                "a leader");
-            written = await StoreOf(leader!).TransactAsync<Unit>(
-                (transaction, _) =>
-                {
-                    transaction.Put($"key{number}", value);
-                    return ValueTask.FromResult(CatgaResult.Success());
-                },
-                Cancelled).InTimeAsync();
-        }
-
+        WebApplication leader = cluster.Nodes.Single(node => RealCluster.CoordinatorOf(node).IsLeader);
+        CatgaResult<Unit> written = await StoreOf(leader).TransactAsync<Unit>(
+            (transaction, _) =>
+            {
+                transaction.Put($"key{number}", value);
+                return ValueTask.FromResult(CatgaResult.Success());
+            },
+            Cancelled).InTimeAsync();
         Assert.True(written.IsSuccess, written.Error?.Message);
     }
 

@@ -6,6 +6,7 @@ using Catga.Cluster.Telemetry;
 namespace Catga.Store.Tests.Telemetry;
 
 /// <summary>The telemetry of a cluster, and its description in the guide.</summary>
+[Trait("Kind", "Elections")]
 public sealed partial class TelemetryTests(ObservedCluster cluster) : IClassFixture<ObservedCluster>
 {
     private static readonly string Page = File.ReadAllText(System.IO.Path.Combine(Root(), "docs", "guides", "telemetry.md"));

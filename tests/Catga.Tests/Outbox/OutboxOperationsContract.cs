@@ -1,6 +1,5 @@
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Testing;
 
 namespace Catga.Tests.Outbox;
 

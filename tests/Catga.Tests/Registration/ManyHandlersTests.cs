@@ -9,7 +9,7 @@ public sealed class ManyHandlersTests
     private const int Handlers = 1_000;
 
     [Fact]
-    public void The_time_to_register_a_module_grows_with_the_number_of_its_handlers()
+    public void Registering_a_module_reads_each_service_only_a_few_times()
     {
         CountingServices services = new();
 

@@ -1,6 +1,5 @@
 using Catga;
 using Catga.Cluster;
-using Catga.Messaging;
 using Catga.Outbox;
 
 namespace Agenda;

@@ -3,6 +3,7 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace OrderSystem.Tests.Clusters;
 
+[Trait("Kind", "RealTime")]
 public sealed class HangingDisk
 {
     [Theory(Explicit = true)]

@@ -3,8 +3,8 @@ using System.Net;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(StoppedNodes))]
-public sealed class KillingTheLeader(RestartedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class KillingTheLeader
 {
     private const int Posts = 200;
     private const int AnsweredBefore = 60;
@@ -13,7 +13,7 @@ public sealed class KillingTheLeader(RestartedCluster shared)
     [Fact]
     public async Task Every_answer_about_200_notes_is_true_when_their_leader_is_killed()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
         ConcurrentDictionary<string, Reply> replies = [];
 

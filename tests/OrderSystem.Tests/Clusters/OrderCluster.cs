@@ -81,11 +81,15 @@ internal sealed class OrderCluster : IAsyncDisposable
         int size = 3,
         NetworkLab? lab = null)
     {
+        TestKind.Require("RealTime");
         ClusterPlace place = await ClusterPlace.TakeAsync();
         OrderCluster cluster = new(size, isPersistent, settings ?? new Dictionary<string, string>(), place, lab);
         try
         {
             await cluster.StartAllAsync();
+            await Poll.UntilAsync("the leader reaches all nodes", async () =>
+                await (await cluster.LeaderAsync()).ClusterAsync() is { } seen
+                && seen.Members.Count(member => member is { Role: "voter", Healthy: true }) == size);
             return cluster;
         }
         catch
@@ -100,6 +104,10 @@ internal sealed class OrderCluster : IAsyncDisposable
     /// </summary>
     public static Task<OrderCluster> StartWithoutSecretAsync() =>
         StartAsync(settings: new Dictionary<string, string> { ["Cluster__Secret"] = "" });
+
+    /// <summary>Starts three nodes with folders, whose commands wait for the next leader however long that takes.</summary>
+    public static Task<OrderCluster> StartForFailoverAsync() => StartAsync(
+        isPersistent: true, new Dictionary<string, string> { ["Cluster__Forwarding__Timeout"] = "00:01:00" });
 
     /// <summary>Starts all nodes that do not run, and waits until one leads.</summary>
     public async Task StartAllAsync()

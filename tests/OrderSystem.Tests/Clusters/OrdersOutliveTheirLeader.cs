@@ -4,16 +4,17 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(StoppedNodes))]
-public sealed class OrdersOutliveTheirLeader(RestartedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class OrdersOutliveTheirLeader
 {
     private const string Key = "the customer's own key";
     private static readonly Dictionary<string, string> Headers = new() { ["Idempotency-Key"] = Key };
 
-    [Fact]
+    // FailoverTests and SurvivingChaos check the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Orders_their_answers_and_the_statistics_are_the_same_when_another_leads()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
         OrderNode[] others = cluster.Beside(leader);
         Reply placed = await others[0].OrderAsync("c1", Headers);
@@ -29,7 +30,7 @@ public sealed class OrdersOutliveTheirLeader(RestartedCluster shared)
 
         foreach (OrderNode node in others)
         {
-            Reply again = await OrderAgainAsync(node);
+            Reply again = await node.OrderAsync("c1", Headers);
             Assert.Equal(HttpStatusCode.Created, again.Status);
             Assert.Equal(placed.Body.GetRawText(), again.Body.GetRawText());
             Assert.Contains("\"paid\"", await node.GetAsync($"/orders/{id}"), StringComparison.Ordinal);
@@ -40,13 +41,4 @@ public sealed class OrdersOutliveTheirLeader(RestartedCluster shared)
 
         Assert.Single(cluster.Probe.Executions.Read());
     }
-
-    // Two nodes are left. If one of them gets no processor for a second, the leader cannot confirm an answer, and a client
-    // then sends the same order again.
-    private static Task<Reply> OrderAgainAsync(OrderNode node) =>
-        Poll.UntilAsync("the leader answers", async () =>
-        {
-            Reply reply = await node.OrderAsync("c1", Headers);
-            return reply.Status is HttpStatusCode.GatewayTimeout or HttpStatusCode.ServiceUnavailable ? null : reply;
-        });
 }

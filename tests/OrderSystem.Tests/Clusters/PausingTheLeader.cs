@@ -5,8 +5,8 @@ using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(StoppedNodes))]
-public sealed class PausingTheLeader(RestartedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class PausingTheLeader
 {
     private const int Waiting = 4;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
@@ -14,7 +14,7 @@ public sealed class PausingTheLeader(RestartedCluster shared)
     [Fact]
     public async Task A_leader_that_wakes_up_deposed_admits_nothing_and_writes_nothing()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
 
         int rounds = Rounds.Of(1, 20);
         for (int round = 0; round < rounds; round++)
@@ -83,28 +83,18 @@ public sealed class PausingTheLeader(RestartedCluster shared)
     /// <summary>Parks two notes on the leader: one that came to it, and one that a follower carried there.</summary>
     private static async Task<ParkedNotes> ParkAsync(OrderCluster cluster, int round)
     {
-        for (int attempt = 0; ; attempt++)
+        OrderNode leader = await cluster.LeaderAsync();
+        string[] texts = [$"{Note.Parked}-{round}-local", $"{Note.Parked}-{round}-carried"];
+        Task<Reply>[] replies = [leader.NoteAsync(texts[0]), cluster.Beside(leader)[0].NoteAsync(texts[1])];
+        string[][] executions = [];
+        await Poll.UntilAsync("the handlers are parked", () =>
         {
-            OrderNode leader = await cluster.LeaderAsync();
-            string[] texts =
-            [
-                $"{Note.Parked}-{round}-{attempt}-local",
-                $"{Note.Parked}-{round}-{attempt}-carried",
-            ];
-            Task<Reply>[] replies =
-                [leader.NoteAsync(texts[0]), cluster.Beside(leader)[0].NoteAsync(texts[1])];
-            string[][] executions = [];
-            await Poll.UntilAsync("the handlers are parked", () =>
-            {
-                executions = [.. cluster.Probe.Executions.Read().Where(line => texts.Contains(line[3]))];
-                return Task.FromResult(
-                    executions.Length == texts.Length || replies.Any(reply => reply.IsCompleted));
-            });
+            executions = [.. cluster.Probe.Executions.Read().Where(line => texts.Contains(line[3]))];
+            return Task.FromResult(executions.Length == texts.Length || replies.Any(reply => reply.IsCompleted));
+        });
 
-            // A busy machine may have changed its leader by itself just then, and that is not the fault meant here.
-            if (executions.Length == texts.Length && executions.All(line => line[1] == leader.Name))
-                return new ParkedNotes(leader, TermOf(executions[0]), texts, replies);
-        }
+        Assert.Equal([leader.Name, leader.Name], executions.Select(line => line[1]));
+        return new ParkedNotes(leader, TermOf(executions[0]), texts, replies);
     }
 
     private static long TermOf(string[] execution) => long.Parse(execution[2], CultureInfo.InvariantCulture);

@@ -4,6 +4,7 @@ using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
+[Trait("Kind", "RealTime")]
 public sealed class PausingTheOnlyNode
 {
     private const int Customers = 16;

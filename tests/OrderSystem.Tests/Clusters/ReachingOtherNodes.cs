@@ -5,17 +5,18 @@ using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(StoppedNodes))]
-public sealed class ReachingOtherNodes(RestartedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class ReachingOtherNodes
 {
     private const int Messages = 200;
     private const int AnsweredBefore = 60;
     private const int Clients = 16;
 
-    [Fact]
+    // LeaderRedirectTests checks the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Curl_follows_redirects_to_the_public_address_of_the_leader_until_there_is_none()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
 
         foreach (OrderNode node in cluster.Nodes)
@@ -38,10 +39,11 @@ public sealed class ReachingOtherNodes(RestartedCluster shared)
             cluster.Probe.Visits.Read().Select(line => string.Join(' ', line)));
     }
 
-    [Fact]
+    // MessengerTests checks the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Every_answer_about_200_messages_is_true_when_their_leader_is_killed()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
         ConcurrentDictionary<string, Reply> replies = [];
 

@@ -7,6 +7,7 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Clusters;
 
 /// <summary>However many orders follow: an idempotency key is known for its whole day.</summary>
+[Trait("Kind", "Slow")]
 public sealed class RememberingKeys
 {
     private const int Clients = 32;

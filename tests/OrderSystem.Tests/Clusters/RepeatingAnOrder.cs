@@ -5,16 +5,17 @@ using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(StoppedNodes))]
-public sealed class RepeatingAnOrder(RestartedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class RepeatingAnOrder
 {
-    [Theory]
+    // FailoverTests checks the same more quickly, so this runs only in eng/faults.
+    [Theory(Explicit = true)]
     [InlineData(ExecutionProbe.StoppedCustomer, 2)]
     [InlineData(AnswerProbe.StoppedCustomer, 1)]
     public async Task An_order_whose_leader_is_killed_under_it_is_answered_by_the_next_and_exists_once(
         string customer, int executions)
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
         OrderNode asked = cluster.Beside(leader)[0];
         Task<Reply> order = asked.OrderAsync(customer);

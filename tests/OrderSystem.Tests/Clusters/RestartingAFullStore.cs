@@ -5,6 +5,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace OrderSystem.Tests.Clusters;
 
 /// <summary>A store that is full of real orders, in the memory that the guide and the deployment files give it.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class RestartingAFullStore
 {
     private const long Mebibyte = 1024 * 1024;

@@ -4,6 +4,7 @@ using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
+[Trait("Kind", "RealTime")]
 public sealed class SharingALock
 {
     // A killed leader takes its time to come back: not after every frozen holder.

@@ -5,12 +5,9 @@ using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(StoppedNodes))]
-public sealed class SingletonIntervals(RestartedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class SingletonIntervals
 {
-    // Only a busy machine makes it late, and not every time.
-    private const int MostTries = 4;
-
     private static readonly TimeSpan Breath = TimeSpan.FromMilliseconds(500);
 
     // After their start and on a busy machine, followers wait for up to five election timeouts. The lease is as long.
@@ -21,7 +18,7 @@ public sealed class SingletonIntervals(RestartedCluster shared)
     [Fact(Explicit = true)]
     public async Task The_task_never_runs_on_two_nodes_at_once()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         await RunningAsync(cluster);
         int earlier = Array.FindLastIndex(cluster.Probe.Intervals.Read(), line => line[0] == IntervalTask.Start);
         List<(string Node, long At)> ends = [];
@@ -55,24 +52,11 @@ public sealed class SingletonIntervals(RestartedCluster shared)
             intervals.Zip(intervals.Skip(1)), pair => Assert.True(pair.First.End < pair.Second.Start, $"{pair}"));
     }
 
-    [Fact]
+    // LeadershipTests and SingletonTaskTests check the same with clocks of their own, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task The_task_is_cancelled_when_the_lease_runs_out_also_when_nobody_else_can_lead()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
-        List<TimeSpan> elapsed = [];
-
-        while (elapsed.Count < MostTries && !elapsed.Exists(time => time < LongestLease + Breath))
-            elapsed.Add(await CutOffAsync(cluster));
-
-        TestContext.Current.TestOutputHelper!.WriteLine(
-            $"stopped after the cut, ms: {string.Join(", ", elapsed.Select(time => $"{time.TotalMilliseconds:F0}"))}");
-        Assert.True(elapsed[^1] < LongestLease + Breath, $"{elapsed[^1]}");
-    }
-
-    /// <summary>Freezes both followers until the leader's task has stopped.</summary>
-    /// <returns>How long that took.</returns>
-    private static async Task<TimeSpan> CutOffAsync(OrderCluster cluster)
-    {
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await RunningAsync(cluster);
 
         long cut = Stopwatch.GetTimestamp();
@@ -81,9 +65,7 @@ public sealed class SingletonIntervals(RestartedCluster shared)
         await UntilStoppedAsync(cluster, leader, since: cut);
 
         long stop = cluster.Probe.Intervals.Read().Where(line => IsStop(line, leader)).Max(TickOf);
-        foreach (OrderNode follower in cluster.Beside(leader))
-            follower.Resume();
-        return Stopwatch.GetElapsedTime(cut, stop);
+        Assert.InRange(Stopwatch.GetElapsedTime(cut, stop), TimeSpan.Zero, LongestLease + Breath);
     }
 
     // Dead processes do nothing: the interval of a killed one has ended with the signal. That it is gone is seen later,

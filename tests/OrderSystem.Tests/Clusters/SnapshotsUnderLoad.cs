@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
 using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
+[Trait("Kind", "RealTime")]
 public sealed class SnapshotsUnderLoad
 {
     private const int Writers = 4;

@@ -5,6 +5,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 /// <summary>How long a node with much in its store takes from the start of its process, and how much memory.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class StartingWithManyKeys
 {
     private const long Mebibyte = 1024 * 1024;

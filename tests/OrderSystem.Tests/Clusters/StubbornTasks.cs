@@ -4,6 +4,7 @@ using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;
 
+[Trait("Kind", "RealTime")]
 public sealed class StubbornTasks
 {
     private const string Report = $"Singleton task {nameof(StubbornTask)} was cancelled";

@@ -4,8 +4,8 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace OrderSystem.Tests.Clusters;
 
-[Collection(nameof(SharedNodes))]
-public sealed class ThreeNodes(SharedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class ThreeNodes
 {
     private static readonly string[] Fields =
         ["nodeId", "role", "leader", "leaderEndpoint", "term", "commitIndex", "members"];
@@ -13,7 +13,7 @@ public sealed class ThreeNodes(SharedCluster shared)
     [Fact]
     public async Task Orders_run_once_on_the_leader_and_what_is_its_own_is_refused_elsewhere()
     {
-        OrderCluster cluster = shared.Cluster;
+        await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();
         OrderNode leader = await cluster.LeaderAsync();
 
         await OrdersRunOnceOnTheLeaderAsync(cluster, leader);

@@ -4,6 +4,7 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace OrderSystem.Tests.Clusters;
 
+[Trait("Kind", "RealTime")]
 public sealed class WithoutLeader
 {
     // How long a request waits for a leader. The default is 10 seconds.

@@ -5,6 +5,7 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Deployment;
 
 /// <summary>The alerts for Prometheus.</summary>
+[Trait("Kind", "Slow")]
 public sealed partial class Alerts
 {
     [Fact]

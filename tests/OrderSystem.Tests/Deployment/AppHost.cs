@@ -9,6 +9,7 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Deployment;
 
 /// <summary>The app host for Aspire, which starts three nodes without containers.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class AppHost : IDisposable
 {
     private const int Nodes = 3;

@@ -9,6 +9,7 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Deployment;
 
 /// <summary>Processes with the environment variables that the files in the folder <c>deploy</c> give to nodes.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class DeployedNodes
 {
     private const string Own = "Cluster__LocalNodeEndpoint";

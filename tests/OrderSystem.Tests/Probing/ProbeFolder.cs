@@ -42,22 +42,16 @@ internal sealed class ProbeFolder(string path)
     public static ProbeFolder Create(string path)
     {
         ProbeFolder folder = new(path);
-        folder.Clear();
+        folder.Executions.Create();
+        folder.Parked.Create();
+        folder.StoppedOrders.Create();
+        folder.Visits.Create();
         folder.Intervals.Create();
         folder.StubbornIntervals.Create();
         folder.Locks.Create();
         folder.Resource.Create();
         folder.LockedResource.Create();
         return folder;
-    }
-
-    /// <summary>Removes the lines about commands and messages, for the next test that uses the same nodes.</summary>
-    public void Clear()
-    {
-        Executions.Create();
-        Parked.Create();
-        StoppedOrders.Create();
-        Visits.Create();
     }
 
     /// <summary>Lets the task that ignores its cancellation end.</summary>

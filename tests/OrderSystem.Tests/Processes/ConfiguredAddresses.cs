@@ -7,6 +7,7 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Processes;
 
 /// <summary>The order system on several machines, which are several loopback addresses here.</summary>
+[Trait("Kind", "RealTime")]
 public sealed class ConfiguredAddresses
 {
     private static readonly string[] Machines = ["127.0.0.2", "127.0.0.3", "127.0.0.4"];

@@ -6,6 +6,7 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Processes;
 
 /// <summary>A store that has reached its limit can be emptied over HTTP, and is then as good as new.</summary>
+[Trait("Kind", "Slow")]
 public sealed class FillingTheStore
 {
     private const int Clients = 8;

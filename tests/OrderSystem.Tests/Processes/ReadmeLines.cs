@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace OrderSystem.Tests.Processes;
 
+[Trait("Kind", "Slow")]
 public sealed partial class ReadmeLines
 {
     /// <summary>Only the port differs from what is printed: another program may have 5000 on this machine.</summary>

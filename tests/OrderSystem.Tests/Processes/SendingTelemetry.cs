@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrderSystem.Tests.Processes;
 
+[Trait("Kind", "Slow")]
 public sealed class SendingTelemetry
 {
     /// <summary>The application sends at once. When it stops, it has only 5 s for this, which can be too short.</summary>

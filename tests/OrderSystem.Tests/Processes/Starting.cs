@@ -5,9 +5,11 @@ using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Processes;
 
+[Trait("Kind", "Slow")]
 public sealed class Starting
 {
     [Fact]
+    [Trait("Kind", "RealTime")]
     public async Task It_says_in_one_line_where_it_listens_and_stops_when_asked()
     {
         await using OrderSystemProcess orderSystem = await OrderSystemProcess.StartAsync();
@@ -22,6 +24,7 @@ public sealed class Starting
     }
 
     [Fact]
+    [Trait("Kind", "RealTime")]
     public async Task It_prints_no_failure_when_its_health_is_asked_for_while_it_starts()
     {
         int port = FreePorts.Choose(1)[0];

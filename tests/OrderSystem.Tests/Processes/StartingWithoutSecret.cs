@@ -3,13 +3,13 @@ using OrderSystem.Tests.Clusters;
 namespace OrderSystem.Tests.Processes;
 
 /// <summary>The README's commands configure no secret. There is one nevertheless.</summary>
-[Collection(nameof(SharedNodes))]
-public sealed class StartingWithoutSecret(SharedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class StartingWithoutSecret
 {
     [Fact]
     public async Task Three_nodes_that_start_together_share_a_secret_and_the_backup_command_finds_it()
     {
-        OrderCluster cluster = shared.Cluster;
+        await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();
         string backup = Path.Combine(cluster.UserHome, "orders.backup");
 
         CommandRun saved = await BackUpAsync(cluster.UserHome, cluster.Nodes[0], backup);

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using Catga.Raft.Processes.Tests.Harness;
 using OrderSystem.Tests.Clusters;
 using OrderSystem.Tests.Processes;
 
@@ -10,8 +9,8 @@ namespace OrderSystem.Tests.Proxies;
 /// Behind a proxy on the same machine, every request comes from a loopback address, whoever sent it. No node here has a
 /// configured secret.
 /// </summary>
-[Collection(nameof(SharedNodes))]
-public sealed class StrangersBehindAProxy(SharedCluster shared)
+[Trait("Kind", "RealTime")]
+public sealed class StrangersBehindAProxy
 {
     // What only nodes may ask for, and the protocol that each stream is upgraded to.
     private static readonly (string Path, string? Protocol)[] NodesOnly =
@@ -32,7 +31,7 @@ public sealed class StrangersBehindAProxy(SharedCluster shared)
     [Fact]
     public async Task Three_nodes_refuse_strangers_and_serve_clients()
     {
-        OrderCluster cluster = shared.Cluster;
+        await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();
         await using Nginx nginx = await Nginx.StartAsync(cluster.Nodes.Select(node => node.Port));
 
         await StrangersAreRefusedAsync([.. nginx.Addresses, .. cluster.Nodes.Select(node => new Uri(node.Endpoint))]);
@@ -78,15 +77,11 @@ public sealed class StrangersBehindAProxy(SharedCluster shared)
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
         foreach (Uri address in addresses)
         {
-            // A busy machine may change the leader just now; the order is sent again then.
-            await Poll.UntilAsync($"an order is placed at {address}", async () =>
-            {
-                using StringContent order = new(
-                    """{"customerId":"c1","items":[{"sku":"A","quantity":1,"unitPrice":10}]}""",
-                    Encoding.UTF8, "application/json");
-                using HttpResponseMessage placed = await http.PostAsync(new Uri(address, "/orders"), order);
-                return placed.StatusCode == HttpStatusCode.Created;
-            });
+            using StringContent order = new(
+                """{"customerId":"c1","items":[{"sku":"A","quantity":1,"unitPrice":10}]}""",
+                Encoding.UTF8, "application/json");
+            using HttpResponseMessage placed = await http.PostAsync(new Uri(address, "/orders"), order);
+            Assert.Equal(HttpStatusCode.Created, placed.StatusCode);
         }
     }
 }

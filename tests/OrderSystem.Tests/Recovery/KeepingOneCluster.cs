@@ -5,8 +5,8 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Recovery;
 
 /// <summary>A restore or a recovery beside running nodes would create a second cluster.</summary>
-[Collection(nameof(StoppedNodes))]
-public sealed class KeepingOneCluster(RestartedCluster shared) : IDisposable
+[Trait("Kind", "RealTime")]
+public sealed class KeepingOneCluster : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("order-backup-").FullName;
 
@@ -15,7 +15,7 @@ public sealed class KeepingOneCluster(RestartedCluster shared) : IDisposable
     [Fact]
     public async Task While_the_old_nodes_run_a_backup_is_restored_only_by_force()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode first = cluster.Nodes[0];
         string backup = Path.Combine(_folder, "orders.backup");
         string data = Path.Combine(_folder, "data");
@@ -24,18 +24,15 @@ public sealed class KeepingOneCluster(RestartedCluster shared) : IDisposable
         CommandRun saved = await RunAsync(OrderCluster.Secret, "backup", "--from", first.Endpoint, "--to", backup);
         Assert.Equal((0, ""), (saved.ExitCode, saved.Errors));
 
-        await Poll.UntilAsync("the leader is the last node to stop", async () =>
-        {
-            OrderNode leader = await cluster.LeaderAsync();
-            CommandRun refused = await RunAsync(OrderCluster.Secret, restore);
-            Assert.Equal(3, refused.ExitCode);
-            Assert.All(cluster.Nodes, node => Assert.Contains(node.Endpoint, refused.Errors, StringComparison.Ordinal));
-            return refused.Errors.Contains($", {leader.Endpoint}. Then run", StringComparison.Ordinal);
-        });
+        OrderNode leader = await cluster.LeaderAsync();
+        CommandRun refused = await RunAsync(OrderCluster.Secret, restore);
         CommandRun withoutSecret = await RunAsync("a secret that no node knows", restore);
         bool isWritten = Directory.Exists(data);
         CommandRun forced = await RunAsync(OrderCluster.Secret, [.. restore, "--force"]);
 
+        Assert.Equal(3, refused.ExitCode);
+        Assert.All(cluster.Nodes, node => Assert.Contains(node.Endpoint, refused.Errors, StringComparison.Ordinal));
+        Assert.Contains($", {leader.Endpoint}. Then run", refused.Errors, StringComparison.Ordinal);
         Assert.Equal((3, false), (withoutSecret.ExitCode, isWritten));
         Assert.Equal((0, ""), (forced.ExitCode, forced.Errors));
     }
@@ -43,7 +40,7 @@ public sealed class KeepingOneCluster(RestartedCluster shared) : IDisposable
     [Fact]
     public async Task A_node_is_not_recovered_while_the_others_run()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode stopped = cluster.Nodes[0];
         await stopped.KillAsync();
 

@@ -6,17 +6,18 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Recovery;
 
 /// <summary>What an operator types when disks are lost, on real nodes, as docs/guides/operations.md prints it.</summary>
-[Collection(nameof(StoppedNodes))]
-public sealed class RecoveringOrders(RestartedCluster shared) : IDisposable
+[Trait("Kind", "RealTime")]
+public sealed class RecoveringOrders : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("order-backup-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact]
+    // RecoveryTests and KeepingOneCluster check the same more quickly, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task When_all_disks_are_lost_the_restored_node_has_the_orders_of_the_backup_and_takes_new_ones()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode first = cluster.Nodes[0];
         string placed = await PlaceAsync(first);
         string backup = Path.Combine(_folder, "orders.backup");
@@ -38,7 +39,7 @@ public sealed class RecoveringOrders(RestartedCluster shared) : IDisposable
     [Fact]
     public async Task When_two_of_three_disks_are_lost_the_survivor_has_all_orders_and_takes_new_ones()
     {
-        OrderCluster cluster = await shared.StartAllAsync();
+        await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         string placed = await PlaceAsync(await cluster.LeaderAsync());
         OrderNode survivor = await cluster.LeaderAsync();
         await KillAsync(cluster);

@@ -41,9 +41,8 @@ public sealed class KillingTheLeader(TestServers servers)
             long killedAt = Stopwatch.GetTimestamp();
             await leader.KillAsync();
 
-            // The other one goes on, and a new one starts for the next round. The health of the other one never fails,
-            // unless the machine stands still for half a lease. Only the long run has the machine to itself.
-            await using (Rounds.IsLong ? HealthWatch.Start(cluster.Nodes.Single(node => node != leader)) : null)
+            // The other one goes on, and its health never fails. A new one starts for the next round.
+            await using (HealthWatch.Start(cluster.Nodes.Single(node => node != leader)))
             {
                 if (round < rounds - 1)
                     await cluster.ReplaceAsync(leader);

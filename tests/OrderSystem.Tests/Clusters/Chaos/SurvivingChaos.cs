@@ -6,6 +6,7 @@ using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Clusters.Chaos;
 
+[Trait("Kind", "RealTime")]
 public sealed class SurvivingChaos
 {
     private const int Clients = 8;

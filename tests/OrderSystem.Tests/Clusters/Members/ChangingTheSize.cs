@@ -6,7 +6,8 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Clusters.Members;
 
 /// <summary>Three nodes become five and three again, while customers order.</summary>
-/// <remarks>The explicit tests are long, and only eng/faults runs them.</remarks>
+/// <remarks>ClusterMembershipTests checks the same more quickly, so these tests run only in eng/faults.</remarks>
+[Trait("Kind", "RealTime")]
 public sealed class ChangingTheSize
 {
     private static readonly Dictionary<string, string> Settings = new()
@@ -17,7 +18,7 @@ public sealed class ChangingTheSize
         ["Cluster__Membership__RemoveAfter"] = "00:00:02",
     };
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task By_the_command()
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings);

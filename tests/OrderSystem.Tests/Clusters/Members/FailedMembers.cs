@@ -3,6 +3,7 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace OrderSystem.Tests.Clusters.Members;
 
+[Trait("Kind", "RealTime")]
 public sealed class FailedMembers
 {
     private static readonly TimeSpan DemoteAfter = TimeSpan.FromSeconds(5);

@@ -5,6 +5,7 @@ using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Clusters.Restarts;
 
+[Trait("Kind", "RealTime")]
 public sealed class RestartingNodes
 {
     private const int Clients = 16;
@@ -14,7 +15,7 @@ public sealed class RestartingNodes
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(500, 50));
 
     // Starting nodes keep the processor busy. A leader that loses its followers for that reason is not what is tested.
-    // Neither is the time of the first orders, which can be more than ten seconds while other tests start too.
+    // Neither is the time of the first orders, which are slow on nodes that have just started.
     private static readonly Dictionary<string, string> Settings = new()
     {
         ["Cluster__ElectionTimeout"] = "00:00:03",

@@ -7,6 +7,7 @@ namespace OrderSystem.Tests.Clusters.Restarts;
 /// Clients of all nodes notice no change of the leader: also not those that had found the leader themselves. The nodes
 /// have the default timeouts, so an idle machine shows how long the longest answer takes.
 /// </summary>
+[Trait("Kind", "RealTime")]
 public sealed class ServingThroughChanges
 {
     private const int Clients = 8;

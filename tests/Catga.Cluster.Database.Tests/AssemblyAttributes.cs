@@ -1,0 +1,2 @@
+// The tests start database servers and etcd.
+[assembly: Trait("Kind", "Slow")]

@@ -1,0 +1,2 @@
+// The tests start a database server and brokers.
+[assembly: Trait("Kind", "Slow")]

@@ -1,0 +1,2 @@
+// The tests build programs.
+[assembly: Trait("Kind", "Slow")]

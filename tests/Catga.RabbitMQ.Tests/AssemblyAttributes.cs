@@ -1,0 +1,2 @@
+// The tests start a broker.
+[assembly: Trait("Kind", "Slow")]

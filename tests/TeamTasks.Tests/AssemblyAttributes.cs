@@ -1,0 +1,2 @@
+// The replicas are processes that measure real time.
+[assembly: Trait("Kind", "RealTime")]
