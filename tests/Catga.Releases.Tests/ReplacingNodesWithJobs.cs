@@ -91,7 +91,8 @@ public sealed class ReplacingNodesWithJobs
         for (; !stop.IsCancellationRequested; _requests++)
         {
             await Poll.LastAsync(TimeSpan.FromMilliseconds(10));
-            (string kind, Node node) = (kinds[_requests % kinds.Length], nodes[_requests / kinds.Length % nodes.Length]);
+            string kind = kinds[_requests % kinds.Length];
+            Node node = nodes[_requests / kinds.Length % nodes.Length];
             string text = FormattableString.Invariant($"{kind}-{_requests}");
             try
             {

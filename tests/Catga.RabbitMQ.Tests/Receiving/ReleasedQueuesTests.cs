@@ -60,7 +60,7 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
         Assert.Equal(["fails-for-good", "fails-once", "today", "waits"], notes.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>Declares what the broker of the release has exported, and puts the messages into their queues.</summary>
+    /// <summary>Declares what the release has declared, and puts the messages into their queues.</summary>
     private async Task RestoreAsync(JsonElement data)
     {
         await using IConnection connection = await broker.ConnectAsync();

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Agenda;
 
-/// <summary>The database of the application. It has no migrations, so it keeps the tables that a release made.</summary>
+/// <summary>The database. It has no migrations, so it keeps the tables that a release has created.</summary>
 internal sealed class AgendaContext(DbContextOptions<AgendaContext> options) : DbContext(options)
 {
     public DbSet<Note> Notes => Set<Note>();
