@@ -43,7 +43,8 @@ internal static class FenceTable
                 }
             }
 
-            if (await TryInsertAsync(context, name, token, cancellationToken).ConfigureAwait(false))
+            FenceRow row = new() { Resource = name, Token = token.Value };
+            if (await context.TryInsertAsync(row, cancellationToken).ConfigureAwait(false))
                 return null;
 
             // Another process has added the row at the same time, and the next iteration compares the tokens. Or the
@@ -79,22 +80,6 @@ internal static class FenceTable
     /// <summary>Returns the newest token of a resource; null when there is none.</summary>
     internal static Task<long?> FindAsync(DbContext context, string resource, CancellationToken cancellationToken) =>
         Rows(context, resource).Select(fence => (long?)fence.Token).FirstOrDefaultAsync(cancellationToken);
-
-    private static async Task<bool> TryInsertAsync(
-        DbContext context, string name, FencingToken token, CancellationToken cancellationToken)
-    {
-        if (!context.UsesPostgres())
-        {
-            FenceRow row = new() { Resource = name, Token = token.Value };
-            return await context.TryInsertAsync(row, cancellationToken).ConfigureAwait(false);
-        }
-
-        // If a snapshot hides the row, this statement ends the transaction with an error that allows another attempt.
-        DbCommand insert = new TableStatements(context, typeof(FenceRow))
-            .TryInsert((nameof(FenceRow.Resource), name), (nameof(FenceRow.Token), token.Value));
-        await using (insert.ConfigureAwait(false))
-            return await insert.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1;
-    }
 
     private static IQueryable<FenceRow> Rows(DbContext context, string resource) =>
         context.Set<FenceRow>().WhereExactly(context, nameof(FenceRow.Resource), resource);

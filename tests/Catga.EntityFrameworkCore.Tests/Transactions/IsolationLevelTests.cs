@@ -35,10 +35,11 @@ public sealed class IsolationLevelTests(TestServers servers)
             {
                 string outcome = await CheckLateAsync(database, kind, level, resource);
 
-                // PostgreSQL itself refuses to write a row that is newer than the snapshot of the transaction.
+                // PostgreSQL itself refuses to write a row that is newer than the snapshot of the transaction, or
+                // to add it a second time.
                 bool isStrict = kind == DatabaseKind.Postgres
                     && level is IsolationLevel.RepeatableRead or IsolationLevel.Serializable;
-                if (!string.Equals(outcome, isStrict ? "40001" : CatgaErrorCodes.Fenced, StringComparison.Ordinal))
+                if (isStrict ? outcome is not ("40001" or "23505") : outcome is not CatgaErrorCodes.Fenced)
                     wrong.Add($"{resource}: {outcome}");
             }
         }
