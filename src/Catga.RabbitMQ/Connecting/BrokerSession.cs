@@ -68,11 +68,11 @@ internal sealed class BrokerSession
         Publication publication, bool requiresQueue, CancellationToken cancellationToken) =>
         _publisher.PublishAsync(publication, requiresQueue, cancellationToken);
 
-    /// <summary>Publishes a message to an exchange that may not exist. The session continues after a refusal.</summary>
+    /// <summary>Publishes a message on a channel of its own. The session continues after a refusal.</summary>
     /// <remarks>
     /// It waits for the confirm: if both sides close the channel at the same time, the client ends the connection.
     /// </remarks>
-    internal async Task PublishApartAsync(Publication publication)
+    internal async Task PublishApartAsync(Publication publication, bool requiresQueue = false)
     {
         IChannel channel = await Connection.CreateChannelAsync(Publisher.Confirms).ConfigureAwait(false);
         await using (channel.ConfigureAwait(false))
@@ -80,7 +80,7 @@ internal sealed class BrokerSession
             await channel.BasicPublishAsync(
                 publication.Exchange,
                 publication.RoutingKey,
-                mandatory: false,
+                requiresQueue,
                 publication.Properties,
                 publication.Body).ConfigureAwait(false);
         }

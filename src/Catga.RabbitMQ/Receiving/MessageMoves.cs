@@ -34,6 +34,11 @@ internal sealed class MessageMoves(QueueTopology queues, TimeProvider clock, ILo
         while (await TryPublishAsync(session, copy).ConfigureAwait(false) is { } refusal)
         {
             await PauseAsync(session, copy.RoutingKey, refusal, cancellationToken).ConfigureAwait(false);
+
+            // A queue that was full refuses a channel until it has much room again, but accepts a new one.
+            if (await TryPublishAsync(session, copy, isApart: true).ConfigureAwait(false) is null)
+                return;
+
             Publication detour = MessageCopy.CreateDetour(copy, queues);
             if (await TryPublishAsync(session, detour).ConfigureAwait(false) is null)
             {
@@ -49,11 +54,14 @@ internal sealed class MessageMoves(QueueTopology queues, TimeProvider clock, ILo
         }
     }
 
-    private static async Task<Exception?> TryPublishAsync(BrokerSession session, Publication copy)
+    private static async Task<Exception?> TryPublishAsync(BrokerSession session, Publication copy, bool isApart = false)
     {
         try
         {
-            await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
+            if (isApart)
+                await session.PublishApartAsync(copy, requiresQueue: true).ConfigureAwait(false);
+            else
+                await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
             return null;
         }
         catch (Exception refusal) when (refusal is PublishException or OperationInterruptedException

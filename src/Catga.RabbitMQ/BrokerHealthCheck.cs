@@ -1,7 +1,8 @@
+using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Receiving;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
-namespace Catga.RabbitMQ.Connecting;
+namespace Catga.RabbitMQ;
 
 /// <summary>Reports whether the service can send and receive messages.</summary>
 internal sealed class BrokerHealthCheck(BrokerConnection connection, MessageMoves moves) : IHealthCheck
