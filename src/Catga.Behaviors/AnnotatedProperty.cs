@@ -70,6 +70,24 @@ internal sealed class AnnotatedProperty
         return true;
     }
 
+    /// <summary>
+    /// Finds a range that throws an exception for a value, such as <c>[Range(1, 100)]</c> for a <c>long</c> that is
+    /// too large for an <c>int</c>. Such a value is outside the range.
+    /// </summary>
+    internal RangeAttribute? FindRangeThatThrows(object? value) =>
+        Attributes.OfType<RangeAttribute>().FirstOrDefault(range =>
+        {
+            try
+            {
+                range.IsValid(value);
+                return false;
+            }
+            catch (Exception failure) when (failure is OverflowException or ArgumentException)
+            {
+                return true;
+            }
+        });
+
     /// <summary>Reads the value. An exception of the getter is thrown unchanged.</summary>
     internal object? Read(object owner) =>
         _property.GetValue(owner, BindingFlags.DoNotWrapExceptions, binder: null, index: null, culture: null);

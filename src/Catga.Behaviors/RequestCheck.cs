@@ -140,8 +140,19 @@ internal sealed class RequestCheck
             return;
         }
 
-        if (!property.Accepts(value))
-            Report(place, Validate(value, ContextOf(owner, property.Name), property.Attributes));
+        try
+        {
+            if (!property.Accepts(value))
+                Report(place, Validate(value, ContextOf(owner, property.Name), property.Attributes));
+        }
+        catch (Exception failure) when (failure is OverflowException or ArgumentException)
+        {
+            // If the limits of the range themselves are wrong, its message throws the exception again.
+            if (property.FindRangeThatThrows(value) is not { } range)
+                throw;
+            _errors.Add((place.NameOf(property.Name), range.FormatErrorMessage(property.Name)));
+        }
+
         if (property.CanHoldRules)
             Check(value, again, place.Property(property.Name, owner.GetType(), isComputed));
     }
