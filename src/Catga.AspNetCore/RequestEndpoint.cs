@@ -65,6 +65,7 @@ internal sealed class RequestEndpoint<TRequest>
         IReadOnlyList<Func<EndpointFilterFactoryContext, EndpointFilterDelegate, EndpointFilterDelegate>> filters)
     {
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
+        plan.WarnOfOpenMembers(binder);
         EndpointFilterFactoryContext context = new()
         {
             MethodInfo = _send.Method,

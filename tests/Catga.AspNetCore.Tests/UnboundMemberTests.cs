@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.ModelBinding;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -74,6 +75,22 @@ public sealed class UnboundMemberTests
         Assert.Contains("Tags of Tag", Assert.Single(log.Lines), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("PUT")]
+    [InlineData("GET")]
+    public async Task A_query_cannot_set_a_member_with_BindNever_and_the_log_names_one_with_JsonIgnore_alone(string method)
+    {
+        using Warnings log = new();
+        await using TestServer server = await TestServer.StartAsync(
+            app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}") : app.MapGet<EditUser>("/{id}"),
+            services => services.AddSingleton<ILoggerFactory>(log));
+
+        Answer answer = await server.SendAsync(method, "/5?level=100&page=20", method is "PUT" ? "{}" : null);
+
+        Assert.Equal("25", answer.Text);
+        Assert.Contains("Page of EditUser has [JsonIgnore]", Assert.Single(log.Lines.Distinct()), StringComparison.Ordinal);
+    }
+
     private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member)
     {
         InvalidOperationException refused =
@@ -103,6 +120,25 @@ public sealed class UnboundMemberTests
     }
 
     public sealed record TwoBodies([FromBody] Address First, [FromBody] Address? Second) : ICommand<int>;
+
+    public sealed class EditUser : ICommand<int>
+    {
+        [JsonIgnore]
+        public int Id { get; set; }
+
+        [JsonIgnore]
+        public int Page { get; set; }
+
+        [JsonIgnore]
+        [BindNever]
+        public int Level { get; set; }
+    }
+
+    internal sealed class EditUserHandler : IRequestHandler<EditUser, int>
+    {
+        public ValueTask<CatgaResult<int>> HandleAsync(EditUser request, CancellationToken cancellationToken) =>
+            new(request.Id + request.Page + request.Level);
+    }
 
     public sealed record Compare(IComparable Value) : ICommand<int>;
 

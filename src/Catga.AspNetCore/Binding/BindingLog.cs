@@ -14,4 +14,10 @@ internal static partial class BindingLog
         Message = "The member {Member} of {Request} never gets a value, because {Type} cannot be read from text. "
             + "Implement IParsable<T>, add [FromForm] in a form, or add [JsonIgnore] if it is not for clients")]
     internal static partial void CannotBeRead(ILogger logger, string member, string request, string type);
+
+    [LoggerMessage(
+        EventId = 1902, Level = LogLevel.Warning,
+        Message = "The member {Member} of {Request} has [JsonIgnore], but clients can set it in the query or a form. "
+            + "Add [BindNever] if it is not for clients, and otherwise [FromQuery] or [FromForm]")]
+    internal static partial void CanBeSet(ILogger logger, string member, string request);
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing.Patterns;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
@@ -39,6 +40,8 @@ internal sealed class BindingPlan
 
     private bool IsCompletedLater { get; }
 
+    private ILogger Logger => _services.GetRequiredService<ILogger<BindingPlan>>();
+
     private bool HasBody => Method != HttpMethods.Get && Method != HttpMethods.Delete;
 
     /// <summary>Creates the binder.</summary>
@@ -74,7 +77,8 @@ internal sealed class BindingPlan
             Json = _json,
             ReadsForm = readsForm,
             IsCompletedLater = IsCompletedLater,
-            RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType),
+            RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType)
+                && !_shape.Members.Any(member => member.IsExtensionData),
             Unnamed = UnnamedOf(sources!),
         };
     }
@@ -91,11 +95,26 @@ internal sealed class BindingPlan
 
         // A body that is read as a whole can fill a list without a setter.
         bool isWhole = HasBody && !HasOwnParameters;
-        ILogger logger = _services.GetRequiredService<ILogger<BindingPlan>>();
         foreach (MemberInfo member in _shape.Ignored.Where(member => !isWhole || !IsPopulated(member)))
-            BindingLog.CannotBeSet(logger, member.Name, request.Name);
+            BindingLog.CannotBeSet(Logger, member.Name, request.Name);
         foreach (UnreadableSource source in (binder as MemberBinder)?.Sources.OfType<UnreadableSource>() ?? [])
-            BindingLog.CannotBeRead(logger, source.Member.Name, request.Name, source.Member.Type.Name);
+            BindingLog.CannotBeRead(Logger, source.Member.Name, request.Name, source.Member.Type.Name);
+    }
+
+    /// <summary>Names the members that look closed to clients, but that a query or a form sets.</summary>
+    internal void WarnOfOpenMembers(RequestBinder binder)
+    {
+        foreach (MemberSource source in (binder as MemberBinder)?.Sources ?? [])
+        {
+            RequestMember member = source.Member;
+            if (member.IsJsonIgnored && !IsCompletedLater
+                && source is BodySource { IsAlsoInQuery: true }
+                    or TextSource { Place: ValuePlace.Query or ValuePlace.Form }
+                && !member.Attributes.Any(attribute => attribute is IFromQueryMetadata or IFromFormMetadata))
+            {
+                BindingLog.CanBeSet(Logger, member.Name, member.Owner.Name);
+            }
+        }
     }
 
     private bool IsPopulated(MemberInfo member) => JsonObjectCreationHandling.Populate ==
@@ -132,7 +151,7 @@ internal sealed class BindingPlan
     private void RefuseIfWhole(Type request)
     {
         if (request.IsDefined(typeof(JsonConverterAttribute))
-            || _shape.Members.Any(member => member.Attributes.OfType<JsonExtensionDataAttribute>().Any()))
+            || _shape.Members.Any(member => member.IsExtensionData))
         {
             throw new InvalidOperationException(
                 $"{request.Name} has a JSON converter or [JsonExtensionData], so all its values must come from the "
@@ -160,6 +179,9 @@ internal sealed class BindingPlan
         if (format is not null && !IsHidden(member))
             return new TextSource(member, ValuePlace.Query, member.JsonName, format);
 
+        if (member is { IsNeverBound: true, IsRequired: false } || (member.IsNeverBound && IsCompletedLater))
+            return new ServerSource(member, ValuePlace.Server, member.JsonName, static _ => null);
+
         // Programs that work have such properties, so these do not stop the mapping.
         if (member is { Parameter: null, IsRequired: false })
         {
@@ -167,6 +189,9 @@ internal sealed class BindingPlan
                 ? new ServerSource(member, ValuePlace.Server, member.JsonName, static _ => null)
                 : new UnreadableSource(member);
         }
+
+        if (member.IsNeverBound)
+            throw new InvalidOperationException($"{SourceFinder.Describe(member)} is required, but has [BindNever].");
 
         string reason = HasBody ? "the body is a form or another member" : $"{Method} requests have no body for it";
         throw new InvalidOperationException(
@@ -177,7 +202,7 @@ internal sealed class BindingPlan
 
     // A property with [JsonIgnore] beside the constructor is not for clients.
     private bool IsHidden(RequestMember member) =>
-        member is { IsJsonIgnored: true, Parameter: null } && !_shape.HasNoParameters;
+        member.IsNeverBound || (member is { IsJsonIgnored: true, Parameter: null } && !_shape.HasNoParameters);
 
     // Every IEnumerable<T> is a service: the list of all services of the type.
     private bool IsService(Type type) =>
@@ -186,6 +211,7 @@ internal sealed class BindingPlan
 
     private UnnamedMember? UnnamedOf(MemberSource[] sources) =>
         sources.OfType<BodySource>()
+            .Where(source => !source.Member.IsExtensionData)
             .Where(source => TextFormat.Of(source.Member.Type) is not { IsList: false }).ToArray() is [var single]
             ? new UnnamedMember(single.Member, sources, HasOwnParameters, _json)
             : null;

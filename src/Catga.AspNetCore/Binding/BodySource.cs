@@ -35,6 +35,8 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
     {
         if (input.Unnamed?.Member == Member)
             return Convert(body.Text, input);
+        if (Member.IsExtensionData && input.Unnamed is null && body.FindRest(Name, json) is { } rest)
+            return Convert(rest, input);
         if (!body.TryGet(Name, out ReadOnlyMemory<byte> value))
             return MemberValue.Missing;
         if (input.Unnamed is not { } unnamed || !unnamed.Owns(Name))

@@ -5,6 +5,10 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
 {
     internal static bool Reads(Type type) => type == typeof(IFormFile) || Lists.ItemOf(type) == typeof(IFormFile);
 
+    /// <summary>Whether a member of the request itself takes the files of a field.</summary>
+    internal static bool HasPlace(string field, RequestInput input) => input.Sources.Any(source =>
+        CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.Takes(field, input)));
+
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
     private MemberValue Read(RequestInput input)
@@ -30,11 +34,11 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
     // Without this, a client that misspells the name would get a success although its file is lost.
     private void RefuseFilesWithOtherNames(RequestInput input)
     {
-        if (input.Sources.Any(source => source is FormObjectSource || CanReadAllFiles(source.Member.Type)))
+        if (input.Sources.Any(source => source is FormObjectSource))
             return;
         foreach (string field in input.Form?.Files.Select(file => file.Name) ?? [])
         {
-            if (!input.Sources.OfType<FileSource>().Any(source => source.Takes(field, input)))
+            if (!HasPlace(field, input))
                 input.Refuse(field, $"{field} is not a file of the request, and the form has no file {Name}.");
         }
     }

@@ -11,8 +11,6 @@ namespace Catga.AspNetCore.Binding;
 internal sealed class FormObjectSource(RequestMember member, string name, IServiceProvider services)
     : MemberSource(member, ValuePlace.Form, name)
 {
-    private const int MostLevels = 64;
-
     private static readonly object Key = new();
 
     private readonly Lazy<RequestDelegate> _read = new(() => RequestDelegateFactory.Create(
@@ -20,6 +18,10 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
             .MakeGenericMethod(member.Type),
         targetFactory: null,
         new RequestDelegateFactoryOptions { ServiceProvider = services, ThrowOnBadRequest = true }).RequestDelegate);
+
+    private readonly FormPaths _paths = new(member.Type, name);
+
+    private FormObjectFiles Files => field ??= new(Member.Type, _paths);
 
     internal override async ValueTask<MemberValue> ReadAsync(RequestInput input)
     {
@@ -41,9 +43,9 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
             context.Request.Form = form;
         }
 
-        return context.Items.Remove(Key, out object? value) && value is not null
-            ? MemberValue.Of(value)
-            : MemberValue.Missing;
+        context.Items.Remove(Key, out object? value);
+        Files.Add(value, input);
+        return value is null ? MemberValue.Missing : MemberValue.Of(value);
     }
 
     private Dictionary<string, StringValues> FieldsOf(IFormCollection form, RequestInput input)
@@ -51,51 +53,30 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
         Dictionary<string, StringValues> fields = new(StringComparer.OrdinalIgnoreCase);
         foreach ((string field, StringValues sent) in form)
         {
-            string path = TypeAt(field) is null ? WithoutName(field) : field;
+            string path = _paths.PathOf(field);
             if (path.Length == 0 && !StringValues.IsNullOrEmpty(sent))
                 input.Refuse(field, BadRequest.WrongValue(field));
-            else if (TypeAt(path) is not { } type || TextFormat.Of(type) is not { } format)
+            else if (_paths.TypeAt(path) is not { } type || TextFormat.Of(type) is not { } format)
                 fields[path] = sent;
             else if (format.IsBlank(sent) && (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null))
                 fields[path] = sent;
             else if (Check(field, format.AsBrowserMeans(sent), format, input) is { Count: > 0 } text)
-                fields[path] = text;
+                fields[path] = format.IsList ? StringValues.Concat(fields.GetValueOrDefault(path), text) : text;
         }
 
-        return fields;
+        Dictionary<string, StringValues> numbered = new(StringComparer.OrdinalIgnoreCase);
+        foreach ((string path, string closed) in _paths.CloseGaps(fields.Keys))
+            numbered[closed] = fields[path];
+        return numbered;
     }
 
     /// <summary>Returns the text as ASP.NET Core understands it, or refuses the field.</summary>
     private static StringValues Check(string field, StringValues text, TextFormat format, RequestInput input)
     {
         if (format.TryRead(text, out object? value))
-            return value is bool or Enum ? value.ToString() : format.ItemsOf(text);
+            return value is bool or Enum or string ? value.ToString() : format.ItemsOf(text);
         input.Refuse(field, BadRequest.WrongValue(field));
         return default;
-    }
-
-    /// <summary>Removes the name of the member from fields such as <c>address.city</c> and <c>ids[0]</c>.</summary>
-    private string WithoutName(string field) =>
-        field.StartsWith(Name, StringComparison.OrdinalIgnoreCase)
-        && field[Name.Length..] is ([] or ['.' or '[', ..]) and var rest
-            ? rest.TrimStart('.')
-            : field;
-
-    /// <summary>Finds the type that a field is for. Returns null if the object has no such member.</summary>
-    private Type? TypeAt(string path)
-    {
-        Type? type = Member.Type;
-        foreach (string step in path.Split(['.', '['], MostLevels, StringSplitOptions.RemoveEmptyEntries))
-        {
-            type = type is null ? null : Nullable.GetUnderlyingType(type) ?? type;
-            type = step.EndsWith(']')
-                ? type?.GetElementType() ?? type?.GenericTypeArguments.LastOrDefault()
-                : type?.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-                    .FirstOrDefault(property => property.Name.Equals(step, StringComparison.OrdinalIgnoreCase))
-                    ?.PropertyType;
-        }
-
-        return type;
     }
 
     private static void Keep<T>([FromForm] T value, HttpContext context) => context.Items[Key] = value;

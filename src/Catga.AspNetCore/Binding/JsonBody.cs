@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 
 namespace Catga.AspNetCore.Binding;
@@ -45,6 +46,32 @@ internal sealed class JsonBody
     }
 
     internal bool TryGet(string name, out ReadOnlyMemory<byte> value) => _known.TryGetValue(name, out value);
+
+    /// <summary>Creates an object with the members that the endpoint does not know; null if there is none.</summary>
+    /// <param name="own">The name of the member that takes the object, which is not special in the body.</param>
+    /// <param name="json">The settings of the application.</param>
+    internal ReadOnlyMemory<byte>? FindRest(string own, JsonContract json)
+    {
+        if (_unknown.Count == 0)
+            return null;
+
+        ArrayBufferWriter<byte> rest = new();
+        Utf8JsonReader reader = new(Text.Span, json.Reader);
+        reader.Read();
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+        {
+            int start = (int)reader.TokenStartIndex;
+            string name = NameAt(ref reader);
+            reader.Skip();
+            if (_known.ContainsKey(name) && !json.Names.Equals(name, own))
+                continue;
+            rest.Write(rest.WrittenCount == 0 ? "{"u8 : ","u8);
+            rest.Write(Text.Span[start..(int)reader.BytesConsumed]);
+        }
+
+        rest.Write("}"u8);
+        return rest.WrittenMemory;
+    }
 
     private void Read(IReadOnlySet<string> known, JsonContract json)
     {

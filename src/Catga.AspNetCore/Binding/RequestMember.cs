@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Mvc.ModelBinding;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -54,6 +55,12 @@ internal sealed class RequestMember
     internal MemberInfo Declaration => _declared ?? Parameter!.Member;
 
     internal bool IsJsonIgnored { get; }
+
+    /// <summary>Whether the member takes the names of the body that no other member has.</summary>
+    internal bool IsExtensionData => Attributes.OfType<JsonExtensionDataAttribute>().Any();
+
+    /// <summary>Whether the member must not come from the query or a form.</summary>
+    internal bool IsNeverBound => Attributes.OfType<BindNeverAttribute>().Any();
 
     internal bool AcceptsNull { get; private init; }
 

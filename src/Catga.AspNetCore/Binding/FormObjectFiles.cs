@@ -1,0 +1,51 @@
+using System.Reflection;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>
+/// Gives the files of a form to an object with <c>[FromForm]</c>. ASP.NET Core fills only one type of list with files,
+/// and drops a second file for one property.
+/// </summary>
+internal sealed class FormObjectFiles(Type type, FormPaths paths)
+{
+    private readonly PropertyInfo[] _properties =
+    [
+        .. type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(property => property.SetMethod is { IsPublic: true } && FileSource.Reads(property.PropertyType)),
+    ];
+
+    /// <summary>Sets the properties for files, and refuses the files that would be lost.</summary>
+    /// <param name="created">The object; null if ASP.NET Core has found no field for it.</param>
+    /// <param name="input">The request.</param>
+    internal void Add(object? created, RequestInput input)
+    {
+        List<IFormFile> left = [.. input.Form!.Files];
+        bool lacksFile = false;
+        foreach (PropertyInfo property in created is null ? [] : _properties)
+        {
+            IFormFile[] files = [.. left.Where(file => Lists.IsFieldOf(paths.PathOf(file.Name), property.Name))];
+            left.RemoveAll(files.Contains);
+            if (files.Length == 0)
+                lacksFile = true;
+            else if (property.PropertyType != typeof(IFormFile))
+                property.SetValue(created, Lists.Create(property.PropertyType, files));
+            else if (files is [var file])
+                property.SetValue(created, file);
+            else
+                input.Refuse(files[0].Name, $"{files[0].Name} takes one file, but the form has {files.Length}.");
+        }
+
+        foreach ((string field, int count) in left.CountBy(file => file.Name, StringComparer.OrdinalIgnoreCase))
+        {
+            if (IsLost(paths.TypeAt(paths.PathOf(field)), count) ?? (lacksFile && !FileSource.HasPlace(field, input)))
+                input.Refuse(field, $"The request has no place for the files in {field}.");
+        }
+    }
+
+    /// <summary>Whether ASP.NET Core drops files for a type. Returns null if there is no member for them.</summary>
+    private static bool? IsLost(Type? wanted, int count) => wanted is null
+        ? null
+        : wanted == typeof(IFormFile)
+            ? count > 1
+            : wanted != typeof(IReadOnlyList<IFormFile>) && wanted != typeof(IFormFileCollection);
+}
