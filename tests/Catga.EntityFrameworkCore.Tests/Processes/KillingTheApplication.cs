@@ -16,8 +16,11 @@ public sealed class KillingTheApplication(TestServers servers)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
+    // RelayTests and the contracts check a second relay on every database, so eng/test kills only one application.
     [Theory]
-    [EveryDatabase]
+    [InlineData(DatabaseKind.Postgres)]
+    [InlineData(DatabaseKind.Sqlite, Explicit = true)]
+    [InlineData(DatabaseKind.MariaDb, Explicit = true)]
     public async Task Every_order_that_was_saved_gets_exactly_one_parcel(DatabaseKind kind)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);
