@@ -3,7 +3,7 @@ using Catga.Raft.Processes.Tests.Oracle;
 namespace Catga.Raft.Processes.Tests.Harness;
 
 /// <summary>
-/// Clients that write until they are stopped. Each write has an id of its own, also in a cluster that other tests have used.
+/// Clients that write until they are stopped. Each write has an id of its own.
 /// </summary>
 /// <remarks>
 /// A client pauses after each answer. Without the pause, the clients would take all of the processor's time from nodes that
