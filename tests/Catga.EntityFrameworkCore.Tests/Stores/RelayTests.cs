@@ -101,17 +101,18 @@ public sealed class RelayTests(TestServers servers)
     public async Task The_relay_gets_a_message_of_its_process_without_reading_it()
     {
         RecordingMessageBus bus = new();
-        ReadPayloads reads = new();
+        HeldReads reads = new();
         await using TestDatabase shop = TestDatabase.Create(
-            servers, DatabaseKind.Postgres, interceptor: reads, more: services => AddRelay(services, bus, Day));
+            servers, DatabaseKind.Postgres, new FakeTimeProvider(), reads, services => AddRelay(services, bus, Day));
         await StartAsync(shop);
+        await PlaceAndAwaitAsync(shop, bus, messages: 1);
 
-        for (int messages = 1; messages <= 20; messages++)
+        reads.Hold();
+        for (int messages = 2; messages <= 20; messages++)
             await PlaceAndAwaitAsync(shop, bus, messages);
 
-        // The relay reads when it starts, and when it has begun to listen for the messages of other processes. If it
-        // finds a message then, it reads once more.
-        Assert.InRange(reads.Count, 0, 4);
+        Assert.Equal(20, bus.Published.DistinctBy(message => message.Id).Count());
+        await StopAsync(shop);
     }
 
     [Theory]
@@ -187,8 +188,7 @@ public sealed class RelayTests(TestServers servers)
 
         await PlaceAndAwaitAsync(first, bus, messages: 1);
         await PlaceAndAwaitAsync(second, bus, messages: 2);
-        foreach (IHostedService service in first.Get<IEnumerable<IHostedService>>())
-            await service.StopAsync(Cancelled);
+        await StopAsync(first);
         await first.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"));
         await first.DisposeAsync();
 
@@ -230,6 +230,12 @@ public sealed class RelayTests(TestServers servers)
             await service.StartAsync(Cancelled);
     }
 
+    private static async Task StopAsync(TestDatabase application)
+    {
+        foreach (IHostedService service in application.Get<IEnumerable<IHostedService>>())
+            await service.StopAsync(Cancelled);
+    }
+
     private static async Task PlaceAndAwaitAsync(TestDatabase application, RecordingMessageBus bus, int messages)
     {
         Assert.True((await application.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"))).IsSuccess);
@@ -247,26 +253,27 @@ public sealed class RelayTests(TestServers servers)
         return coordinator;
     }
 
-    /// <summary>Counts how often messages were read.</summary>
-    private sealed class ReadPayloads : DbCommandInterceptor
+    /// <summary>Can keep every statement that reads messages waiting, until its caller gives up.</summary>
+    private sealed class HeldReads : DbCommandInterceptor
     {
-        private int _count;
+        private volatile bool _isHolding;
 
-        internal int Count => _count;
+        internal void Hold() => _isHolding = true;
 
-        public override ValueTask<DbDataReader> ReaderExecutedAsync(
+        public override async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
             DbCommand command,
-            CommandExecutedEventData eventData,
-            DbDataReader result,
+            CommandEventData eventData,
+            InterceptionResult<DbDataReader> result,
             CancellationToken cancellationToken = default)
         {
-            if (command.CommandText.StartsWith("SELECT", StringComparison.Ordinal)
+            if (_isHolding
+                && command.CommandText.StartsWith("SELECT", StringComparison.Ordinal)
                 && command.CommandText.Contains("Payload", StringComparison.Ordinal))
             {
-                Interlocked.Increment(ref _count);
+                await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
             }
 
-            return new(result);
+            return result;
         }
     }
 }
