@@ -83,6 +83,36 @@ public sealed class PackageContentTests(PackedCatga package)
         Assert.Equal(version, (string?)found.Attribute("version"));
     }
 
+    [Theory]
+    [InlineData("Catga.AspNetCore", "Catga")]
+    [InlineData("Catga.Cluster", "Catga.Cluster.Abstractions")]
+    [InlineData("Catga.Cluster", "Catga.Raft.Hosting")]
+    [InlineData("Catga.Cluster.Abstractions", "Catga")]
+    [InlineData("Catga.Cluster.Database", "Catga.EntityFrameworkCore")]
+    [InlineData("Catga.Dashboard", "Catga.Cluster")]
+    [InlineData("Catga.EntityFrameworkCore", "Catga")]
+    [InlineData("Catga.Jobs", "Catga")]
+    [InlineData("Catga.Store", "Catga.Cluster")]
+    public void Packages_that_share_internal_types_ask_for_the_same_version(string packageId, string dependency)
+    {
+        XElement found = Dependencies(packageId).First(element => (string?)element.Attribute("id") == dependency);
+
+        Assert.Equal($"[{Value(Metadata(), "version")}]", (string?)found.Attribute("version"));
+    }
+
+    [Theory]
+    [InlineData("Catga.EntityFrameworkCore")]
+    [InlineData("Catga.Jobs")]
+    [InlineData("Catga.RabbitMQ")]
+    public void A_service_without_a_cluster_needs_no_package_for_clusters(string packageId)
+    {
+        IEnumerable<string> own = Dependencies(packageId)
+            .Select(element => (string)element.Attribute("id")!)
+            .Where(id => id.StartsWith("Catga", StringComparison.Ordinal));
+
+        Assert.Equal(["Catga"], own);
+    }
+
     private IEnumerable<XElement> Dependencies(string packageId = "Catga") =>
         XElement.Parse(package.Read(packageId, $"{packageId}.nuspec")).Descendants()
             .Where(element => element.Name.LocalName == "dependency");

@@ -7,6 +7,9 @@ public sealed class PublicApi
 {
     private const string RemovedPrefix = "*REMOVED*";
 
+    /// <summary>The types of this package have moved to Catga.</summary>
+    private const string Forwarding = "Catga.Cluster.Abstractions";
+
     [Theory]
     [MemberData(nameof(Release.All), MemberType = typeof(Release))]
     public async Task The_shipped_lists_contain_every_symbol_of_a_release(Release release)
@@ -19,7 +22,8 @@ public sealed class PublicApi
         List<string> missing = [];
         foreach (string list in lists)
         {
-            string project = Path.GetRelativePath(folder, Path.GetDirectoryName(list)!);
+            string project = Path.GetRelativePath(folder, Path.GetDirectoryName(list)!)
+                .Replace(Forwarding, "Catga", StringComparison.Ordinal);
             string shipped = Path.Combine(Release.Repository, project, "PublicAPI.Shipped.txt");
             string[] today = File.Exists(shipped) ? await File.ReadAllLinesAsync(shipped) : [];
             missing.AddRange((await File.ReadAllLinesAsync(list)).Except(today));
@@ -28,6 +32,28 @@ public sealed class PublicApi
         Directory.Delete(folder, recursive: true);
         Assert.NotEmpty(lists);
         Assert.Empty(missing);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    public async Task A_compiled_program_finds_the_types_that_have_moved(Release release)
+    {
+        string folder = Directory.CreateTempSubdirectory("catga-api-").FullName;
+        await release.UnpackAsync("sources", folder);
+        string[] types =
+        [
+            .. Directory.GetFiles(Path.Combine(folder, "src", Forwarding), "PublicAPI.*.txt")
+                .SelectMany(File.ReadLines)
+                .Where(symbol => symbol.StartsWith("Catga.", StringComparison.Ordinal)
+                    && !symbol.Contains(" -> ", StringComparison.Ordinal))
+                .Select(type => type.Split('<') is [var name, var parameters]
+                    ? $"{name}`{parameters.Split(',').Length}"
+                    : type),
+        ];
+
+        Directory.Delete(folder, recursive: true);
+        Assert.NotEmpty(types);
+        Assert.All(types, type => Assert.NotNull(Type.GetType($"{type}, {Forwarding}")));
     }
 
     [Fact]

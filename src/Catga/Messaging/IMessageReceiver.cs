@@ -1,10 +1,7 @@
 namespace Catga.Messaging;
 
 /// <summary>Hands messages that a bus has received to their handlers in this service.</summary>
-/// <remarks>
-/// <c>AddMessageReceiver</c> in the package <c>Catga.Cluster.Abstractions</c> registers it. A bus of your own takes it
-/// in its constructor.
-/// </remarks>
+/// <remarks><c>AddMessageReceiver</c> registers it. A bus of your own takes it in its constructor.</remarks>
 public interface IMessageReceiver
 {
     /// <summary>

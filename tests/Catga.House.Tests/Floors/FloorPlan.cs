@@ -27,13 +27,11 @@ internal sealed partial class FloorPlan
         floor 3   Catga.Cluster              -> Catga.Cluster.Abstractions, Catga.Raft.Hosting, DnsClient,
                                                 Polly.Core, Microsoft.AspNetCore.App
                                                 carries Catga.Cluster.Analyzers
-                  Catga.EntityFrameworkCore  -> Catga.Cluster.Abstractions,
-                                                Microsoft.EntityFrameworkCore.Relational, Npgsql
-                  Catga.Jobs                 -> Catga.Cluster.Abstractions, Cronos
-                  Catga.RabbitMQ             -> Catga.Cluster.Abstractions, RabbitMQ.Client,
-                                                Microsoft.Extensions.Diagnostics.HealthChecks
 
         floor 2   Catga.Cluster.Abstractions -> Catga
+                  Catga.EntityFrameworkCore  -> Catga, Microsoft.EntityFrameworkCore.Relational, Npgsql
+                  Catga.Jobs                 -> Catga, Cronos
+                  Catga.RabbitMQ             -> Catga, RabbitMQ.Client, Microsoft.Extensions.Diagnostics.HealthChecks
                   Catga.AspNetCore           -> Catga, Microsoft.AspNetCore.App
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation

@@ -1,5 +1,4 @@
 using Catga.AspNetCore;
-using Catga.Cluster;
 using Catga.Jobs;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -44,7 +43,6 @@ internal static class TestCompilation
         typeof(ServiceProvider).Assembly.Location,
         typeof(RequestEndpointExtensions).Assembly.Location,
         typeof(ScheduleAttribute).Assembly.Location,
-        typeof(ICommandReceiver).Assembly.Location,
         typeof(BackgroundService).Assembly.Location,
         typeof(IEndpointRouteBuilder).Assembly.Location,
         typeof(IEndpointConventionBuilder).Assembly.Location,

@@ -18,7 +18,7 @@ public static class ShopService
         builder.Services.AddSingleton(printer);
         builder.Services.AddCatga();
         builder.Services.AddInMemoryOutbox();
-        builder.Services.AddMessageReceiver();     // in the package Catga.Cluster.Abstractions
+        builder.Services.AddMessageReceiver();
         builder.Services.AddSingleton<IConnectionMultiplexer>(_ => ConnectionMultiplexer.Connect(redis));
         builder.Services.AddSingleton<IMessageBus, RedisBus>();
         builder.Services.AddHostedService<RedisReceiver>();

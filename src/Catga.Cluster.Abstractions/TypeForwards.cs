@@ -1,0 +1,33 @@
+using System.Runtime.CompilerServices;
+using Catga.Cluster;
+using Catga.Cluster.Leadership;
+
+// Programs that were compiled with an earlier release look for these types in this assembly.
+[assembly: TypeForwardedTo(typeof(ClusterErrorCodes))]
+[assembly: TypeForwardedTo(typeof(ClusterErrors))]
+[assembly: TypeForwardedTo(typeof(ClusterGate))]
+[assembly: TypeForwardedTo(typeof(ClusterMember))]
+[assembly: TypeForwardedTo(typeof(ClusterRole))]
+[assembly: TypeForwardedTo(typeof(ClusterStatus))]
+[assembly: TypeForwardedTo(typeof(CommandContext))]
+[assembly: TypeForwardedTo(typeof(CommandScope))]
+[assembly: TypeForwardedTo(typeof(DistributedLock))]
+[assembly: TypeForwardedTo(typeof(ForwardToLeaderAttribute))]
+[assembly: TypeForwardedTo(typeof(ForwardToLeaderBehavior<,>))]
+[assembly: TypeForwardedTo(typeof(HandlingNodes))]
+[assembly: TypeForwardedTo(typeof(HandlingTrace))]
+[assembly: TypeForwardedTo(typeof(IClusterCoordinator))]
+[assembly: TypeForwardedTo(typeof(IClusterForwarder))]
+[assembly: TypeForwardedTo(typeof(IClusterLocks))]
+[assembly: TypeForwardedTo(typeof(IClusterMembership))]
+[assembly: TypeForwardedTo(typeof(IClusterMessenger))]
+[assembly: TypeForwardedTo(typeof(ICommandReceiver))]
+[assembly: TypeForwardedTo(typeof(LeaderOnlyAttribute))]
+[assembly: TypeForwardedTo(typeof(LeaderOnlyBehavior<,>))]
+[assembly: TypeForwardedTo(typeof(LeadershipScope))]
+[assembly: TypeForwardedTo(typeof(LeadershipTerm))]
+[assembly: TypeForwardedTo(typeof(MemberRole))]
+[assembly: TypeForwardedTo(typeof(MessageOutcome))]
+[assembly: TypeForwardedTo(typeof(MessageReceiverRegistrationExtensions))]
+[assembly: TypeForwardedTo(typeof(NodeAnswer<>))]
+[assembly: TypeForwardedTo(typeof(SingletonTaskRunner))]
