@@ -33,14 +33,12 @@ public static class JobRegistrationExtensions
         if (services.Any(service => service.ServiceType == typeof(JobLoop)))
             return services;
 
-        services.AddMessaging();
+        services.AddCommandExecutor();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
-        services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IJobStore, InMemoryJobStore>();
         services.TryAddSingleton<IJobScheduler, JobScheduler>();
         services.AddSingleton<JobSignal>();
-        services.AddSingleton<JobCommands>();
         services.AddSingleton<DeclaredJobs>();
         services.AddSingleton<JobAttempt>();
         services.AddSingleton<DueRuns>();

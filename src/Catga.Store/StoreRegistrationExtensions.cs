@@ -53,8 +53,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<StoreCapacity>();
         services.TryAddSingleton<CurrentTransaction>();
         services.TryAddSingleton<TransactionRunner>();
-        services.TryAddSingleton<CommandScope>();
-        services.TryAddSingleton<CommandCaller>();
+        services.AddCommandExecutor();
         services.TryAddSingleton<IStoreTransaction>(
             static provider => provider.GetRequiredService<CurrentTransaction>());
         services.TryAddSingleton<IStoreReader>(static provider => provider.GetRequiredService<CurrentTransaction>());

@@ -172,9 +172,9 @@ public sealed class CommandRepliesTests : IDisposable
         await Send(store, new Sell("tea"), First());
         await Send(store, new Sell("tea"), Recording(mayHaveRun: false, id: Guid.NewGuid()));
 
-        CatgaResult<string> reply = await Send(store, new Sell("tea"), First());
+        (_, RunningCommand late) = await Run(store, new Sell("tea"), First());
 
-        Assert.Same(ClusterErrors.NothingDone, reply.Error);
+        Assert.True(late.IsWithdrawn);
         Assert.Equal(2, store.Log.Commands.Count);
     }
 
@@ -209,9 +209,9 @@ public sealed class CommandRepliesTests : IDisposable
     {
         _store.Log.StepDown();
 
-        CatgaResult<string> reply = await Send(_store, new Sell("tea"), Repeat());
+        (_, RunningCommand repeat) = await Run(_store, new Sell("tea"), Repeat());
 
-        Assert.Same(ClusterErrors.NothingDone, reply.Error);
+        Assert.True(repeat.IsWithdrawn);
         Assert.Empty(_store.Log.Commands);
     }
 
@@ -240,14 +240,10 @@ public sealed class CommandRepliesTests : IDisposable
     private static async Task<(CatgaResult<string> Reply, RunningCommand Command)> Run(
         TestStore store, Sell command, CommandRecording recording)
     {
-        RunningCommand running = new()
-        {
-            Context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromSeconds(10) },
-            MessageType = typeof(Sell),
-            Recording = recording,
-            Scope = store.Get<CommandScope>(),
-        };
-        return (await running.RunAsync(
-            (request, token) => store.Get<IMediator>().SendAsync(request, token), command, Cancelled), running);
+        CommandContext context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromSeconds(10) };
+        RunningCommand running = new(context, typeof(Sell), leadership: null, recording);
+        CommandOutcome<string> outcome = await store.Get<CommandExecutor>().RunAsync(
+            running, (request, token) => store.Get<IMediator>().SendAsync(request, token), command, Cancelled);
+        return (outcome.Result, running);
     }
 }

@@ -20,7 +20,7 @@ public sealed class StoreInboxKeysTests
             new() { CommandId = key.MessageId, Timeout = TimeSpan.FromSeconds(1), Caller = "ann" };
 
         string? before = keys.Complete(key, "body").Caller;
-        commands.Running = new() { Context = arrived, MessageType = typeof(Sell) };
+        commands.Running = new(arrived, typeof(Sell), leadership: null);
         string? within = keys.Complete(key, "body").Caller;
         string? further = CommandContext.Of(
             new Sell("tea"), arrived.Timeout, store.Get<CommandCaller>(), TimeProvider.System).Caller;

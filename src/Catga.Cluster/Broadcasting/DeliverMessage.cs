@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Catga.Cluster.Forwarding.Receiving;
+using Catga.Cluster.Forwarding;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Broadcasting;

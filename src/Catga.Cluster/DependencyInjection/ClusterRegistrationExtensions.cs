@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Locks;
@@ -65,12 +66,10 @@ public static class ClusterRegistrationExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         AddConfiguration(services, configure);
-        services.AddMessaging();
-        services.TryAddSingleton<CommandScope>();
+        services.AddCommandExecutor();
         services.TryAddSingleton(
             static provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()));
-        services.TryAddSingleton<CommandCaller>();
-        services.TryAddSingleton<HandlingNodes>();
+        services.TryAddSingleton(static provider => new HandlingNodes(provider.GetRequiredService<CommandScope>()));
         services.TryAddSingleton<LeadershipTracker>();
         services.TryAddSingleton<LeaderChanges>();
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
@@ -195,7 +194,7 @@ public static class ClusterRegistrationExtensions
         return new ClusterGate(
             provider.GetRequiredService<IClusterCoordinator>(),
             provider.GetRequiredService<IClusterForwarder>(),
-            provider.GetRequiredService<LeadershipScope>(),
+            provider.GetRequiredService<CommandExecutor>(),
             provider.GetRequiredService<CommandScope>(),
             provider.GetRequiredService<CommandCaller>(),
             provider.GetRequiredService<LeaderQueue>(),

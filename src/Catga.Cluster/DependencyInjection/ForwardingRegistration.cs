@@ -3,6 +3,7 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Leadership;
+using Catga.Cluster.Receiving;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -44,12 +45,13 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<ForwardedExceptions>();
         services.TryAddSingleton<CommandSerializer>();
         services.TryAddSingleton<CommandSender>();
+        if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
+            services.Remove(own);
         services.TryAddSingleton<ICommandReceiver, CommandReceiver>();
         services.TryAddSingleton<NodeSender>();
         services.TryAddSingleton<IClusterForwarder, HttpClusterForwarder>();
         services.TryAddSingleton<FailedCallers>();
-        services.TryAddSingleton<ForwardTargets>();
-        services.TryAddSingleton<CommandRunner>();
+        services.TryAddSingleton<ForwardedCommandRunner>();
         services.TryAddSingleton<CommandEndpoint>();
         services.AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<CommandEndpoint>());
         return services;

@@ -61,7 +61,19 @@ internal sealed record ForwardedCommand
 
     /// <summary>What tracing systems add to <see cref="TraceParent"/>.</summary>
     public string? TraceState { get; init; }
+
+    /// <summary>Names the time limit in errors.</summary>
+    [JsonIgnore]
+    public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the time limit of {Origin}";
+
+    public CommandContext ToContext() =>
+        new() { CommandId = CommandId, Timeout = Timeout, Caller = Caller, Origin = Origin };
 }
+
+/// <summary>
+/// Marks a request that contains another message. <see cref="ForwardingOptions.MaxRequestBytes"/> does not apply to it.
+/// </summary>
+internal interface ICarriesMessage;
 
 /// <summary>The authenticated user of the HTTP request that caused a command.</summary>
 /// <param name="AuthenticationType">How the user was authenticated.</param>

@@ -4,7 +4,7 @@ namespace Catga.Cluster.Forwarding;
 internal static partial class ForwardingLog
 {
     [LoggerMessage(EventId = 3200, Level = LogLevel.Error,
-        Message = "The handler of {Message} {CommandId}, which another node forwarded, failed")]
+        Message = "The handler of {Message} {CommandId}, which was forwarded or handed in, failed")]
     internal static partial void HandlerFailed(ILogger logger, Exception exception, string message, Guid commandId);
 
     [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,

@@ -8,6 +8,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
 {
     private readonly IClusterEngine _engine;
     private readonly LeadershipTracker _tracker;
+    private readonly CommandExecutor _executor;
     private readonly LeadershipEvents _events;
     private readonly HandOver _handOver;
     private readonly ChangeSignal _changed = new();
@@ -19,6 +20,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         IClusterEngine engine,
         IClusterLocks locks,
         LeadershipTracker tracker,
+        CommandExecutor executor,
         LeaderChanges leaderChanges,
         IOptions<RaftClusterConfiguration> cluster,
         TimeProvider clock,
@@ -26,6 +28,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
     {
         _engine = engine;
         _tracker = tracker;
+        _executor = executor;
         _leaderChanges = leaderChanges;
         _events = new LeadershipEvents(logger);
         _handOver = new HandOver(engine, tracker, _changed, cluster.Value.HandOverTimeout, clock, logger);
@@ -98,21 +101,14 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        ClusterStatus view = Status;
-        if (view.LeadershipTerm is not { } leadershipTerm || leadershipTerm.Work.TryEnter() is not { } stay)
+        if (_tracker.Current is not { } leadershipTerm)
             return ClusterErrors.NotLeader(Status.LeaderEndpoint);
 
-        RunningCommand running = new()
-        {
-            Context = new() { CommandId = Guid.CreateVersion7(), Timeout = Timeout.InfiniteTimeSpan },
-            MessageType = typeof(T),
-            Leadership = leadershipTerm,
-            Stay = stay,
-        };
-        return await running.RunAsync(
-            static (state, token) => state.work(state.leadershipTerm, token),
-            (work, leadershipTerm),
-            cancellationToken).ConfigureAwait(false);
+        CommandContext context = new() { CommandId = Guid.CreateVersion7(), Timeout = Timeout.InfiniteTimeSpan };
+        CommandOutcome<T> outcome = await _executor
+            .RunAsync(new(context, messageType: null, leadershipTerm), work, leadershipTerm, cancellationToken)
+            .ConfigureAwait(false);
+        return outcome.End == CommandEnd.NothingDone ? ClusterErrors.NotLeader(Status.LeaderEndpoint) : outcome.Result;
     }
 
     public ValueTask<CatgaResult<Unit>> HandOverAsync(

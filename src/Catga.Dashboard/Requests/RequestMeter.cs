@@ -101,6 +101,6 @@ internal sealed class RequestMeter : IObserver<KeyValuePair<string, object?>>, I
     /// Whether another node has forwarded the request. That node counts it, because it knows the whole duration.
     /// </summary>
     private bool IsCountedElsewhere(string name) =>
-        _commands.Running is { Leadership: not null, Context.Origin: null } command
-        && _names.GetOrAdd(command.MessageType, MessageNames.Of) == name;
+        _commands.Running is { Leadership: not null, Context.Origin: null, MessageType: { } type }
+        && _names.GetOrAdd(type, MessageNames.Of) == name;
 }

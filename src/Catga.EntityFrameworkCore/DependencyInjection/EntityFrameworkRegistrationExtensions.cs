@@ -39,8 +39,7 @@ public static class EntityFrameworkRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         RequireNoOtherStore(services);
         services.AddOutbox();
-        services.TryAddSingleton<CommandScope>();
-        services.TryAddSingleton<CommandCaller>();
+        services.AddCommandExecutor();
         services.AddSingleton(static provider =>
             new ApplicationDatabase(provider.GetRequiredService<IServiceScopeFactory>(), typeof(TDbContext)));
         services.AddSingleton<CurrentTransaction>();

@@ -1,14 +1,16 @@
+using Catga.Cluster;
+
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>The transaction of the running handler. The value follows the flow of the call.</summary>
-internal sealed class CurrentTransaction
+internal sealed class CurrentTransaction(CommandScope commands)
 {
-    private readonly AsyncLocal<HandlerTransaction?> _current = new();
-
     /// <summary>The transaction; null when there is none.</summary>
     /// <remarks>Work that the handler started and did not await can still run when the transaction has ended.</remarks>
-    internal HandlerTransaction? Transaction => _current.Value is { HasEnded: false } running ? running : null;
+    internal HandlerTransaction? Transaction =>
+        commands.Context.Transaction is HandlerTransaction { HasEnded: false } running ? running : null;
 
     /// <summary>Makes a transaction the current one until the caller's async method returns.</summary>
-    internal void Enter(HandlerTransaction transaction) => _current.Value = transaction;
+    internal void Enter(HandlerTransaction running) =>
+        commands.Context = commands.Context with { Transaction = running };
 }

@@ -174,7 +174,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         IDbContextTransaction inDatabase, CatgaResult<TResponse> result, bool canRepeat)
     {
         if (!await parts.CanCommitAsync(context).ConfigureAwait(false))
-            return ClusterErrors.NothingDone;
+            return command?.Withdraw() ?? RunningCommand.LeaderChanged;
         try
         {
             // A cancellation during the commit would leave the outcome open.
@@ -225,7 +225,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         if (transaction.FindRefusal(result.Error) is { } reply)
             await parts.Replies.AddAsync(context, reply, cancellationToken).ConfigureAwait(false);
         if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
-            || !FinalReplies.Contains(result.Error) || ReferenceEquals(result.Error, ClusterErrors.NothingDone))
+            || !FinalReplies.Contains(result.Error))
         {
             return result;
         }

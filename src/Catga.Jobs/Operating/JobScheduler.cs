@@ -1,4 +1,5 @@
 using System.Text;
+using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Catga.Messaging;
@@ -9,7 +10,7 @@ namespace Catga.Jobs.Operating;
 /// <summary>Sends what the caller wants to the node that runs the jobs.</summary>
 internal sealed class JobScheduler(
     IJobStore store,
-    JobCommands commands,
+    CommandTargets commands,
     MessageSerializer serializer,
     JobSignal signal,
     IServiceProvider services,
@@ -99,7 +100,7 @@ internal sealed class JobScheduler(
     private (string Message, string Content) Write(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return commands.TryFind(command.GetType(), out JobCommand? known)
+        return commands.Find(command.GetType()) is { } known
             ? (known.Name, Encoding.UTF8.GetString(serializer.Serialize(command)))
             : throw new InvalidOperationException(
                 $"{command.GetType()} has no handler in this process, so it cannot be sent later.");

@@ -1,6 +1,8 @@
+using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Microsoft.Extensions.Options;
@@ -14,22 +16,22 @@ internal sealed class DeclaredJobs
     private readonly TimeProvider _clock;
 
     public DeclaredJobs(
-        JobCommands commands,
+        CommandTargets commands,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
         TimeProvider clock)
     {
         _clock = clock;
-        foreach (JobCommand command in commands.All)
+        foreach (CommandTarget command in commands.All)
         {
-            if (command.Schedule is { } schedule)
+            if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
                 Add(Create(command, schedule, options.Value.Json));
         }
 
         foreach (AddedSchedule schedule in added)
         {
-            if (!commands.TryFind(schedule.Command.GetType(), out JobCommand? command))
+            if (commands.Find(schedule.Command.GetType()) is not { } command)
             {
                 throw new InvalidOperationException(
                     $"A schedule sends {schedule.Command.GetType()}, but this command has no handler. Call "
@@ -69,7 +71,7 @@ internal sealed class DeclaredJobs
         }
     }
 
-    private static JobRecord Create(JobCommand command, ScheduleAttribute schedule, JsonSerializerOptions json)
+    private static JobRecord Create(CommandTarget command, ScheduleAttribute schedule, JsonSerializerOptions json)
     {
         if (NeedsValues(json.GetTypeInfo(command.Type)) is { } member)
         {

@@ -1,10 +1,11 @@
+using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
 
 /// <summary>Finds the jobs and the commands whose time has come, or comes soon.</summary>
-internal sealed class DueRuns(IJobStore store, DeclaredJobs declared, JobCommands commands, ILogger<DueRuns> logger)
+internal sealed class DueRuns(IJobStore store, DeclaredJobs declared, CommandTargets commands, ILogger<DueRuns> logger)
 {
     /// <summary>How long before its time a run is stored as running, so that its command is sent on time.</summary>
     internal static readonly TimeSpan Lead = TimeSpan.FromMilliseconds(200);
@@ -76,7 +77,7 @@ internal sealed class DueRuns(IJobStore store, DeclaredJobs declared, JobCommand
         : declared.Names.Contains(job.Name) || LeaveAlone(job.Name, "this version of the application has no such job");
 
     private bool IsKnown(string name, string message) =>
-        commands.TryFind(message, out _) || LeaveAlone(name, $"there is no handler for {message}");
+        commands.Find(message) is not null || LeaveAlone(name, $"there is no handler for {message}");
 
     private JobTiming? ReadTiming(JobRecord job, DateTimeOffset now)
     {

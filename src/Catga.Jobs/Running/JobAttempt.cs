@@ -1,8 +1,6 @@
-using System.Security.Cryptography;
 using System.Text;
 using Catga.Cluster;
 using Catga.Cluster.Commands;
-using Catga.Inbox;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
@@ -16,11 +14,7 @@ namespace Catga.Jobs.Running;
 /// this id, so that a repetition finds it and changes nothing.
 /// </remarks>
 internal sealed class JobAttempt(
-    JobCommands known,
-    MessageSerializer serializer,
-    IServiceScopeFactory scopes,
-    ILogger<JobAttempt> logger,
-    CommandScope? commands = null)
+    CommandTargets targets, CommandExecutor executor, MessageSerializer serializer, ILogger<JobAttempt> logger)
 {
     /// <summary>Makes one attempt.</summary>
     /// <param name="run">The run, as it was stored when the attempt began.</param>
@@ -30,64 +24,35 @@ internal sealed class JobAttempt(
     internal async Task<AttemptOutcome> RunAsync(
         JobRun run, LeadershipTerm? leadership, CancellationToken cancellationToken)
     {
-        try
-        {
-            CatgaError? error = await SendAsync(run, leadership, cancellationToken).ConfigureAwait(false);
-            return error switch
-            {
-                null => new(run, AttemptEnd.Succeeded),
-                _ when cancellationToken.IsCancellationRequested => new(run, AttemptEnd.Interrupted),
-                { Code: ClusterErrorCodes.OutcomeUnknown } => new(run, AttemptEnd.Unknown, error.ToString()),
-                _ when ReferenceEquals(error, ClusterErrors.NothingDone) =>
-                    new(run, AttemptEnd.Unknown, error.ToString()),
-                _ => new(run, AttemptEnd.Failed, error.ToString()),
-            };
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return new(run, AttemptEnd.Interrupted);
-        }
-        catch (Exception failure)
-        {
-            JobLog.Failed(logger, failure, run.Message, run.Id);
-            return new(run, AttemptEnd.Failed, $"{failure.GetType().Name}: {failure.Message}");
-        }
-    }
-
-    private async ValueTask<CatgaError?> SendAsync(
-        JobRun run, LeadershipTerm? leadership, CancellationToken cancellationToken)
-    {
-        if (!known.TryFind(run.Message, out JobCommand? command))
-            return CatgaError.NotFound($"There is no handler for {run.Message}.");
+        if (targets.Find(run.Message) is not { } target)
+            return new(run, AttemptEnd.Failed, CatgaError.NotFound($"handler for {run.Message}").ToString());
 
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
-        object message = serializer.Deserialize(content, command.Type);
-        Guid id = RunIds.OfCommand(run);
-        InboxKey key = new(run.Message, id) { Digest = SHA256.HashData(content) };
-        RunningCommand running = new()
+        CommandContext context = new()
         {
-            Context = new()
-            {
-                CommandId = id,
-                Timeout = Timeout.InfiniteTimeSpan,
-                Origin = run.Job.Length > 0 ? $"job {run.Job}" : "delayed command",
-            },
-            MessageType = command.Type,
-            Leadership = leadership,
-            Recording = new(key, run.CommitIndex, MayHaveRun: run.Starts - run.Failures > 1),
-            Scope = commands,
-            Stay = leadership?.DelayHandOver(),
+            CommandId = RunIds.OfCommand(run),
+            Timeout = Timeout.InfiniteTimeSpan,
+            Origin = run.Job.Length > 0 ? $"job {run.Job}" : "delayed command",
         };
-        AsyncServiceScope scope = scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        CommandOutcome<object?> outcome = await executor.ExecuteAsync(
+            new(target, context, content)
+            {
+                Leadership = leadership, RecordedSince = run.CommitIndex, MayHaveRun = run.Starts - run.Failures > 1,
+            },
+            (services, token) => target.SendAsync(
+                services.GetRequiredService<ISender>(), serializer.Deserialize(content, target.Type), token),
+            cancellationToken).ConfigureAwait(false);
+        if (outcome.Exception is { } failure)
+            JobLog.Failed(logger, failure, run.Message, run.Id);
+        return (outcome.End, outcome.Result.Error) switch
         {
-            ISender sender = scope.ServiceProvider.GetRequiredService<ISender>();
-            CatgaResult<Unit> result = await running.RunAsync(
-                static (state, token) => state.command.SendAsync(state.sender, state.message, token),
-                (command, sender, message),
-                cancellationToken).ConfigureAwait(false);
-            return result.Error;
-        }
+            (_, null) => new(run, AttemptEnd.Succeeded),
+            (CommandEnd.Threw, { } error) => new(run, AttemptEnd.Failed, error.Message),
+            _ when cancellationToken.IsCancellationRequested || leadership?.Ending.IsCancellationRequested == true =>
+                new(run, AttemptEnd.Interrupted),
+            (CommandEnd.Answered, { } error) => new(run, AttemptEnd.Failed, error.ToString()),
+            (_, { } error) => new(run, AttemptEnd.Unknown, error.ToString()),
+        };
     }
 }
 

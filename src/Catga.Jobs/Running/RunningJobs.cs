@@ -82,7 +82,7 @@ internal sealed class RunningJobs(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The command has not been sent, so the next leader sends it.
+            // The next leader sends the command.
         }
 
         _ended.Enqueue(outcome);

@@ -142,7 +142,12 @@ internal sealed class MessageHandling(
         {
             CatgaResult<Unit> result = await receiver.ReceiveAsync(envelope, description, cancellationToken)
                 .ConfigureAwait(false);
-            return result.Error is { } error ? new(envelope, error.ToString(), Exception: null) : null;
+            return result.Error switch
+            {
+                null => null,
+                { Code: CatgaErrorCodes.HandlerFailed } thrown => new(envelope, thrown.Message, Exception: null),
+                { } error => new(envelope, error.ToString(), Exception: null),
+            };
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Catga.Cluster;
 using Catga.Store.Transactions;
 
 namespace Catga.Store.Adapters;
@@ -7,18 +8,16 @@ namespace Catga.Store.Adapters;
 /// The <see cref="IStoreTransaction"/> and <see cref="IStoreReader"/> that handlers take in their constructors. It
 /// passes all calls to the transaction of the running handler.
 /// </summary>
-internal sealed class CurrentTransaction : IStoreTransaction
+internal sealed class CurrentTransaction(CommandScope commands) : IStoreTransaction
 {
-    private readonly AsyncLocal<IStoreReader?> _reader = new();
-
     /// <summary>
     /// The state that the running handler reads; null if there is none. A value applies until the async method that has
     /// set it returns.
     /// </summary>
     internal IStoreReader? Reader
     {
-        get => _reader.Value;
-        set => _reader.Value = value;
+        get => commands.Context.Transaction as IStoreReader;
+        set => commands.Context = commands.Context with { Transaction = value };
     }
 
     /// <summary>The transaction of the running handler; null if there is none.</summary>

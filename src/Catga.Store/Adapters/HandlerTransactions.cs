@@ -47,7 +47,7 @@ internal sealed class HandlerTransactions(
             && await log.ConfirmReadAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)
                 is not null)
         {
-            return ClusterErrors.NothingDone;
+            return command.Withdraw();
         }
 
         CatgaError? handlerError = null;
@@ -71,7 +71,7 @@ internal sealed class HandlerTransactions(
         // and necessary if an earlier one may have run.
         return command.Progress == CommandProgress.InTransaction
             && (mayHaveRun || result.Error?.Code is ClusterErrorCodes.NotLeader or ClusterErrorCodes.NoLeader)
-                ? ClusterErrors.NothingDone
+                ? command.Withdraw()
                 : result;
     }
 
@@ -92,7 +92,7 @@ internal sealed class HandlerTransactions(
             return Read<TResponse>(recording, reply);
         }
 
-        if (FindRefusal(recording, key, transaction.State) is { } refusal)
+        if (FindRefusal(command, recording, key, transaction.State) is { } refusal)
             return refusal;
 
         CatgaResult<TResponse> answer = await handler(state, cancellationToken).ConfigureAwait(false);
@@ -112,7 +112,7 @@ internal sealed class HandlerTransactions(
     /// <summary>
     /// Returns an error if it is not certain whether an earlier attempt has run, because its reply may be removed.
     /// </summary>
-    private CatgaError? FindRefusal(CommandRecording recording, byte[] key, StoreState state)
+    private CatgaError? FindRefusal(RunningCommand command, CommandRecording recording, byte[] key, StoreState state)
     {
         if (ReplyTable.Commands.FindLastRemoval(state) <= recording.Since
             || ReplyTable.FindHandled(key, state, log.Time) is not null)
@@ -124,7 +124,7 @@ internal sealed class HandlerTransactions(
         return recording.MayHaveRun
             ? ClusterErrors.OutcomeUnknown(
                 recording.Key.MessageId, "The replies from the time of the first attempt are no longer stored.")
-            : ClusterErrors.NothingDone;
+            : command.Withdraw();
     }
 
     private CatgaResult<TResponse> Read<TResponse>(CommandRecording recording, StoredReply reply)

@@ -3,13 +3,6 @@ namespace Catga.Cluster;
 /// <summary>Creates the errors of the cluster.</summary>
 public static class ClusterErrors
 {
-    /// <summary>
-    /// The command has changed nothing, because this node has stopped leading. The next leader has to run it, so this
-    /// error does not reach the sender.
-    /// </summary>
-    /// <remarks>It is compared by reference, because a handler may return an error with the same code.</remarks>
-    internal static CatgaError NothingDone { get; } = NoLeader("Leadership has just changed.");
-
     /// <summary>This node is not the leader. Nothing was done.</summary>
     /// <param name="leaderEndpoint">The address of the leader; null when no leader is known.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.NotLeader"/>.</returns>

@@ -11,6 +11,9 @@ internal static partial class ClusterLog
     internal static partial void ForwarderFailed(
         ILogger logger, Exception exception, string request, Guid commandId, string leader);
 
+    [LoggerMessage(EventId = 3001, Level = LogLevel.Error, Message = "The handler of {Message} {CommandId} failed")]
+    internal static partial void HandlerFailed(ILogger logger, Exception exception, string message, Guid commandId);
+
     [LoggerMessage(EventId = 3010, Level = LogLevel.Information,
         Message = "Singleton task {Task} starts in term {Term}")]
     internal static partial void TaskStarts(ILogger logger, string task, long term);

@@ -1,3 +1,5 @@
+using Catga.Messaging;
+
 namespace Catga.Cluster;
 
 /// <summary>Describes a command on its way to the leader.</summary>
@@ -25,6 +27,9 @@ public sealed record CommandContext
 
     /// <summary>Whether no command before had this id, so that there is no earlier answer to look for.</summary>
     internal bool IsFirst { get; init; }
+
+    /// <summary>The message in which a bus has delivered the command; null for other origins.</summary>
+    internal MessageEnvelope? Envelope { get; init; }
 
     /// <summary>Describes a request that no behavior has described yet.</summary>
     internal static CommandContext Of(

@@ -6,35 +6,38 @@ namespace Catga.Cluster;
 /// <remarks>The value follows the flow of the call, so one instance serves the whole container.</remarks>
 public sealed class CommandScope
 {
-    private readonly AsyncLocal<RunningCommand?> _running = new();
-    private readonly AsyncLocal<bool> _servesOutbox = new();
+    private readonly AsyncLocal<HandlerContext?> _context = new();
 
     /// <summary>
-    /// The id, the deadline and the caller of the command; null if the leader does not run a command here.
+    /// The id, the deadline and the caller of the command; null if no command of the leader, of a bus or of a job runs.
     /// </summary>
-    public CommandContext? Current => Cause?.Context;
+    public CommandContext? Current => Context.Command?.Context;
 
-    /// <summary>The command from which the current work comes, even if it has ended; null if there is none.</summary>
-    internal RunningCommand? Cause => _running.Value;
-
-    /// <summary>
-    /// The command that is being handled; null if there is none, or if it has ended. Once set, the value applies until
-    /// the caller's async method returns.
-    /// </summary>
-    internal RunningCommand? Running
+    /// <summary>What surrounds the handler. Once set, it applies until the caller's async method returns.</summary>
+    internal HandlerContext Context
     {
-        get => Cause is { HasEnded: false } running ? running : null;
-        set => _running.Value = value;
+        get => _context.Value ?? HandlerContext.Empty;
+        set => _context.Value = value;
     }
 
-    /// <summary>
-    /// Whether a message of the outbox caused the current work in this process. Once set, the value applies until the
-    /// caller's async method returns.
-    /// </summary>
+    /// <summary>The command that is being handled; null if there is none, or if it has ended.</summary>
+    internal RunningCommand? Running
+    {
+        get => Context.Command is { HasEnded: false } running ? running : null;
+        set => Context = Context with { Command = value };
+    }
+
+    /// <summary>The newer leadership of the command and of the task around it; null if neither has one.</summary>
+    internal LeadershipTerm? Leadership =>
+        Context.Command?.Leadership is { } admitted && !(Context.Leadership?.Term > admitted.Term)
+            ? admitted
+            : Context.Leadership;
+
+    /// <inheritdoc cref="HandlerContext.ServesOutbox"/>
     internal bool ServesOutbox
     {
-        get => _servesOutbox.Value;
-        set => _servesOutbox.Value = value;
+        get => Context.ServesOutbox;
+        set => Context = Context with { ServesOutbox = value };
     }
 
     /// <summary>Returns the current command if a transaction of this message type is its own.</summary>

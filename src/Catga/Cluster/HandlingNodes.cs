@@ -4,20 +4,25 @@ namespace Catga.Cluster;
 /// <remarks>One instance serves the whole container.</remarks>
 public sealed class HandlingNodes
 {
-    private readonly AsyncLocal<HandlingTrace?> _trace = new();
+    private readonly CommandScope _commands;
+
+    /// <summary>Creates an object that no cluster reports to, for tests.</summary>
+    public HandlingNodes() => _commands = new();
+
+    internal HandlingNodes(CommandScope commands) => _commands = commands;
 
     /// <summary>Starts to observe the requests that the caller sends from now on.</summary>
     /// <returns>The result, which is complete when the requests have been answered.</returns>
     public HandlingTrace Watch()
     {
         HandlingTrace trace = new();
-        _trace.Value = trace;
+        _commands.Context = _commands.Context with { Trace = trace };
         return trace;
     }
 
     internal void Note(string nodeId)
     {
-        if (_trace.Value is { } trace)
+        if (_commands.Context.Trace is { } trace)
             trace.NodeId = nodeId;
     }
 }

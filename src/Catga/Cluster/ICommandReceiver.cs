@@ -5,14 +5,13 @@ namespace Catga.Cluster;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A command is handled like one that another node has forwarded: on the leader if its handler needs it, and otherwise
-/// on this node. If it is handed in again with the same id, on any node, the sender gets the first answer and the
-/// handler does not run again.
+/// <c>AddMessageReceiver</c> and <c>AddCatgaCluster</c> register it. A command runs on the leader if its handler needs
+/// one, and otherwise in this process. If it is handed in again with the same id, on any node, the sender gets the
+/// first answer and the handler does not run again. The same id with other content is refused.
 /// </para>
 /// <para>
-/// After a change of leader, this is only certain for handlers with <c>[Transactional]</c>. It is also limited to the
-/// time for which the store keeps answers. Without a transaction, only the node that has run the command remembers its
-/// answer, for as long as the setting <c>Cluster:Forwarding:ReplyWindow</c> says.
+/// This is certain for handlers with <c>[Transactional]</c>, as long as the store keeps answers. Without a transaction,
+/// only a node of a cluster remembers the answers that it has given, for <c>Cluster:Forwarding:ReplyWindow</c>.
 /// </para>
 /// </remarks>
 public interface ICommandReceiver
@@ -27,6 +26,7 @@ public interface ICommandReceiver
     /// <returns>
     /// The answer of the handler. With the error <see cref="ClusterErrorCodes.NoLeader"/> nothing was done; with
     /// <see cref="ClusterErrorCodes.OutcomeUnknown"/> the command may have run. Hand it in again with the same id.
+    /// An exception of the handler becomes the error <see cref="CatgaErrorCodes.HandlerFailed"/>.
     /// </returns>
     ValueTask<CatgaResult<TResponse>> ReceiveAsync<TResponse>(
         IRequest<TResponse> command, CommandContext context, CancellationToken cancellationToken = default);

@@ -6,21 +6,15 @@ namespace Catga.Cluster;
 /// <remarks>The value follows the flow of the call, so one instance serves the whole container.</remarks>
 public sealed class LeadershipScope
 {
-    private readonly AsyncLocal<LeadershipTerm?> _entered = new();
-    private readonly CommandScope? _commands;
+    private readonly CommandScope _commands;
 
     /// <summary>Creates a scope that only <see cref="Enter"/> changes, for tests.</summary>
-    public LeadershipScope()
-    {
-    }
+    public LeadershipScope() => _commands = new();
 
     internal LeadershipScope(CommandScope commands) => _commands = commands;
 
     /// <summary>The leadership; null outside of handlers and tasks that run on the leader only.</summary>
-    public LeadershipTerm? LeadershipTerm =>
-        _commands?.Cause?.Leadership is { } admitted && !(_entered.Value?.Term > admitted.Term)
-            ? admitted
-            : _entered.Value;
+    public LeadershipTerm? LeadershipTerm => _commands.Leadership;
 
     /// <summary>A token with which other systems can refuse a former leader.</summary>
     /// <exception cref="InvalidOperationException">The handler does not run on the leader only.</exception>
@@ -33,13 +27,13 @@ public sealed class LeadershipScope
     public IDisposable Enter(LeadershipTerm leadershipTerm)
     {
         ArgumentNullException.ThrowIfNull(leadershipTerm);
-        Entry entry = new(this, _entered.Value);
-        _entered.Value = leadershipTerm;
+        Entry entry = new(_commands, _commands.Context.Leadership);
+        _commands.Context = _commands.Context with { Leadership = leadershipTerm };
         return entry;
     }
 
-    private sealed class Entry(LeadershipScope scope, LeadershipTerm? before) : IDisposable
+    private sealed class Entry(CommandScope commands, LeadershipTerm? before) : IDisposable
     {
-        public void Dispose() => scope._entered.Value = before;
+        public void Dispose() => commands.Context = commands.Context with { Leadership = before };
     }
 }

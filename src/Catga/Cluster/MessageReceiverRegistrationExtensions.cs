@@ -1,3 +1,4 @@
+using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,17 +10,27 @@ namespace Catga.Cluster;
 public static class MessageReceiverRegistrationExtensions
 {
     /// <summary>
-    /// Registers <see cref="IMessageReceiver"/>. In a cluster, the leader handles the commands that need it.
+    /// Registers <see cref="IMessageReceiver"/> and <see cref="ICommandReceiver"/>. In a cluster, the leader handles
+    /// the commands that need it.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <returns>The same services.</returns>
     public static IServiceCollection AddMessageReceiver(this IServiceCollection services)
     {
-        services.AddMessaging();
-        services.TryAddSingleton<CommandScope>();
+        services.AddCommandExecutor();
         services.TryAddSingleton<IdentifiedReader>();
-        services.TryAddSingleton<LocalCommandReceiver>();
+        services.TryAddSingleton<ICommandReceiver, LocalCommandReceiver>();
         services.TryAddSingleton<IMessageReceiver, MessageReceiver>();
         return services;
+    }
+
+    /// <summary>Registers what every origin of commands needs.</summary>
+    internal static void AddCommandExecutor(this IServiceCollection services)
+    {
+        services.AddMessaging();
+        services.TryAddSingleton<CommandScope>();
+        services.TryAddSingleton<CommandCaller>();
+        services.TryAddSingleton<CommandTargets>();
+        services.TryAddSingleton<CommandExecutor>();
     }
 }

@@ -1,3 +1,5 @@
+using Catga.Cluster;
+using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -20,7 +22,9 @@ public static class OutboxRegistrationExtensions
     public static IServiceCollection AddOutbox(this IServiceCollection services)
     {
         services.AddMessaging();
-        services.TryAddScoped<OutboxBuffer>();
+        services.TryAddSingleton<CommandScope>();
+        services.TryAddScoped(static provider => new OutboxBuffer(
+            provider.GetRequiredService<MessageWriter>(), provider.GetRequiredService<CommandScope>()));
         services.TryAddScoped<IOutbox>(static provider => provider.GetRequiredService<OutboxBuffer>());
 
         // With a factory, an application that publishes nothing needs no message bus.

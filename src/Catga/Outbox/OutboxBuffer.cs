@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.Messaging;
 
 namespace Catga.Outbox;
@@ -12,20 +13,24 @@ namespace Catga.Outbox;
 /// </remarks>
 public sealed class OutboxBuffer : IOutbox
 {
-    // AsyncLocal gives every running handler its own session, even if handlers run in parallel or one sends a request
-    // to another. No handler can store or discard the messages of another.
-    private readonly AsyncLocal<OutboxSession?> _session = new();
     private readonly MessageWriter _writer;
+    private readonly CommandScope _commands;
 
     /// <summary>Creates the outbox of a scope.</summary>
     /// <param name="writer">Creates the envelopes of the messages.</param>
-    public OutboxBuffer(MessageWriter writer) => _writer = writer;
+    public OutboxBuffer(MessageWriter writer) => (_writer, _commands) = (writer, new());
+
+    internal OutboxBuffer(MessageWriter writer, CommandScope commands) => (_writer, _commands) = (writer, commands);
+
+    // Every running handler has its own session, even if handlers run in parallel or one sends a request to another. No
+    // handler can store or discard the messages of another.
+    private OutboxSession? Session => ((OutboxSession?)_commands.Context.OutboxSession)?.Find(this);
 
     /// <inheritdoc/>
     public Guid Enqueue(INotification notification, string? key = null, TimeSpan delay = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        OutboxSession session = _session.Value ?? throw new InvalidOperationException(
+        OutboxSession session = Session ?? throw new InvalidOperationException(
             "No outbox stores this message. Put [UsesOutbox] on the handler or on its assembly, "
             + "and call Enqueue only while the handler runs.");
         MessageEnvelope envelope = _writer.Write(notification, key);
@@ -37,8 +42,13 @@ public sealed class OutboxBuffer : IOutbox
     /// Takes the messages that the running handler has enqueued so far. The caller must store them, or they are lost.
     /// </summary>
     /// <returns>The messages, in order; an empty list when no handler is running.</returns>
-    public IReadOnlyList<EnqueuedMessage> TakeMessages() => _session.Value?.TakeMessages() ?? [];
+    public IReadOnlyList<EnqueuedMessage> TakeMessages() => Session?.TakeMessages() ?? [];
 
     /// <summary>Starts a session for the current asynchronous flow and the flows that it starts.</summary>
-    internal OutboxSession StartSession() => _session.Value = new OutboxSession();
+    internal OutboxSession StartSession()
+    {
+        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession);
+        _commands.Context = _commands.Context with { OutboxSession = session };
+        return session;
+    }
 }

@@ -1,11 +1,15 @@
 namespace Catga.Outbox;
 
 /// <summary>The messages that one run of a handler has enqueued.</summary>
-internal sealed class OutboxSession
+/// <param name="outbox">The outbox of the handler's scope.</param>
+/// <param name="outer">The session of the handler that has sent the request; null if there is none.</param>
+internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer)
 {
     private readonly Lock _lock = new();
     private List<EnqueuedMessage> _messages = [];
     private bool _isClosed;
+
+    internal OutboxSession? Find(OutboxBuffer owner) => owner == outbox ? this : outer?.Find(owner);
 
     internal void Add(EnqueuedMessage message)
     {

@@ -39,7 +39,7 @@ public sealed class ForwardingTests
 
         Assert.Equal("catga.handler_failed", result.Error?.Code);
         Assert.DoesNotContain("secret", result.Error!.Message);
-        Assert.Contains(nodes.Leader.Log.Lines, line => line.Contains("which another node forwarded, failed"));
+        Assert.Contains(nodes.Leader.Log.Lines, line => line.Contains("which was forwarded or handed in, failed"));
     }
 
     [Fact]

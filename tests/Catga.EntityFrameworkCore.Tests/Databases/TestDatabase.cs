@@ -83,16 +83,14 @@ internal sealed class TestDatabase : IAsyncDisposable
     public async Task<(CatgaResult<T> Answer, RunningCommand Command)> ReceiveAsync<T>(
         IRequest<T> request, CommandRecording recording)
     {
-        RunningCommand command = new()
-        {
-            Context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromMinutes(1) },
-            MessageType = request.GetType(),
-            Recording = recording,
-            Scope = Get<CommandScope>(),
-        };
-        CatgaResult<T> answer = await command.RunAsync(
-            (sent, _) => new ValueTask<CatgaResult<T>>(SendAsync(sent)), request, TestContext.Current.CancellationToken);
-        return (answer, command);
+        CommandContext context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromMinutes(1) };
+        RunningCommand command = new(context, request.GetType(), leadership: null, recording);
+        CommandOutcome<T> outcome = await Get<CommandExecutor>().RunAsync(
+            command,
+            (sent, _) => new ValueTask<CatgaResult<T>>(SendAsync(sent)),
+            request,
+            TestContext.Current.CancellationToken);
+        return (outcome.Result, command);
     }
 
     /// <summary>Reads the database through a context of its own.</summary>

@@ -15,7 +15,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// order in which they are done: the proof of the answer, a space, and a <see cref="ForwardedAnswer"/> as JSON.
 /// </remarks>
 internal sealed class CommandEndpoint(
-    CommandRunner runner,
+    ForwardedCommandRunner runner,
     PeerProof proof,
     FailedCallers failedCallers,
     IOptions<RaftClusterConfiguration> cluster,

@@ -1,3 +1,4 @@
+using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding.Sending;
 
 namespace Catga.Cluster.Forwarding.Receiving;
@@ -6,9 +7,9 @@ namespace Catga.Cluster.Forwarding.Receiving;
 internal sealed class CommandReceiver(
     IClusterCoordinator coordinator,
     CommandSerializer serializer,
-    ForwardTargets targets,
+    CommandTargets targets,
     CommandSender leader,
-    CommandRunner runner)
+    ForwardedCommandRunner runner)
     : ICommandReceiver
 {
     public async ValueTask<CatgaResult<TResponse>> ReceiveAsync<TResponse>(
@@ -19,9 +20,9 @@ internal sealed class CommandReceiver(
         if (serializer.Write(command, typeof(TResponse), context, out ForwardedCommand? written) is { } refusal)
             return refusal;
 
-        ForwardedAnswer answer = targets.TryFind(written!.Message, out ForwardTarget? target) && !target.NeedsLeader
+        ForwardedAnswer answer = targets.Find(written!.Message) is { NeedsLeader: false }
             ? await runner.RunOwnAsync(
-                targets.DemandRecord(written, coordinator.Status) with { IsForThisNode = true }, cancellationToken)
+                runner.DemandRecord(written, coordinator.Status) with { IsForThisNode = true }, cancellationToken)
                 .ConfigureAwait(false)
             : await leader.SendAsync(written, leader: null, cancellationToken).ConfigureAwait(false);
         return serializer.Read<TResponse>(written, answer);

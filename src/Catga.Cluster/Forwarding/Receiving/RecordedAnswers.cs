@@ -66,6 +66,7 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
     {
         lock (_lock)
         {
+            record.EndedAt = clock.GetTimestamp();
             record.Bytes = answer.Value?.Length ?? 0;
             _bytes += record.Bytes;
             MakeRoom();
@@ -92,7 +93,7 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
     private void ForgetOld(long now)
     {
         while (_byAge.First is { Value.Answer.IsCompleted: true } oldest
-            && clock.GetElapsedTime(oldest.Value.BegunAt, now) > options.ReplyWindow)
+            && clock.GetElapsedTime(oldest.Value.EndedAt, now) > options.ReplyWindow)
         {
             Forget(oldest);
         }
@@ -130,6 +131,9 @@ internal sealed class RecordedAnswer(InboxKey key, long begunAt)
     public InboxKey Key => key;
 
     public long BegunAt => begunAt;
+
+    /// <summary>When the answer was given. A command can run for longer than answers are remembered.</summary>
+    public long EndedAt { get; set; }
 
     /// <summary>The size of the answer.</summary>
     public int Bytes { get; set; }

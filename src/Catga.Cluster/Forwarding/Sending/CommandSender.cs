@@ -11,8 +11,7 @@ internal sealed class CommandSender(
     LeaderQueue queue,
     LeaderChanges leaderChanges,
     CommandPosts posts,
-    CommandRunner runner,
-    ForwardTargets targets,
+    ForwardedCommandRunner runner,
     HandlingNodes nodes,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
@@ -32,7 +31,10 @@ internal sealed class CommandSender(
         ForwardedCommand command, string? leader, CancellationToken cancellationToken)
     {
         ClusterStatus status = coordinator.Status;
-        Attempts attempts = new(targets.DemandRecord(command, status), leader, status, clock);
+        Attempts attempts = new(runner.DemandRecord(command, status), leader, status, clock);
+
+        // A bus can allow more time than all retries take. Its command is waited for as long as it runs.
+        bool hasOwnTime = command.Timeout > _options.Timeout;
 
         // Most commands need one attempt, and do not pay for the retries.
         ForwardedAnswer answer;
@@ -45,12 +47,12 @@ internal sealed class CommandSender(
             answer = await RetryAsync(attempts, answer, cancellationToken).ConfigureAwait(false);
         }
         while (answer.MayRetry
-            && attempts.NewLeader.IsCancellationRequested
+            && (attempts.NewLeader.IsCancellationRequested || (hasOwnTime && attempts.IsUnanswered))
             && !cancellationToken.IsCancellationRequested);
 
         cancellationToken.ThrowIfCancellationRequested();
         return answer.Outcome == ForwardedOutcome.NotExecuted && attempts.Command.BegunTerm is not null
-            ? ForwardedAnswer.Unknown(command, "No answer came within Cluster:Forwarding:Timeout.")
+            ? ForwardedAnswer.Unknown(command, $"No answer came within {command.Limit}.")
             : answer;
     }
 
@@ -158,6 +160,9 @@ internal sealed class CommandSender(
 
         public bool IsRetry { get; private set; }
 
+        /// <summary>Whether the last attempt may have reached the leader, and has got no answer.</summary>
+        public bool IsUnanswered { get; private set; }
+
         /// <summary>Whether this node runs the command if it leads.</summary>
         public bool CanRunHere { get; } = leader is null;
 
@@ -193,6 +198,7 @@ internal sealed class CommandSender(
         /// <returns>The answer as the sender sees it.</returns>
         public ForwardedAnswer Learn(ForwardedAnswer answer)
         {
+            IsUnanswered = answer is { Outcome: ForwardedOutcome.Unknown, MayRetry: true };
             if (answer.Outcome == ForwardedOutcome.Unknown)
             {
                 Command = Command with { BegunTerm = Command.BegunTerm ?? _leaderTerm };

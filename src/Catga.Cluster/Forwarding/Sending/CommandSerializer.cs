@@ -3,7 +3,6 @@ using System.Security.Claims;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Catga.Cluster.Forwarding.Receiving;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Http.Features.Authentication;
 

@@ -10,7 +10,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 internal sealed class NodeSender(
     IClusterCoordinator coordinator,
     CommandPosts posts,
-    CommandRunner runner,
+    ForwardedCommandRunner runner,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock)
 {

@@ -1,34 +1,37 @@
 namespace Catga.Cluster.Commands;
 
 /// <summary>A command that this process handles. Everything that its handler calls belongs to it.</summary>
-internal sealed class RunningCommand
+/// <param name="context">The id, the deadline and the caller.</param>
+/// <param name="messageType">
+/// The type of the message, whose transaction records the answer; null for work of the leader that is no command.
+/// </param>
+/// <param name="leadership">The leadership under which the command runs; null when every node can handle it.</param>
+/// <param name="recording">What the transaction has to record; null when nobody will ask for the answer again.</param>
+internal sealed class RunningCommand(
+    CommandContext context, Type? messageType, LeadershipTerm? leadership, CommandRecording? recording = null)
 {
     private int _progress;
     private volatile bool _hasEnded;
 
-    /// <summary>The id, the deadline and the caller.</summary>
-    public required CommandContext Context { get; init; }
+    /// <summary>The error of a transaction that has changed nothing, because this node has stopped leading.</summary>
+    public static CatgaError LeaderChanged { get; } = ClusterErrors.NoLeader("Leadership has just changed.");
 
-    /// <summary>The type of the message. Only a transaction of this type records the answer.</summary>
-    public required Type MessageType { get; init; }
+    public CommandContext Context => context;
 
-    /// <summary>The leadership under which the command was admitted; null when every node can handle it.</summary>
-    public LeadershipTerm? Leadership { get; init; }
+    public Type? MessageType => messageType;
 
-    /// <summary>What the transaction has to record; null when nobody will ask for the answer again.</summary>
-    public CommandRecording? Recording { get; init; }
+    public LeadershipTerm? Leadership => leadership;
 
-    /// <summary>Gets this command as the current one while it runs; null for work that is no command.</summary>
-    public CommandScope? Scope { get; init; }
+    public CommandRecording? Recording => recording;
 
-    /// <summary>Disposed when the handler has ended. Handing leadership over waits for that.</summary>
-    public IDisposable? Stay { get; init; }
+    /// <summary>Whether the transaction has found that the next leader must run the command.</summary>
+    public bool IsWithdrawn { get; private set; }
 
     /// <summary>Cancelled when the sender no longer waits.</summary>
-    public CancellationToken SenderLeft { get; private set; }
+    public CancellationToken SenderLeft { get; set; }
 
     /// <summary>Cancelled when the sender no longer waits, or when this node stops leading.</summary>
-    public CancellationToken Cancelled { get; private set; }
+    public CancellationToken Cancelled { get; set; }
 
     /// <summary>
     /// Whether the sender has its answer. What the handler has left running no longer belongs to the command.
@@ -53,57 +56,15 @@ internal sealed class RunningCommand
         }
     }
 
-    /// <summary>Runs the handler, and cancels it if this node stops leading.</summary>
-    /// <param name="handler">Calls the handler.</param>
-    /// <param name="state">The first argument of <paramref name="handler"/>.</param>
-    /// <param name="cancellationToken">Cancelled when the sender no longer waits.</param>
-    /// <returns>
-    /// The result of the handler. If the node has lost its leadership, this is <see cref="ClusterErrors.NothingDone"/>
-    /// when another attempt is safe, and <see cref="ClusterErrorCodes.OutcomeUnknown"/> when that is not certain.
-    /// </returns>
-    public async ValueTask<CatgaResult<T>> RunAsync<TState, T>(
-        Func<TState, CancellationToken, ValueTask<CatgaResult<T>>> handler,
-        TState state,
-        CancellationToken cancellationToken)
+    /// <summary>Leaves the command to the next leader.</summary>
+    /// <returns>The error that the transaction returns.</returns>
+    public CatgaError Withdraw()
     {
-        using IDisposable? stay = Stay;
-        CancellationToken lost = Leadership?.Lost ?? CancellationToken.None;
-        using CancellationTokenSource? either = cancellationToken.CanBeCanceled && lost.CanBeCanceled
-            ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lost)
-            : null;
-        (SenderLeft, Cancelled) =
-            (cancellationToken, either?.Token ?? (lost.CanBeCanceled ? lost : cancellationToken));
-
-        // The value flows into the calls below, and is gone when this method returns.
-        if (Scope is not null)
-            Scope.Running = this;
-        try
-        {
-            CatgaResult<T> result = await handler(state, Cancelled).ConfigureAwait(false);
-
-            // Not even a success is certain: the next leader may not have what the handler has read or written. Only a
-            // transaction knows better.
-            return HasCertainAnswer
-                || ReferenceEquals(result.Error, ClusterErrors.NothingDone)
-                || Leadership is null
-                || await Leadership.IsHeldAsync().ConfigureAwait(false)
-                    ? result
-                    : LeadershipLost();
-        }
-        catch (OperationCanceledException)
-            when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-        {
-            return LeadershipLost();
-        }
-        finally
-        {
-            _hasEnded = true;
-        }
+        IsWithdrawn = true;
+        return LeaderChanged;
     }
 
-    private CatgaError LeadershipLost() => Progress == CommandProgress.InTransaction
-        ? ClusterErrors.NothingDone
-        : ClusterErrors.OutcomeUnknown(Context.CommandId, "This node lost leadership while the handler ran.");
+    public void End() => _hasEnded = true;
 }
 
 /// <summary>How far a command is. This decides what its sender learns if the node stops leading.</summary>

@@ -20,7 +20,7 @@ public sealed class ClusterGate
 
     private readonly IClusterCoordinator _coordinator;
     private readonly IClusterForwarder _forwarder;
-    private readonly LeadershipScope _leadership;
+    private readonly CommandExecutor _executor;
     private readonly CommandScope _commands;
     private readonly CommandCaller _caller;
     private readonly LeaderQueue _queue;
@@ -32,7 +32,7 @@ public sealed class ClusterGate
     internal ClusterGate(
         IClusterCoordinator coordinator,
         IClusterForwarder forwarder,
-        LeadershipScope leadership,
+        CommandExecutor executor,
         CommandScope commands,
         CommandCaller caller,
         LeaderQueue queue,
@@ -43,7 +43,7 @@ public sealed class ClusterGate
     {
         _coordinator = coordinator;
         _forwarder = forwarder;
-        _leadership = leadership;
+        _executor = executor;
         _commands = commands;
         _caller = caller;
         _queue = queue;
@@ -87,14 +87,16 @@ public sealed class ClusterGate
         for (TimeSpan left = _timeout; left > TimeSpan.Zero; left = _timeout - _clock.GetElapsedTime(start))
         {
             ClusterStatus status = _coordinator.Status;
-            if (TryAdmit(status, context, typeof(TRequest)) is { } admitted)
+            if (FindLeadership(status) is { } leadership)
             {
-                CatgaResult<TResponse> result = await admitted.RunAsync(
+                _nodes.Note(status.NodeId);
+                CommandOutcome<TResponse> outcome = await _executor.RunAsync(
+                    new(context, typeof(TRequest), leadership),
                     static (state, token) => state.next.InvokeAsync(state.request, token),
                     (next, request),
                     cancellationToken).ConfigureAwait(false);
-                if (!ReferenceEquals(result.Error, ClusterErrors.NothingDone))
-                    return result;
+                if (outcome.End != CommandEnd.NothingDone)
+                    return outcome.Result;
                 if (_coordinator.Status.IsSelf)
                     await Task.Delay(PauseAfterChange, _clock, cancellationToken).ConfigureAwait(false);
             }
@@ -131,28 +133,12 @@ public sealed class ClusterGate
         && (running.Cancelled == cancellationToken
             || (running.Progress == CommandProgress.Admitted && running.MessageType == messageType));
 
-    /// <summary>Admits a command if this node leads. Handing leadership over then waits for its end.</summary>
-    private RunningCommand? TryAdmit(ClusterStatus status, CommandContext context, Type messageType)
-    {
-        // While leadership is handed over, no new command is admitted. But a command that a running handler sends
-        // belongs to that handler, which has to finish.
-        LeadershipTerm? outer = _leadership.LeadershipTerm;
-        LeadershipTerm? current = status.LeadershipTerm ?? (status.LeaderEndpoint is null ? outer : null);
-        if (current is null || current.Lost.IsCancellationRequested)
-            return null;
-        IDisposable? stay = ReferenceEquals(current, outer) ? current.DelayHandOver() : current.Work.TryEnter();
-        if (stay is null)
-            return null;
-        _nodes.Note(status.NodeId);
-        return new RunningCommand
-        {
-            Context = context,
-            MessageType = messageType,
-            Leadership = current,
-            Scope = _commands,
-            Stay = stay,
-        };
-    }
+    /// <summary>The leadership of this node. During a hand-over, only the commands of running work have one.</summary>
+    private LeadershipTerm? FindLeadership(ClusterStatus status) =>
+        (status.LeadershipTerm ?? (status.LeaderEndpoint is null ? _commands.Leadership : null))
+            is { Lost.IsCancellationRequested: false } leadership
+            ? leadership
+            : null;
 
     private async ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CommandContext context, CancellationToken cancellationToken)

@@ -1,38 +1,36 @@
+using System.Runtime.ExceptionServices;
 using Catga.Cluster.Commands;
-using Catga.Inbox;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Receiving;
 
-/// <summary>Handles commands of a bus in an application that has no cluster.</summary>
-/// <remarks>A transaction records the id of the command together with the changes of its handler.</remarks>
+/// <summary>Handles the commands that are handed in to an application without a cluster.</summary>
 internal sealed class LocalCommandReceiver(
-    IMessageRegistry registry, IServiceScopeFactory scopes, CommandScope commands, TimeProvider clock)
+    CommandTargets targets,
+    CommandExecutor executor,
+    MessageSerializer serializer,
+    ILogger<LocalCommandReceiver>? logger = null)
     : ICommandReceiver
 {
     public async ValueTask<CatgaResult<TResponse>> ReceiveAsync<TResponse>(
         IRequest<TResponse> command, CommandContext context, CancellationToken cancellationToken = default)
     {
-        Type type = command.GetType();
-        InboxKey key = new(registry.GetName(type), context.CommandId) { Caller = context.Caller };
-        RunningCommand running = new()
-        {
-            Context = context,
-            MessageType = type,
-            Recording = new(key, Since: 0, MayHaveRun: false, context.IsFirst),
-            Scope = commands,
-        };
-        AsyncServiceScope scope = scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
-        {
-            ISender sender = scope.ServiceProvider.GetRequiredService<ISender>();
-            return await TimeLimit.ApplyAsync(
-                context.Timeout,
-                clock,
-                limited => running.RunAsync(
-                    static (state, token) => state.sender.SendAsync(state.command, token), (sender, command), limited),
-                cancellationToken).ConfigureAwait(false);
-        }
+        ArgumentNullException.ThrowIfNull(command);
+        ArgumentNullException.ThrowIfNull(context);
+        CommandTarget target = targets.Find(command.GetType()) ?? throw new MissingHandlerException(command.GetType());
+        ReadOnlyMemory<byte> content = context.Envelope?.Payload ?? serializer.Serialize(command);
+        CommandOutcome<TResponse> outcome = await executor.ExecuteAsync(
+            new(target, context, content.Span) { RecordedSince = 0 },
+            (services, token) => services.GetRequiredService<ISender>().SendAsync(command, token),
+            cancellationToken).ConfigureAwait(false);
+
+        // A bus logs the exception itself, and its type can tell it that another attempt does not help.
+        if (outcome.Exception is { } failure && context.Envelope is not null)
+            ExceptionDispatchInfo.Throw(failure);
+        if (outcome.Exception is not null && logger is not null)
+            ClusterLog.HandlerFailed(logger, outcome.Exception, target.Name, context.CommandId);
+        return outcome.Result;
     }
 }

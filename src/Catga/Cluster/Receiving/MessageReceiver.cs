@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Reflection;
+using Catga.Cluster.Commands;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +11,7 @@ namespace Catga.Cluster.Receiving;
 /// <summary>Hands commands of a bus in with <see cref="ICommandReceiver"/>, and publishes its notifications.</summary>
 internal sealed class MessageReceiver : IMessageReceiver
 {
-    private readonly FrozenDictionary<string, IncomingCommand> _commands;
+    private readonly CommandTargets _commands;
     private readonly FrozenSet<string> _names;
     private readonly IdentifiedReader _reader;
     private readonly ICommandReceiver _receiver;
@@ -19,26 +20,21 @@ internal sealed class MessageReceiver : IMessageReceiver
 
     public MessageReceiver(
         IMessageRegistry registry,
-        IRequestRegistry requests,
+        CommandTargets commands,
         MediatorRoot mediator,
         IdentifiedReader reader,
-        LocalCommandReceiver local,
+        ICommandReceiver receiver,
         IServiceScopeFactory scopes,
-        TimeProvider clock,
-        ICommandReceiver? cluster = null)
+        TimeProvider clock)
     {
-        _commands = IncomingCommand.FindAll(requests);
-        _reader = reader;
-        _receiver = cluster ?? local;
-        _scopes = scopes;
-        _clock = clock;
+        (_commands, _reader, _receiver, _scopes, _clock) = (commands, reader, receiver, scopes, clock);
         Messages =
         [
             .. from name in registry.Names
             let type = registry.TryGetType(name, out Type? known) ? known : null
             let incoming = type?.GetCustomAttribute<FromBusAttribute>(inherit: false)
             where incoming is not null
-            where _commands.ContainsKey(name)
+            where commands.Find(name) is not null
                 || (type.IsAssignableTo(typeof(INotification))
                     && mediator.FindNotification(type).Subscriptions.Count > 0)
             select new IncomingMessage(name, type!) { Queue = incoming.Queue },
@@ -80,21 +76,39 @@ internal sealed class MessageReceiver : IMessageReceiver
         }
 
         object message = _reader.Read(envelope);
-        if (_commands.TryGetValue(envelope.Name, out IncomingCommand? command))
+        if (_commands.Find(envelope.Name) is { } command)
         {
-            CommandContext context = command.Describe(envelope, delivery);
-            return await command.HandInAsync(_receiver, message, context, cancellationToken).ConfigureAwait(false);
+            CatgaResult<object?> result = await command
+                .HandInAsync(_receiver, message, Describe(command, envelope, delivery), cancellationToken)
+                .ConfigureAwait(false);
+            return result.Error is { } error ? error : Unit.Value;
         }
 
-        return await TimeLimit.ApplyAsync<Unit>(
-            delivery.Timeout,
-            _clock,
-            async limited =>
-            {
-                await InProcessMessageBus.DeliverAsync(_scopes, envelope, (INotification)message, limited)
-                    .ConfigureAwait(false);
-                return Unit.Value;
-            },
-            cancellationToken).ConfigureAwait(false);
+        using TimeLimit limit = new(delivery.Timeout, _clock, cancellationToken);
+        try
+        {
+            await InProcessMessageBus.DeliverAsync(_scopes, envelope, (INotification)message, limit.Token)
+                .ConfigureAwait(false);
+            return Unit.Value;
+        }
+        catch (OperationCanceledException) when (limit.HasPassed)
+        {
+            return limit.Error;
+        }
     }
+
+    private static CommandContext Describe(CommandTarget command, MessageEnvelope envelope, MessageDelivery delivery) =>
+        new()
+        {
+            // A transaction records only successes, so that the next attempt runs. Without one, a node of a cluster
+            // also remembers the failure as the answer to this id.
+            CommandId = command.IsTransactional || delivery.FailedAttempts == 0
+                ? envelope.Id
+                : AttemptIds.Of(envelope.Id, delivery.FailedAttempts),
+            Timeout = delivery.Timeout,
+            Caller = delivery.Sender,
+            Origin = delivery.Origin,
+            IsFirst = delivery is { IsFirst: true, FailedAttempts: 0 },
+            Envelope = envelope,
+        };
 }

@@ -1,25 +1,23 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Catga.Cluster.Commands;
-using Catga.Inbox;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
-/// <summary>Runs the commands that other nodes send: each of them once, and under its deadline.</summary>
-internal sealed class CommandRunner(
-    IServiceScopeFactory scopes,
+/// <summary>Gives the commands of other nodes to the executor, each of them once, and writes the answers.</summary>
+internal sealed class ForwardedCommandRunner(
+    CommandExecutor executor,
     IHttpContextAccessor http,
     IHostEnvironment environment,
     IClusterCoordinator coordinator,
-    ForwardTargets targets,
-    CommandScope commands,
+    CommandTargets targets,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptions exceptions,
     TimeProvider clock,
-    ILogger<CommandRunner> logger)
+    ILogger<ForwardedCommandRunner> logger,
+    IRecordsAnswers? transactions = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly JsonSerializerOptions _json = messages.Value.Json;
@@ -56,6 +54,12 @@ internal sealed class CommandRunner(
             return Task.Run(() => RunAsync(command, cancellationToken), cancellationToken);
     }
 
+    /// <summary>Demands that the leader records the answer, if the handler of the command can do that.</summary>
+    public ForwardedCommand DemandRecord(ForwardedCommand command, ClusterStatus status) =>
+        RecordsAnswers(targets.Find(command.Message)) ? command with { RecordedSince = status.CommitIndex } : command;
+
+    private bool RecordsAnswers(CommandTarget? target) => target?.IsTransactional == true && transactions is not null;
+
     private async ValueTask<ForwardedAnswer> RunWithinLimitsAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
@@ -83,9 +87,9 @@ internal sealed class CommandRunner(
     private async ValueTask<ForwardedAnswer> FindOrRunAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        if (!targets.TryFind(command.Message, out ForwardTarget? target))
+        if (targets.Find(command.Message) is not { } target)
             return ForwardedAnswer.NotExecuted(ClusterErrors.UnknownMessage(command.Message));
-        if (command.Body.Length > _options.MaxRequestBytes && !target.CarriesMessage)
+        if (command.Body.Length > _options.MaxRequestBytes && !target.Type.IsAssignableTo(typeof(ICarriesMessage)))
         {
             return ForwardedAnswer.NotExecuted(ClusterErrors.TooLarge(
                 command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes"));
@@ -98,35 +102,35 @@ internal sealed class CommandRunner(
         object message;
         try
         {
-            message = target.Read(command, _json);
+            message = ForwardedContent.ReadRequest(command, _json.GetTypeInfo(target.Type));
         }
         catch (JsonException failure)
         {
             return ForwardedAnswer.NotExecuted(CatgaError.Invalid(
-                $"The body is not a valid {target.MessageType.Name}: at {failure.Path ?? "$"}, {failure.Message}"));
+                $"The body is not a valid {target.Type.Name}: at {failure.Path ?? "$"}, {failure.Message}"));
         }
         catch (NotSupportedException failure)
         {
             return ForwardedAnswer.NotExecuted(CatgaError.Invalid(
-                $"{target.MessageType.Name} cannot be read from JSON: {failure.Message}"));
+                $"{target.Type.Name} cannot be read from JSON: {failure.Message}"));
         }
 
         // The sender relies on the record when an answer is lost: the next leader would find it.
-        if (command.RecordedSince is not null && !target.RecordsAnswers)
-        {
+        if (command.RecordedSince is not null && !RecordsAnswers(target))
             return new ForwardedAnswer { Outcome = ForwardedOutcome.NotRecordable, MayRetry = true };
-        }
 
-        RecordedAnswers answers = command.IsForThisNode ? _answersOfThisNode : AnswersOf(status.Term);
-        InboxKey key = new(command.Message, command.CommandId)
+        ReceivedCommand received = new(target, command.ToContext(), command.Body.Span)
         {
-            Caller = command.Caller, Digest = SHA256.HashData(command.Body.Span),
+            Leadership = target.NeedsLeader ? status.LeadershipTerm : null,
+            RecordedSince = command.RecordedSince,
+            MayHaveRun = command.BegunTerm is not null,
         };
-        if (answers.TryBegin(command, key, out RecordedAnswer? record))
-            _ = CompleteAsync(target, message, command, record!, answers);
+        RecordedAnswers answers = command.IsForThisNode ? _answersOfThisNode : AnswersOf(status.Term);
+        if (answers.TryBegin(command, received.Key, out RecordedAnswer? record))
+            _ = CompleteAsync(received, message, command, record!, answers);
         else if (record is null)
             return ForwardedAnswer.Unknown(command, "An earlier attempt may have run; this node has no record of it.");
-        else if (!record.Key.Digest.Span.SequenceEqual(key.Digest.Span))
+        else if (!record.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
             return ForwardedAnswer.NotExecuted(ClusterErrors.IdReused(command.Message));
         return await record!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -149,103 +153,86 @@ internal sealed class CommandRunner(
 
     // Not cancelled with the request: the sender may have lost the connection, and ask again for the same answer.
     private async Task CompleteAsync(
-        ForwardTarget target, object message, ForwardedCommand command, RecordedAnswer record, RecordedAnswers answers)
+        ReceivedCommand received,
+        object message,
+        ForwardedCommand command,
+        RecordedAnswer record,
+        RecordedAnswers answers)
     {
-        CommandContext context = new()
+        CommandOutcome<byte[]> outcome = received is { Target.NeedsLeader: true, Leadership: null }
+            ? new(CommandEnd.NothingDone, RunningCommand.LeaderChanged)
+            : await executor.ExecuteAsync(
+                received,
+                (services, token) => SendAsync(received.Target, message, command, services, token),
+                CancellationToken.None).ConfigureAwait(false);
+        if (outcome.End == CommandEnd.NothingDone)
         {
-            CommandId = command.CommandId,
-            Timeout = command.IsForThisNode || command.Timeout < _options.ReplyWindow
-                ? command.Timeout
-                : _options.ReplyWindow,
-            Caller = command.Caller,
-            Origin = command.Origin,
-        };
-        CommandRecording? recording = command.RecordedSince is { } since
-            ? new(record.Key, since, MayHaveRun: command.BegunTerm is not null)
-            : null;
-
-        // Who leads is decided here, and handing leadership over waits for the command. The behaviors of the handler
-        // pass on what was admitted.
-        LeadershipTerm? leadership = target.NeedsLeader ? coordinator.Status.LeadershipTerm : null;
-        RunningCommand running = new()
-        {
-            Context = context,
-            MessageType = target.MessageType,
-            Leadership = leadership,
-            Recording = recording,
-            Scope = commands,
-            Stay = leadership?.Work.TryEnter(),
-        };
-        ForwardedAnswer? answer = target.NeedsLeader && running.Stay is null
-            ? null
-            : await HandleAsync(running, target, message, command).ConfigureAwait(false);
-        if (answer is null || ReferenceEquals(answer.Error, ClusterErrors.NothingDone))
             answers.Withdraw(record, Redirect(command, coordinator.Status)); // Another attempt may run it.
-        else if (recording is null)
+            return;
+        }
+
+        ForwardedAnswer answer = Describe(command, outcome) with { Node = coordinator.NodeId };
+        if (received.RecordedSince is null)
             answers.Complete(record, answer);
-        else if (!recording.MayHaveRun || running.HasCertainAnswer)
+        else if (!received.MayHaveRun || outcome.IsCertain)
             answers.Withdraw(record, answer); // If the command has changed anything, the transaction has recorded it.
         else
             answers.Withdraw(record, ForwardedAnswer.Unknown(
                 command, "An earlier attempt may have run, and the answer to this one could not be recorded."));
     }
 
-    /// <summary>Runs the handler in a scope of its own, in which the HTTP context has the sender's user.</summary>
-    private async Task<ForwardedAnswer> HandleAsync(
-        RunningCommand running, ForwardTarget target, object message, ForwardedCommand command)
+    /// <summary>Sends the command with an HTTP context that has the sender's user.</summary>
+    private async ValueTask<CatgaResult<byte[]>> SendAsync(
+        CommandTarget target,
+        object message,
+        ForwardedCommand command,
+        IServiceProvider services,
+        CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = new(running.Context.Timeout, clock);
-        AsyncServiceScope scope = scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        http.HttpContext = new DefaultHttpContext
         {
-            http.HttpContext = new DefaultHttpContext
-            {
-                RequestServices = scope.ServiceProvider,
-                RequestAborted = deadline.Token,
-                User = command.User?.ToPrincipal() ?? new(),
-            };
-            try
-            {
-                ISender sender = scope.ServiceProvider.GetRequiredService<ISender>();
-                CatgaResult<ForwardedAnswer> result = await running.RunAsync(
-                    static (state, token) =>
-                        state.target.RunAsync(state.command, state.message, state.sender, state.json, token),
-                    (target, command, message, sender, json: _json),
-                    deadline.Token).ConfigureAwait(false);
-                ForwardedAnswer answer = result.TryGetValue(out ForwardedAnswer? given, out CatgaError? lost)
-                    ? given
-                    : new() { Outcome = ForwardedOutcome.Unknown, Error = lost };
-                return answer with { Node = coordinator.NodeId };
-            }
-            catch (OperationCanceledException) when (deadline.IsCancellationRequested)
-            {
-                return ForwardedAnswer.Unknown(
-                    command,
-                    "The handler takes longer than Cluster:Forwarding:Timeout of the sender allows.");
-            }
-            catch (Exception failure)
-            {
-                return Failed(command, failure);
-            }
-            finally
-            {
-                http.HttpContext = null;
-            }
+            RequestServices = services,
+            RequestAborted = cancellationToken,
+            User = command.User?.ToPrincipal() ?? new(),
+        };
+        try
+        {
+            CatgaResult<object?> result = await target
+                .SendAsync(services.GetRequiredService<ISender>(), message, cancellationToken).ConfigureAwait(false);
+
+            // A response can still need the services of its scope while it is written.
+            return result.IsSuccess
+                ? ForwardedContent.WriteResponse(command.CommandId, result.Value, target.ResponseType, _json)
+                : result.Error;
+        }
+        finally
+        {
+            http.HttpContext = null;
         }
     }
 
-    private ForwardedAnswer Failed(ForwardedCommand command, Exception failure)
+    private ForwardedAnswer Describe(ForwardedCommand command, CommandOutcome<byte[]> outcome) => outcome switch
+    {
+        { Exception: { } failure } => Failed(command, failure, outcome.Result.Error!),
+        { End: CommandEnd.TimedOut } => ForwardedAnswer.Unknown(command, $"The handler exceeded {command.Limit}."),
+        { End: CommandEnd.Unknown } => new() { Outcome = ForwardedOutcome.Unknown, Error = outcome.Result.Error },
+        { Result.Error: { } error } => new() { Outcome = ForwardedOutcome.Failed, Error = error },
+        _ => new() { Outcome = ForwardedOutcome.Succeeded, Value = outcome.Result.Value },
+    };
+
+    private ForwardedAnswer Failed(ForwardedCommand command, Exception failure, CatgaError error)
     {
         bool isRegistered = exceptions.TryWrite(failure, out string? name, out ReadOnlyMemory<byte> data);
         if (!isRegistered)
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
+
+        // The answer to a command without an origin can reach a client, which must not learn what has gone wrong.
         return new ForwardedAnswer
         {
             Outcome = ForwardedOutcome.Failed,
-            Node = coordinator.NodeId,
             Exception = name,
             Value = isRegistered ? data : (ReadOnlyMemory<byte>?)null,
-            Error = new CatgaError(CatgaErrorCodes.HandlerFailed, environment.IsDevelopment()
+            Error = command.Origin is not null ? error : new(error.Code, environment.IsDevelopment()
                 ? failure.ToString()
                 : "The handler failed. The reason is in the log of the leader."),
         };

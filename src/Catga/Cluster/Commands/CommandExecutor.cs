@@ -1,0 +1,106 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Commands;
+
+/// <summary>Runs commands in this process, whatever their origin, and decides what has become of them.</summary>
+internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactory scopes, TimeProvider clock)
+{
+    /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
+    /// <param name="received">The command.</param>
+    /// <param name="send">Sends the command with the services of the scope.</param>
+    /// <param name="cancellationToken">Cancelled when the origin stops. Only then does the method throw.</param>
+    internal async ValueTask<CommandOutcome<T>> ExecuteAsync<T>(
+        ReceivedCommand received,
+        Func<IServiceProvider, CancellationToken, ValueTask<CatgaResult<T>>> send,
+        CancellationToken cancellationToken)
+    {
+        CommandRecording? recording = received.RecordedSince is { } since
+            ? new(received.Key, since, received.MayHaveRun, received.Context.IsFirst)
+            : null;
+        RunningCommand command = new(received.Context, received.Target.Type, received.Leadership, recording);
+
+        // The command does not belong to the transaction of the code that has handed it in.
+        commands.Context = HandlerContext.Empty;
+        using TimeLimit limit = new(received.Context.Timeout, clock, cancellationToken);
+        try
+        {
+            AsyncServiceScope scope = scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+                return await RunAsync(command, send, scope.ServiceProvider, limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (limit.HasPassed)
+        {
+            return new(CommandEnd.TimedOut, limit.Error, command.HasCertainAnswer);
+        }
+        catch (Exception failure)
+            when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            CatgaError error = new(CatgaErrorCodes.HandlerFailed, $"{failure.GetType().Name}: {failure.Message}");
+            return new(CommandEnd.Threw, error, command.HasCertainAnswer, failure);
+        }
+    }
+
+    /// <summary>
+    /// Runs a command whose sender has a scope already, and gets the exceptions of the handler. The handler is
+    /// cancelled if this node stops leading, and handing leadership over waits for it.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="handler">Calls the handler.</param>
+    /// <param name="state">The first argument of <paramref name="handler"/>.</param>
+    /// <param name="cancellationToken">Cancelled when the sender no longer waits.</param>
+    internal async ValueTask<CommandOutcome<T>> RunAsync<TState, T>(
+        RunningCommand command,
+        Func<TState, CancellationToken, ValueTask<CatgaResult<T>>> handler,
+        TState state,
+        CancellationToken cancellationToken)
+    {
+        LeadershipTerm? leadership = command.Leadership;
+        using IDisposable? stay = leadership is null ? null : Admit(leadership);
+        if (leadership is not null && stay is null)
+            return new(CommandEnd.NothingDone, RunningCommand.LeaderChanged);
+
+        CancellationToken lost = leadership?.Lost ?? CancellationToken.None;
+        using CancellationTokenSource? either = cancellationToken.CanBeCanceled && lost.CanBeCanceled
+            ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lost)
+            : null;
+        command.SenderLeft = cancellationToken;
+        command.Cancelled = either?.Token ?? (lost.CanBeCanceled ? lost : cancellationToken);
+
+        // The value flows into the calls below, and is gone when this method returns.
+        if (command.MessageType is not null)
+            commands.Running = command;
+        try
+        {
+            CatgaResult<T> result = await handler(state, command.Cancelled).ConfigureAwait(false);
+
+            // Not even a success is certain: the next leader may not have what the handler has read or written. Only a
+            // transaction knows better.
+            bool isValid = command.HasCertainAnswer
+                || (!command.IsWithdrawn
+                    && (leadership is null || await leadership.IsHeldAsync().ConfigureAwait(false)));
+            CommandEnd end =
+                result.Error?.Code == ClusterErrorCodes.OutcomeUnknown ? CommandEnd.Unknown : CommandEnd.Answered;
+            return isValid ? new(end, result, command.HasCertainAnswer) : LeadershipLost<T>(command);
+        }
+        catch (OperationCanceledException)
+            when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            return LeadershipLost<T>(command);
+        }
+        finally
+        {
+            command.End();
+        }
+    }
+
+    // While leadership is handed over, no new command is admitted. But a command that a running handler sends belongs
+    // to that handler, which has to finish.
+    private IDisposable? Admit(LeadershipTerm leadership) =>
+        ReferenceEquals(leadership, commands.Leadership) ? leadership.DelayHandOver() : leadership.Work.TryEnter();
+
+    private static CommandOutcome<T> LeadershipLost<T>(RunningCommand command) =>
+        command.Progress == CommandProgress.InTransaction
+            ? new(CommandEnd.NothingDone, RunningCommand.LeaderChanged)
+            : new(CommandEnd.Unknown, ClusterErrors.OutcomeUnknown(
+                command.Context.CommandId, "This node lost leadership while the handler ran."));
+}

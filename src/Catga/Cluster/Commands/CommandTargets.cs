@@ -1,0 +1,79 @@
+using System.Collections.Frozen;
+using Catga.Messaging;
+
+namespace Catga.Cluster.Commands;
+
+/// <summary>The requests that have a handler in this process. No other node, bus or job can send others.</summary>
+internal sealed class CommandTargets
+{
+    private readonly FrozenDictionary<string, CommandTarget> _byName;
+    private readonly FrozenDictionary<Type, CommandTarget> _byType;
+
+    public CommandTargets(IRequestRegistry requests)
+    {
+        Collector collector = new();
+        requests.Accept(collector);
+        _byName = collector.Targets.ToFrozenDictionary(StringComparer.Ordinal);
+        _byType = collector.Targets.Values.ToFrozenDictionary(target => target.Type);
+    }
+
+    internal IEnumerable<CommandTarget> All => _byName.Values;
+
+    internal CommandTarget? Find(string name) => _byName.GetValueOrDefault(name);
+
+    internal CommandTarget? Find(Type type) => _byType.GetValueOrDefault(type);
+
+    private sealed class Collector : IRequestVisitor
+    {
+        internal Dictionary<string, CommandTarget> Targets { get; } = new(StringComparer.Ordinal);
+
+        public void Visit<TRequest, TResponse>(string name, IReadOnlyList<Type> behaviors)
+            where TRequest : IRequest<TResponse> =>
+            Visit<TRequest, TResponse>(name, typeof(IRequestHandler<TRequest, TResponse>), behaviors);
+
+        public void Visit<TRequest, TResponse>(string name, Type handler, IReadOnlyList<Type> behaviors)
+            where TRequest : IRequest<TResponse> =>
+            Targets[name] = new Target<TRequest, TResponse>(name, handler)
+            {
+                NeedsLeader = behaviors.Contains(typeof(ForwardToLeaderBehavior<TRequest, TResponse>))
+                    || behaviors.Contains(typeof(LeaderOnlyBehavior<TRequest, TResponse>)),
+                IsTransactional = behaviors.Contains(typeof(TransactionalBehavior<TRequest, TResponse>)),
+            };
+    }
+
+    private sealed record Target<TRequest, TResponse>(string Name, Type HandlerType)
+        : CommandTarget(Name, typeof(TRequest), typeof(TResponse), HandlerType)
+        where TRequest : IRequest<TResponse>
+    {
+        internal override async ValueTask<CatgaResult<object?>> SendAsync(
+            ISender sender, object command, CancellationToken cancellationToken) =>
+            Box(await sender.SendAsync<TRequest, TResponse>((TRequest)command, cancellationToken)
+                .ConfigureAwait(false));
+
+        internal override async ValueTask<CatgaResult<object?>> HandInAsync(
+            ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken) =>
+            Box(await receiver.ReceiveAsync((IRequest<TResponse>)command, context, cancellationToken)
+                .ConfigureAwait(false));
+
+        private static CatgaResult<object?> Box(CatgaResult<TResponse> result) => result.IsSuccess
+            ? CatgaResult<object?>.Success(result.Value)
+            : CatgaResult<object?>.Failure(result.Error);
+    }
+}
+
+/// <summary>A request that has a handler in this process, with the name that identifies it outside.</summary>
+internal abstract record CommandTarget(string Name, Type Type, Type ResponseType, Type HandlerType)
+{
+    /// <summary>Whether only the leader may run the handler.</summary>
+    internal bool NeedsLeader { get; init; }
+
+    internal bool IsTransactional { get; init; }
+
+    /// <summary>Sends the command through its behaviors to its handler.</summary>
+    internal abstract ValueTask<CatgaResult<object?>> SendAsync(
+        ISender sender, object command, CancellationToken cancellationToken);
+
+    /// <summary>Gives the command to a receiver, which decides where it runs.</summary>
+    internal abstract ValueTask<CatgaResult<object?>> HandInAsync(
+        ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken);
+}

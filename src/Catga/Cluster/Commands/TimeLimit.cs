@@ -1,0 +1,37 @@
+namespace Catga.Cluster.Commands;
+
+/// <summary>Cancels handlers that take too long.</summary>
+internal sealed class TimeLimit : IDisposable
+{
+    // Timers support at most 49 days.
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(49);
+
+    private readonly TimeSpan _limit;
+    private readonly CancellationTokenSource _end;
+    private readonly CancellationToken _caller;
+    private readonly CancellationTokenRegistration _link;
+
+    internal TimeLimit(TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        (_limit, _caller) = (limit, cancellationToken);
+        _end = limit == Timeout.InfiniteTimeSpan || limit > Longest
+            ? new()
+            : new(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, clock);
+        _link = cancellationToken.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
+    }
+
+    /// <summary>Cancelled when the time is over, or when the caller no longer waits.</summary>
+    internal CancellationToken Token => _end.Token;
+
+    /// <summary>Whether the time is over while the caller still waits.</summary>
+    internal bool HasPassed => _end.IsCancellationRequested && !_caller.IsCancellationRequested;
+
+    internal CatgaError Error =>
+        new(CatgaErrorCodes.TimedOut, $"The handler was cancelled, because it took longer than {_limit}.");
+
+    public void Dispose()
+    {
+        _link.Dispose();
+        _end.Dispose();
+    }
+}
