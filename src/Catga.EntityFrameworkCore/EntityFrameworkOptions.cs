@@ -27,8 +27,8 @@ public sealed class EntityFrameworkOptions
     public TimeSpan PollingInterval { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a process that was started with <c>AddOutboxRelay</c> may be silent before another one publishes the
-    /// messages instead.
+    /// How long the process that publishes the messages, or runs the jobs, may be silent before another one takes over.
+    /// In a cluster, this applies only to <c>AddOutboxRelay</c>.
     /// </summary>
     /// <value>At least 1 s, at most 1 day. Default: 6 s.</value>
     public TimeSpan RelayLease { get; set; } = TimeSpan.FromSeconds(6);

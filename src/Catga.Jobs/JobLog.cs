@@ -27,4 +27,8 @@ internal static partial class JobLog
     [LoggerMessage(EventId = 4504, Level = LogLevel.Error,
         Message = "The jobs cannot be read or written. The next attempt is in {Pause}")]
     internal static partial void StoreFailed(ILogger logger, Exception exception, TimeSpan pause);
+
+    [LoggerMessage(EventId = 4505, Level = LogLevel.Error,
+        Message = "The jobs cannot be read or written. No run begins until {Count} running commands have ended")]
+    internal static partial void WaitsForCommands(ILogger logger, Exception exception, int count);
 }

@@ -4,6 +4,7 @@ using Catga.Jobs.Operating;
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
+using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -16,7 +17,8 @@ public static class JobRegistrationExtensions
 {
     /// <summary>
     /// Runs the commands whose handlers have a <see cref="ScheduleAttribute"/>, and registers
-    /// <see cref="IJobScheduler"/>. In a cluster, the jobs run on the leader.
+    /// <see cref="IJobScheduler"/>. The jobs run on the leader of a cluster, or on one of the processes that share a
+    /// database.
     /// </summary>
     /// <remarks>
     /// The jobs are kept in the replicated store or in the application's database, if the application has one of them.
@@ -34,6 +36,7 @@ public static class JobRegistrationExtensions
             return services;
 
         services.AddCommandExecutor();
+        WorkMonitor.AddTo(services);
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
         services.TryAddSingleton<IJobStore, InMemoryJobStore>();

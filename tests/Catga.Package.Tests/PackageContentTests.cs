@@ -44,7 +44,7 @@ public sealed class PackageContentTests(PackedCatga package)
     }
 
     [Fact]
-    public void The_package_depends_only_on_abstractions()
+    public void The_package_depends_only_on_abstractions_and_health_checks()
     {
         IEnumerable<string> packages = Dependencies().Select(element => (string)element.Attribute("id")!);
 
@@ -52,6 +52,7 @@ public sealed class PackageContentTests(PackedCatga package)
             [
                 "Catga.Abstractions",
                 "Microsoft.Extensions.DependencyInjection.Abstractions",
+                "Microsoft.Extensions.Diagnostics.HealthChecks",
                 "Microsoft.Extensions.Hosting.Abstractions",
                 "Microsoft.Extensions.Logging.Abstractions",
                 "Microsoft.Extensions.Options",

@@ -1,4 +1,5 @@
 using Catga.Outbox;
+using Catga.Work;
 
 namespace Catga.Cluster.SingletonTasks;
 
@@ -38,6 +39,8 @@ public sealed class OutboxProcessor : SingletonTaskRunner
         _clock = clock;
         _commands = commands;
     }
+
+    internal override WorkProgress? Progress => _relay.Progress;
 
     /// <inheritdoc/>
     protected override string TaskName => nameof(OutboxProcessor);

@@ -2,6 +2,7 @@ using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Inboxes;
 using Catga.EntityFrameworkCore.Jobs;
+using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
@@ -102,7 +103,7 @@ public static class EntityFrameworkRegistrationExtensions
     public static IServiceCollection AddOutboxRelay(this IServiceCollection services)
     {
         services.AddInProcessMessageBus();
-        services.TryAddSingleton<RelayLease>();
+        services.TryAddSingleton<WorkLease>();
         return services.AddHostedService<LeasedRelay>();
     }
 

@@ -1,17 +1,26 @@
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.EntityFrameworkCore.Inboxes;
 
 /// <summary>
-/// Checks the model of the application when it starts, and removes expired replies once an hour while it runs.
+/// Checks the model of the application when it starts. Removes expired replies soon after that, and then once an hour.
 /// </summary>
 internal sealed class ReplyCleaner(
-    ApplicationDatabase database, ReplyTable replies, TimeProvider clock, ILogger<ReplyCleaner> logger)
+    ApplicationDatabase database,
+    ReplyTable replies,
+    WorkMonitor monitor,
+    TimeProvider clock,
+    ILogger<ReplyCleaner> logger)
     : BackgroundService
 {
+    // An application can migrate its database while it starts.
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+
+    private readonly WorkProgress _progress = monitor.Watch("replies");
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -27,24 +36,21 @@ internal sealed class ReplyCleaner(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        await Task.Delay(Soon, clock, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await new WorkRunner(
+            Soon, (failure, pause) => DatabaseInboxLog.CleaningFailed(logger, failure, pause), clock, _progress)
+            .RunAsync(CleanAsync, stoppingToken).ConfigureAwait(false);
+    }
+
+    private async Task CleanAsync(CancellationToken cancellationToken)
+    {
         while (true)
         {
-            await Task.Delay(Interval, clock, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (stoppingToken.IsCancellationRequested)
-                return;
-
-            try
-            {
-                await database.RunAsync(replies.RemoveExpiredAsync, stoppingToken).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
-            {
-                DatabaseInboxLog.CleaningFailed(logger, failure, Interval);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+            _progress.Begin();
+            while (await database.RunAsync(replies.RemoveSomeExpiredAsync, cancellationToken).ConfigureAwait(false))
+                _progress.Move();
+            _progress.Rest();
+            await Task.Delay(Interval, clock, cancellationToken).ConfigureAwait(false);
         }
     }
 }

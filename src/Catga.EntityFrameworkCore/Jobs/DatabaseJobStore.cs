@@ -1,29 +1,44 @@
 using System.Linq.Expressions;
+using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
+using Catga.Work;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Stores jobs and their runs in the application's database.</summary>
-internal sealed class DatabaseJobStore : IJobStore
+internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
 {
     private readonly ApplicationDatabase _database;
     private readonly CurrentTransaction _current;
+    private readonly WorkLease _lease;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the tables.</exception>
-    public DatabaseJobStore(ApplicationDatabase database, CurrentTransaction current)
+    public DatabaseJobStore(
+        ApplicationDatabase database,
+        CurrentTransaction current,
+        IOptions<EntityFrameworkOptions> options,
+        TimeProvider clock,
+        ILogger<WorkLease> logger)
     {
+        // A long job must survive a restart of the database. On SQLite, its own transaction holds the renewal up.
+        _lease = new(database, options, clock, logger) { Resource = "jobs", EndsInSilence = false };
         (_database, _current) = (database, current);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
     }
 
     public bool IsInTransaction => _current.Transaction is not null;
+
+    public async ValueTask<IWorkPermit?> TakeLeaseAsync(CancellationToken cancellationToken) =>
+        await _lease.TakeOrWaitAsync(_lease.RenewalInterval, cancellationToken).ConfigureAwait(false);
 
     public ValueTask<IReadOnlyList<JobRecord>> ReadJobsAsync(
         string? after, int max, CancellationToken cancellationToken = default) => FindAsync<JobRow, JobRecord>(

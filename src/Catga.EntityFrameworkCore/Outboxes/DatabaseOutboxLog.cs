@@ -9,10 +9,6 @@ internal static partial class DatabaseOutboxLog
         Message = "The outbox in the database cannot be read or written; the relay tries again in {Delay}")]
     internal static partial void RelayFailed(ILogger logger, Exception exception, TimeSpan delay);
 
-    [LoggerMessage(EventId = 4101, Level = LogLevel.Warning,
-        Message = "This process cannot confirm to the database that it still publishes the messages of the outbox")]
-    internal static partial void RenewalFailed(ILogger logger, Exception exception);
-
     [LoggerMessage(EventId = 4102, Level = LogLevel.Information,
         Message = "This process stops publishing the messages of the outbox: {Reason}")]
     internal static partial void Replaced(ILogger logger, string reason);

@@ -1,4 +1,6 @@
+using Catga.EntityFrameworkCore.Leases;
 using Catga.Outbox;
+using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -7,11 +9,11 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>Publishes the messages of the outbox while this process has the lease.</summary>
 /// <remarks>
-/// On PostgreSQL, the processes notify the one that has the lease. On other databases, they take turns: the one that
-/// stores a message takes the lease, and returns it when there is nothing more to publish.
+/// On PostgreSQL, the processes notify the one that has the lease. On other databases, the one that stores a message
+/// takes the lease, and gives it back when there is nothing more to publish.
 /// </remarks>
 internal sealed class LeasedRelay(
-    RelayLease lease,
+    WorkLease lease,
     OutboxRelay relay,
     OutboxWatch watch,
     PostgresNotifications notifications,
@@ -19,113 +21,40 @@ internal sealed class LeasedRelay(
     TimeProvider clock,
     ILogger<LeasedRelay> logger) : BackgroundService
 {
-    /// <summary>How often the pause after a failure doubles.</summary>
-    private const int LongestPause = 5;
-
     private static readonly FencingToken Newest = new(long.MaxValue);
 
-    private TimeSpan RenewalInterval => options.Value.RelayLease / 5;
+    private bool _areNotified;
 
     /// <summary>How long this process keeps the lease without a message, and waits while another one has it.</summary>
-    private TimeSpan Pause => TimeSpan.FromTicks(long.Min(options.Value.PollingInterval.Ticks, RenewalInterval.Ticks));
+    private TimeSpan Pause => _areNotified || lease.RenewalInterval < options.Value.PollingInterval
+        ? lease.RenewalInterval
+        : options.Value.PollingInterval;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // Messages can wait until a lease ends, and nobody must be told then that a relay is missing.
         watch.StartRelay();
-        for (int failures = 0; !stoppingToken.IsCancellationRequested;)
-        {
-            TimeSpan pause = Pause;
-            try
-            {
-                bool areNotified = await notifications.IsSupportedAsync(stoppingToken).ConfigureAwait(false);
-                if (areNotified)
-                    pause = RenewalInterval; // Nobody waits for this process while another one publishes.
-                else
-                    await watch.WaitAsync(Newest, stoppingToken).ConfigureAwait(false);
-                if (await lease.TryTakeAsync(stoppingToken).ConfigureAwait(false) is { } token)
-                {
-                    await RelayWhileHeldAsync(token, areNotified ? Timeout.InfiniteTimeSpan : Pause, stoppingToken)
-                        .ConfigureAwait(false);
-                    pause = TimeSpan.Zero;
-                }
-
-                failures = 0;
-            }
-            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
-            {
-                // A database that is away for long must not fill the log.
-                pause *= Math.Pow(2, int.Min(failures++, LongestPause));
-                DatabaseOutboxLog.RelayFailed(logger, failure, pause);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-
-            await Task.Delay(pause, clock, stoppingToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        return new WorkRunner(
+            Pause, (failure, pause) => DatabaseOutboxLog.RelayFailed(logger, failure, pause), clock, relay.Progress)
+            .RunAsync(TakeAsync, RelayAsync, stoppingToken);
     }
 
-    private async Task RelayWhileHeldAsync(FencingToken token, TimeSpan idleLimit, CancellationToken cancellationToken)
+    private async ValueTask<HeldLease?> TakeAsync(CancellationToken cancellationToken)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task renewing = RenewAsync(token, end);
-        try
-        {
-            CatgaError? error =
-                await relay.RunAsync(token, idleLimit, whenAccepted: null, end.Token).ConfigureAwait(false);
-            if (error is not null)
-                DatabaseOutboxLog.Replaced(logger, error.Message);
-        }
-        catch (OperationCanceledException) when (end.IsCancellationRequested)
-        {
-            // The process stops, or another one has taken over.
-        }
-        finally
-        {
-            await end.CancelAsync().ConfigureAwait(false);
-            await renewing.ConfigureAwait(false);
-        }
-
-        // The next process need not wait for the end of the lease.
-        using CancellationTokenSource timeout = new(options.Value.RelayLease, clock);
-        await lease.ReleaseAsync(token, timeout.Token).ConfigureAwait(false);
+        // After a failure, the health check must learn that the database is back, also if no message comes.
+        _areNotified = await notifications.IsSupportedAsync(cancellationToken).ConfigureAwait(false);
+        if (!_areNotified && relay.Progress?.Failure is null)
+            await watch.WaitAsync(Newest, cancellationToken).ConfigureAwait(false);
+        return await lease.TakeOrWaitAsync(Pause, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Renews the lease until it is lost or the relay has ended.</summary>
-    private async Task RenewAsync(FencingToken token, CancellationTokenSource end)
+    private async Task RelayAsync(HeldLease held, CancellationToken cancellationToken)
     {
-        // The clocks of two processes can run at different speeds, so this one ends before another one takes over.
-        TimeSpan longestSilence = options.Value.RelayLease * 0.75;
-        long confirmed = clock.GetTimestamp();
-        while (true)
+        TimeSpan idleLimit = _areNotified ? Timeout.InfiniteTimeSpan : Pause;
+        if (await relay.RunAsync(held.Token, idleLimit, whenAccepted: null, cancellationToken).ConfigureAwait(false)
+            is { } error)
         {
-            await Task.Delay(RenewalInterval, clock, end.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (end.IsCancellationRequested)
-                return;
-
-            long now = clock.GetTimestamp();
-            try
-            {
-                if (await lease.RenewAsync(token, end.Token).ConfigureAwait(false))
-                    confirmed = now;
-                else
-                    await end.CancelAsync().ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!end.IsCancellationRequested)
-            {
-                DatabaseOutboxLog.RenewalFailed(logger, failure);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-
-            if (clock.GetElapsedTime(confirmed) > longestSilence)
-                await end.CancelAsync().ConfigureAwait(false);
+            DatabaseOutboxLog.Replaced(logger, error.Message);
         }
     }
 }

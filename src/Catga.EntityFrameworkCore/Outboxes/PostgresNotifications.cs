@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Work;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -18,7 +19,7 @@ internal sealed class PostgresNotifications(
 {
     private const string Channel = "catga_outbox";
 
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(30);
 
     // A message can be stored before the service runs.
@@ -32,29 +33,10 @@ internal sealed class PostgresNotifications(
     {
         if (await IsSupportedAsync(stoppingToken).ConfigureAwait(false))
         {
-            await Task.WhenAll(
-                RepeatAsync(SendAsync, stoppingToken), RepeatAsync(ListenAsync, stoppingToken)).ConfigureAwait(false);
-        }
-    }
-
-    private async Task RepeatAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
-    {
-        while (!cancellationToken.IsCancellationRequested)
-        {
-            try
-            {
-                await work(cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                DatabaseOutboxLog.NotificationFailed(logger, failure);
-                await Task.Delay(PauseAfterFailure, clock, cancellationToken)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+            WorkRunner runner =
+                new(PauseAfterFailure, (failure, _) => DatabaseOutboxLog.NotificationFailed(logger, failure), clock);
+            await Task.WhenAll(runner.RunAsync(SendAsync, stoppingToken), runner.RunAsync(ListenAsync, stoppingToken))
+                .ConfigureAwait(false);
         }
     }
 

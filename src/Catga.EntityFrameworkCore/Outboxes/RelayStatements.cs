@@ -13,9 +13,6 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// </remarks>
 internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch watch, TimeProvider clock)
 {
-    /// <summary>The name of the outbox in the table of fencing tokens.</summary>
-    internal const string Resource = "outbox";
-
     /// <summary>How long messages are read without a search for delayed ones that have become due.</summary>
     private static readonly TimeSpan LongestReading = TimeSpan.FromSeconds(1);
 
@@ -169,7 +166,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     internal static CatgaError Fenced(FencingToken token, FencingToken newest) => new(
         CatgaErrorCodes.Fenced,
         $"The fencing token {token} is no longer valid: another relay uses the token {newest}. If the cluster has lost "
-        + $"its data and counts from the beginning again, delete the row '{Resource}' of the table CatgaFences.");
+        + $"its data and counts from the beginning again, delete the row '{FenceRow.Outbox}' of the table CatgaFences.");
 
     /// <summary>Removes messages with one statement, which also compares the fencing token.</summary>
     private async Task<CatgaResult<Unit>> DeleteAsync(
@@ -221,7 +218,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
             cancellationToken);
 
     private static IQueryable<FenceRow> FindNewer(DbContext context, FencingToken token) =>
-        context.Set<FenceRow>().Where(fence => fence.Resource == Resource && fence.Token > token.Value);
+        context.Set<FenceRow>().Where(fence => fence.Resource == FenceRow.Outbox && fence.Token > token.Value);
 
     private static IQueryable<OutboxRow> Select(DbContext context, IReadOnlyList<Guid> messageIds) =>
         context.Set<OutboxRow>()
@@ -233,7 +230,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
         CancellationToken cancellationToken) =>
         await database.RunInTransactionAsync<CatgaResult<T>>(
             async (context, cancellationToken) =>
-                await FenceTable.EnterAsync(context, Resource, token, cancellationToken).ConfigureAwait(false)
+                await FenceTable.EnterAsync(context, FenceRow.Outbox, token, cancellationToken).ConfigureAwait(false)
                     is { } newest
                     ? Fenced(token, newest)
                     : CatgaResult<T>.Success(await change(context, cancellationToken).ConfigureAwait(false)),

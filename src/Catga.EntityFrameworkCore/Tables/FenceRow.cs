@@ -8,6 +8,9 @@ internal class FenceRow : TableRow
 {
     internal const int LongestResource = 250;
 
+    /// <summary>The resource of the relay.</summary>
+    internal const string Outbox = "outbox";
+
     public required virtual string Resource { get; init; }
 
     public required virtual long Token { get; init; }

@@ -123,11 +123,19 @@ internal sealed class ReplyTable(
         return row is not null && IsReply(row) ? row : null;
     }
 
-    /// <summary>Removes the replies that have expired.</summary>
-    internal Task<int> RemoveExpiredAsync(DbContext context, CancellationToken cancellationToken)
+    /// <summary>Removes a limited number of expired replies, so that no statement holds its locks for long.</summary>
+    /// <returns>Whether there can be more.</returns>
+    internal async Task<bool> RemoveSomeExpiredAsync(DbContext context, CancellationToken cancellationToken)
     {
         DateTime now = Now;
-        return context.Set<ReplyRow>().Where(row => row.ExpiresAt <= now).ExecuteDeleteAsync(cancellationToken);
+        IQueryable<ReplyRow> expired = context.Set<ReplyRow>().Where(row => row.ExpiresAt <= now);
+        IQueryable<ReplyRow> oldest = expired.OrderBy(row => row.ExpiresAt).Take(OutboxRow.MaxParameters);
+        if (await context.FindLowestAsync(_ => oldest.Select(_ => 0), cancellationToken).ConfigureAwait(false) is null)
+            return false;
+
+        Guid[] ids = await oldest.Select(row => row.Id).ToArrayAsync(cancellationToken).ConfigureAwait(false);
+        await expired.Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(cancellationToken).ConfigureAwait(false);
+        return ids.Length == OutboxRow.MaxParameters;
     }
 
     /// <summary>Creates the row that an attempt of a transaction adds, to prove that it was committed.</summary>

@@ -1,3 +1,5 @@
+using Catga.Work;
+
 namespace Catga.Jobs.Planning;
 
 /// <summary>Decides what happens to a run. It has no clock and no store.</summary>
@@ -46,7 +48,7 @@ internal static class JobPlanner
     internal static JobRun Fail(JobRun run, string error, JobRecord? job, DateTimeOffset now)
     {
         JobRun failed = run with { Failures = run.Failures + 1, Error = error };
-        DateTimeOffset next = now + (FirstPause * Math.Pow(6, run.Failures));
+        DateTimeOffset next = now + Pauses.After(failed.Failures, FirstPause, TimeSpan.FromDays(365), factor: 6);
         return failed.Failures < (job?.MaxAttempts ?? 3) && (job?.NextRun is not { } following || next < following)
             ? failed with { State = JobRunState.Waiting, StartAt = next }
             : failed with { State = JobRunState.Failed, EndedAt = now };

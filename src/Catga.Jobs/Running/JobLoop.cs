@@ -1,4 +1,5 @@
 using Catga.Jobs.Planning;
+using Catga.Work;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -15,6 +16,7 @@ internal sealed class JobLoop(
     DueRuns due,
     JobAttempt attempt,
     JobSignal signal,
+    WorkMonitor monitor,
     IOptions<JobOptions> options,
     TimeProvider clock,
     ILogger<JobLoop> logger)
@@ -31,6 +33,8 @@ internal sealed class JobLoop(
     private readonly JobWriter _writer = new(store);
     private readonly JobHistory _history = new(store, options.Value);
 
+    internal WorkProgress Progress { get; } = monitor.Watch("jobs");
+
     // Databases keep fewer digits of a time, and a record must be equal to its stored copy.
     private DateTimeOffset Now =>
         DateTimeOffset.FromUnixTimeMilliseconds(clock.GetUtcNow().ToUnixTimeMilliseconds());
@@ -40,6 +44,7 @@ internal sealed class JobLoop(
     /// <param name="cancellationToken">Cancelled when this node stops leading.</param>
     internal async Task RunAsync(JobNode node, CancellationToken cancellationToken)
     {
+        Progress.Begin();
         await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
         using RunningJobs running = new(attempt, node.Leadership, signal, clock, options.Value.MaxParallelRuns);
         Turn turn = new(node, running, cancellationToken);
@@ -55,6 +60,13 @@ internal sealed class JobLoop(
             while (true)
                 await TakeTurnAsync(turn).ConfigureAwait(false);
         }
+        catch (Exception failure) when (running.Count > 0 && !cancellationToken.IsCancellationRequested)
+        {
+            // The runner learns of the failure only after the running commands, which can take hours.
+            Progress.Fail(failure);
+            JobLog.WaitsForCommands(logger, failure, running.Count);
+            throw;
+        }
         finally
         {
             await running.WhenEndedAsync().ConfigureAwait(false);
@@ -64,6 +76,7 @@ internal sealed class JobLoop(
 
     private async Task TakeTurnAsync(Turn turn)
     {
+        Progress.Begin();
         DateTimeOffset now = Now;
         List<AttemptOutcome> ended = turn.Running.TakeEnded();
         List<JobChanges> changes = await EndAsync(ended, now, turn.Lost).ConfigureAwait(false);
@@ -91,6 +104,10 @@ internal sealed class JobLoop(
         }
 
         await _history.TrimAsync(ended, now, turn.Lost).ConfigureAwait(false);
+        if (!turn.Running.HasWaiting)
+            Progress.Rest();
+        else if (ended.Count > 0)
+            Progress.Move();
         if (changes.Count == 0)
         {
             TimeSpan pause = free > 0 ? turn.NextLook - now : LongestSleep;

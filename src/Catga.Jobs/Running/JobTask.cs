@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -11,6 +12,8 @@ internal sealed class JobTask(
 {
     private readonly IClusterCoordinator _coordinator = coordinator;
 
+    internal override WorkProgress Progress => loop.Progress;
+
     protected override string TaskName => "jobs";
 
     protected override Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken) =>
@@ -18,24 +21,18 @@ internal sealed class JobTask(
             new(_coordinator.NodeId, LeadershipTerm, () => _coordinator.Status.CommitIndex), cancellationToken);
 }
 
-/// <summary>Runs the jobs of an application that has no cluster.</summary>
-internal sealed class JobService(JobLoop loop, ILogger<JobService> logger, TimeProvider clock) : BackgroundService
+/// <summary>Runs the jobs without a cluster. Of the processes that share a store, one has the lease for that.</summary>
+internal sealed class JobService(JobLoop loop, IJobStore store, ILogger<JobService> logger, TimeProvider clock)
+    : BackgroundService
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        while (true)
-        {
-            try
-            {
-                await loop.RunAsync(JobNode.Alone, stoppingToken).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
-            {
-                JobLog.StoreFailed(logger, failure, Pause);
-                await Task.Delay(Pause, clock, stoppingToken).ConfigureAwait(false);
-            }
-        }
+        WorkRunner runner =
+            new(FirstPause, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock, loop.Progress);
+        return store is ISharedJobStore shared
+            ? runner.RunAsync(shared.TakeLeaseAsync, (_, token) => loop.RunAsync(JobNode.Alone, token), stoppingToken)
+            : runner.RunAsync(token => loop.RunAsync(JobNode.Alone, token), stoppingToken);
     }
 }

@@ -16,9 +16,13 @@ internal sealed class RunningJobs(
     private readonly ConcurrentQueue<AttemptOutcome> _ended = new();
     private readonly Dictionary<Guid, Task> _attempts = [];
     private readonly HashSet<string> _busyJobs = new(StringComparer.Ordinal);
+    private int _due;
 
     /// <summary>The number of attempts that have not been taken back with <see cref="TakeEnded"/>.</summary>
     internal int Count => _attempts.Count;
+
+    /// <summary>Whether a command is due and cannot be sent, because as many as allowed are running.</summary>
+    internal bool HasWaiting => Volatile.Read(ref _due) > maxParallel;
 
     /// <summary>Whether a run of this job has not ended. Delayed commands never wait for each other.</summary>
     internal bool IsBusy(string job) => job.Length > 0 && _busyJobs.Contains(job);
@@ -70,6 +74,7 @@ internal sealed class RunningJobs(
                     .ConfigureAwait(false);
             }
 
+            Interlocked.Increment(ref _due);
             await _places.WaitAsync(cancellationToken).ConfigureAwait(false);
             try
             {
@@ -77,6 +82,7 @@ internal sealed class RunningJobs(
             }
             finally
             {
+                Interlocked.Decrement(ref _due);
                 _places.Release();
             }
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -21,7 +22,6 @@ namespace Catga.Cluster;
 /// </remarks>
 public abstract class SingletonTaskRunner : BackgroundService
 {
-    private const int LongestPause = 30;
     private static readonly TimeSpan PatienceAfterCancellation = TimeSpan.FromSeconds(5);
 
     private readonly IClusterCoordinator _coordinator;
@@ -45,6 +45,9 @@ public abstract class SingletonTaskRunner : BackgroundService
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(_checkInterval, TimeSpan.Zero, nameof(checkInterval));
         _clock = clock ?? TimeProvider.System;
     }
+
+    /// <summary>Tells the health check how the task gets on; null if nobody watches it.</summary>
+    internal virtual WorkProgress? Progress => null;
 
     /// <summary>The name of the task in the log.</summary>
     protected abstract string TaskName { get; }
@@ -71,99 +74,68 @@ public abstract class SingletonTaskRunner : BackgroundService
     protected abstract Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc/>
-    protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => new WorkRunner(
+        _checkInterval, (failure, pause) => ClusterLog.TaskFailed(_logger, failure, TaskName, pause), _clock, Progress)
+        .RunAsync<Permit>(
+            async token => new(await _coordinator.WaitForLeadershipAsync(token).ConfigureAwait(false)),
+            RunUnderAsync,
+            stoppingToken);
+
+    private async Task RunUnderAsync(Permit permit, CancellationToken cancellationToken)
     {
+        LeadershipTerm term = _leadershipTerm = permit.Term;
+        ClusterLog.TaskStarts(_logger, TaskName, term.Term);
+
+        // A database can then refuse the transactions of the task when another node has become the leader.
+        using IDisposable? scope = term.Scope?.Enter(term);
         try
         {
-            while (!stoppingToken.IsCancellationRequested)
-            {
-                LeadershipTerm leadershipTerm =
-                    await _coordinator.WaitForLeadershipAsync(stoppingToken).ConfigureAwait(false);
-                await RunUnderAsync(leadershipTerm, stoppingToken).ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The node stops, and the task has ended.
-        }
-    }
+            await RunAndWatchAsync(cancellationToken).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
 
-    private async Task RunUnderAsync(LeadershipTerm leadershipTerm, CancellationToken cancellationToken)
-    {
-        using IDisposable stay = leadershipTerm.DelayHandOver();
-        using CancellationTokenSource end =
-            CancellationTokenSource.CreateLinkedTokenSource(leadershipTerm.Ending, cancellationToken);
-        _leadershipTerm = leadershipTerm;
-        for (int failures = 0; !end.IsCancellationRequested;)
-        {
-            ClusterLog.TaskStarts(_logger, TaskName, leadershipTerm.Term);
-            if (await RunOnceAsync(end.Token).ConfigureAwait(false) is not { } failure)
-            {
-                if (!end.IsCancellationRequested)
-                    ClusterLog.TaskReturned(_logger, TaskName);
-                break;
-            }
-
-            TimeSpan pause = _checkInterval * Math.Min(LongestPause, Math.Pow(2, failures++));
-            ClusterLog.TaskFailed(_logger, failure, TaskName, pause);
-            await Task.Delay(pause, _clock, end.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        // A task that has returned waits for the next leadership term, and a hand-over need not wait for it.
-        stay.Dispose();
-        await Task.Delay(Timeout.InfiniteTimeSpan, _clock, end.Token)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _leadershipTerm = null;
-        ClusterLog.TaskEnded(_logger, TaskName, leadershipTerm.Term);
-    }
-
-    /// <summary>Runs the task once. Returns its exception; null if it returned or was cancelled.</summary>
-    private async Task<Exception?> RunOnceAsync(CancellationToken cancellationToken)
-    {
-        // On another thread, because the task may do a lot of work before its first await.
-        Task running = Task.Run(() => ExecuteInScopeAsync(cancellationToken), CancellationToken.None);
-        Task reporting = ReportWhenIgnoredAsync(running, cancellationToken);
-        try
-        {
-            await running.ConfigureAwait(false);
-            return null;
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return null;
-        }
-        catch (Exception failure)
-        {
-            return failure;
+            // A task that has returned waits for the next leadership term, and a hand-over need not wait for it.
+            ClusterLog.TaskReturned(_logger, TaskName);
+            await permit.DisposeAsync().ConfigureAwait(false);
+            await Task.Delay(Timeout.InfiniteTimeSpan, _clock, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            await reporting.ConfigureAwait(false);
+            _leadershipTerm = null;
+            if (cancellationToken.IsCancellationRequested)
+                ClusterLog.TaskEnded(_logger, TaskName, term.Term);
         }
     }
 
-    /// <summary>Lets a database refuse the transactions of the task when another node has become the leader.</summary>
-    private async Task ExecuteInScopeAsync(CancellationToken cancellationToken)
+    /// <summary>Runs the task once, and reports it if it goes on after its cancellation.</summary>
+    private async Task RunAndWatchAsync(CancellationToken cancellationToken)
     {
-        using IDisposable? scope = LeadershipTerm.Scope?.Enter(LeadershipTerm);
-        await ExecuteLeaderTaskAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private async Task ReportWhenIgnoredAsync(Task running, CancellationToken cancellationToken)
-    {
-        TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using CancellationTokenRegistration registration = cancellationToken.Register(cancelled.SetResult);
-        await Task.WhenAny(running, cancelled.Task).ConfigureAwait(false);
-        long since = _clock.GetTimestamp();
-        while (!running.IsCompleted)
+        // On another thread, because the task may do a lot of work before its first await.
+        Task running = Task.Run(() => ExecuteLeaderTaskAsync(cancellationToken), CancellationToken.None);
+        await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        for (long since = _clock.GetTimestamp(); !running.IsCompleted;)
         {
-            using CancellationTokenSource awake = new();
-            Task patience = Task.Delay(PatienceAfterCancellation, _clock, awake.Token);
-            await Task.WhenAny(running, patience).ConfigureAwait(false);
+            await running.WaitAsync(PatienceAfterCancellation, _clock, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!running.IsCompleted)
                 ClusterLog.TaskIgnoresCancellation(_logger, TaskName, _clock.GetElapsedTime(since));
-            await awake.CancelAsync().ConfigureAwait(false);
+        }
+
+        await running.ConfigureAwait(false);
+    }
+
+    /// <summary>The leadership as the permit for the task. Handing leadership over waits until it is back.</summary>
+    private sealed class Permit(LeadershipTerm term) : IWorkPermit
+    {
+        private readonly IDisposable _stay = term.DelayHandOver();
+
+        public CancellationToken Ending => term.Ending;
+
+        internal LeadershipTerm Term => term;
+
+        public ValueTask DisposeAsync()
+        {
+            _stay.Dispose();
+            return default;
         }
     }
 }

@@ -1,8 +1,10 @@
 using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga;
@@ -28,7 +30,8 @@ public static class OutboxRegistrationExtensions
         services.TryAddScoped<IOutbox>(static provider => provider.GetRequiredService<OutboxBuffer>());
 
         // With a factory, an application that publishes nothing needs no message bus.
-        services.TryAddSingleton(static provider => ActivatorUtilities.CreateInstance<OutboxRelay>(provider));
+        services.TryAddSingleton(CreateRelay);
+        WorkMonitor.AddTo(services);
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<OutboxRelayOptions>, OutboxRelayOptionsValidator>());
         services.AddOptions<OutboxRelayOptions>().ValidateOnStart();
@@ -60,5 +63,21 @@ public static class OutboxRegistrationExtensions
         services.AddOptions<InMemoryOutboxOptions>().ValidateOnStart();
         services.AddHostedService<OutboxRelayService>();
         return services;
+    }
+
+    private static OutboxRelay CreateRelay(IServiceProvider provider)
+    {
+        IOptions<OutboxRelayOptions> options = provider.GetRequiredService<IOptions<OutboxRelayOptions>>();
+        return new(
+            provider.GetRequiredService<IOutboxStore>(),
+            provider.GetRequiredService<IMessageBus>(),
+            options,
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetService<ILogger<OutboxRelay>>())
+        {
+            // One publication may take as long as its timeout.
+            Progress = provider.GetRequiredService<WorkMonitor>()
+                .Watch("outbox", options.Value.Timeout + TimeSpan.FromSeconds(30)),
+        };
     }
 }

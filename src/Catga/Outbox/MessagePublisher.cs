@@ -1,5 +1,6 @@
 using Catga.Messaging;
 using Catga.Telemetry;
+using Catga.Work;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Outbox;
@@ -45,7 +46,7 @@ internal sealed class MessagePublisher(
     {
         int attempts = message.Attempts + 1;
         bool isKept = attempts < options.MaxAttempts || thrown is BusUnavailableException;
-        TimeSpan? retryAfter = isKept ? options.RetryDelayAfter(attempts) : null;
+        TimeSpan? retryAfter = isKept ? Pauses.After(attempts, options.FirstRetryDelay, options.MaxRetryDelay) : null;
         if (logger is not null && retryAfter is { } delay)
             OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
         else if (logger is not null)

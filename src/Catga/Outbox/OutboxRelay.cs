@@ -1,4 +1,5 @@
 using Catga.Messaging;
+using Catga.Work;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -25,6 +26,9 @@ public sealed class OutboxRelay(
     private readonly OutboxRelayOptions _options = options.Value;
     private readonly MessagePublisher _publisher = new(bus, options.Value, clock, logger);
 
+    /// <summary>Tells the health check how the relay gets on; null if nobody watches it.</summary>
+    internal WorkProgress? Progress { get; init; }
+
     /// <summary>Publishes messages until another relay takes over.</summary>
     /// <param name="token">
     /// The fencing token of the relay. It must be newer than the token of every earlier relay.
@@ -38,9 +42,15 @@ public sealed class OutboxRelay(
     /// </returns>
     public async ValueTask<CatgaError> RunAsync(FencingToken token, CancellationToken cancellationToken = default)
     {
-        CatgaError? error = await RunAsync(token, Timeout.InfiniteTimeSpan, whenAccepted: null, cancellationToken)
-            .ConfigureAwait(false);
-        return error!;
+        try
+        {
+            return (await RunAsync(token, Timeout.InfiniteTimeSpan, whenAccepted: null, cancellationToken)
+                .ConfigureAwait(false))!;
+        }
+        finally
+        {
+            Progress?.Rest(); // Only the caller knows whether the relay has to start again.
+        }
     }
 
     /// <summary>Publishes messages until another relay takes over, or nothing has happened for a while.</summary>
@@ -54,7 +64,7 @@ public sealed class OutboxRelay(
     {
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         RelayQueue queue = new(_publisher, _options, end.Token);
-        RelayLoop loop = new(store, queue, token, _options, clock);
+        RelayLoop loop = new(store, queue, token, _options, clock, Progress);
         var relayed = store as IRelayedOutbox;
         relayed?.Connect(queue);
         try

@@ -39,11 +39,4 @@ public sealed class OutboxRelayOptions
     /// </summary>
     /// <value>More than zero, at most 1 day. Default: 30 s.</value>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
-
-    /// <summary>How long to wait after the given number of failed attempts.</summary>
-    internal TimeSpan RetryDelayAfter(int failures)
-    {
-        double delay = FirstRetryDelay.Ticks * Math.Pow(2, failures - 1);
-        return delay < MaxRetryDelay.Ticks ? TimeSpan.FromTicks((long)delay) : MaxRetryDelay;
-    }
 }

@@ -1,11 +1,12 @@
+using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Outbox;
 
 /// <summary>Runs the relay while the host runs, for a store that belongs to one process.</summary>
-/// <remarks>If several processes share a store, run the relay as a singleton task of the cluster.</remarks>
 internal sealed class OutboxRelayService(
     OutboxRelay relay,
     IOptions<OutboxRelayOptions> options,
@@ -15,25 +16,20 @@ internal sealed class OutboxRelayService(
     // The store exists only in this process, so there can be no earlier relay with another token.
     private static readonly FencingToken OnlyToken = new(1);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        CatgaError? error = null;
-        while (error is null)
-        {
-            try
-            {
-                error = await relay.RunAsync(OnlyToken, stoppingToken).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
-            {
-                TimeSpan delay = options.Value.FirstRetryDelay;
-                if (logger is not null)
-                    OutboxLog.StoreFailed(logger, failure, delay);
-                await Task.Delay(delay, clock, stoppingToken).ConfigureAwait(false);
-            }
-        }
+    private readonly ILogger _logger = logger ?? NullLogger<OutboxRelayService>.Instance;
 
-        if (logger is not null)
-            OutboxLog.RelayStopped(logger, error.Message);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => new WorkRunner(
+        options.Value.FirstRetryDelay,
+        (failure, pause) => OutboxLog.StoreFailed(_logger, failure, pause),
+        clock,
+        relay.Progress).RunAsync(RelayAsync, stoppingToken);
+
+    private async Task RelayAsync(CancellationToken cancellationToken)
+    {
+        CatgaError? error = await relay
+            .RunAsync(OnlyToken, Timeout.InfiniteTimeSpan, whenAccepted: null, cancellationToken).ConfigureAwait(false);
+        if (error!.Code != CatgaErrorCodes.Fenced)
+            throw new CatgaException(error);
+        OutboxLog.RelayStopped(_logger, error.Message);
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Catga.Telemetry;
+using Catga.Work;
 
 namespace Catga.Outbox;
 
@@ -12,8 +13,14 @@ namespace Catga.Outbox;
 /// <param name="token">The fencing token of the relay.</param>
 /// <param name="options">The options of the relay.</param>
 /// <param name="clock">Measures the pauses.</param>
+/// <param name="progress">Learns whether messages move; null if nobody watches.</param>
 internal sealed class RelayLoop(
-    IOutboxStore store, RelayQueue queue, FencingToken token, OutboxRelayOptions options, TimeProvider clock)
+    IOutboxStore store,
+    RelayQueue queue,
+    FencingToken token,
+    OutboxRelayOptions options,
+    TimeProvider clock,
+    WorkProgress? progress = null)
 {
     private const int FirstBatchSize = 100;
 
@@ -57,6 +64,7 @@ internal sealed class RelayLoop(
     internal async Task<CatgaError?> RunAsync(
         TimeSpan idleLimit, Action? whenAccepted, CancellationToken cancellationToken)
     {
+        progress?.Begin();
         CatgaResult<bool> isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
         if (isIdle.IsSuccess)
             whenAccepted?.Invoke();
@@ -107,6 +115,7 @@ internal sealed class RelayLoop(
         }
 
         queue.Remove(outcome);
+        progress?.Move();
         _lastReport = Stopwatch.GetTimestamp();
         return false;
     }
@@ -160,6 +169,7 @@ internal sealed class RelayLoop(
     private async ValueTask<CatgaResult<bool>> WaitForMessageAsync(
         Task finished, TimeSpan idleLimit, CancellationToken cancellationToken)
     {
+        progress?.Rest();
         _nextMessage ??= store.WaitForPendingAsync(token, cancellationToken).AsTask();
         Task either = Task.WhenAny(_nextMessage, finished);
         if (idleLimit == Timeout.InfiniteTimeSpan)
@@ -168,6 +178,7 @@ internal sealed class RelayLoop(
             await either.WaitAsync(idleLimit, clock, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
+        progress?.Begin();
         _lastRead = clock.GetTimestamp(); // The store has told of everything until now.
         if (!_nextMessage.IsCompleted)
             return !finished.IsCompleted && queue.TryClose();

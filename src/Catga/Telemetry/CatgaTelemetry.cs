@@ -28,6 +28,12 @@ public static class CatgaTelemetry
     /// <summary>Counter: messages that became dead letters, by <see cref="MessageName"/>.</summary>
     public const string OutboxDead = "catga.outbox.dead";
 
+    /// <summary>Gauge: for how many seconds work has been due without moving, by <see cref="WorkName"/>.</summary>
+    public const string WorkStandstill = "catga.work.standstill";
+
+    /// <summary>Tag: <c>outbox</c>, <c>jobs</c>, or <c>replies</c> for the removal of expired replies.</summary>
+    public const string WorkName = "catga.work.name";
+
     /// <summary>Tag: the name that identifies the request outside this process.</summary>
     public const string RequestName = "catga.request.name";
 

@@ -3,7 +3,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.EntityFrameworkCore.Outboxes;
+using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.EntityFrameworkCore.Tests.Transactions;
 using Catga.Messaging;
@@ -126,8 +126,8 @@ public sealed class RelayTests(TestServers servers)
             TestDatabase.Create(servers, kind, clock, more: services => services.AddOutboxRelay());
         await using TestDatabase second =
             TestDatabase.Open(kind, first.Connection, early, more: services => services.AddOutboxRelay());
-        RelayLease held = first.Get<RelayLease>();
-        RelayLease wanted = second.Get<RelayLease>();
+        WorkLease held = first.Get<WorkLease>();
+        WorkLease wanted = second.Get<WorkLease>();
         FencingToken token = Assert.NotNull(await held.TryTakeAsync(Cancelled));
 
         Assert.Null(await wanted.TryTakeAsync(Cancelled));

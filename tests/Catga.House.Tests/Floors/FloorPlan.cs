@@ -31,7 +31,7 @@ internal sealed partial class FloorPlan
         floor 2   Catga.Cluster.Abstractions -> Catga
                   Catga.EntityFrameworkCore  -> Catga, Microsoft.EntityFrameworkCore.Relational, Npgsql
                   Catga.Jobs                 -> Catga, Cronos
-                  Catga.RabbitMQ             -> Catga, RabbitMQ.Client, Microsoft.Extensions.Diagnostics.HealthChecks
+                  Catga.RabbitMQ             -> Catga, RabbitMQ.Client
                   Catga.AspNetCore           -> Catga, Microsoft.AspNetCore.App
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation
@@ -39,7 +39,7 @@ internal sealed partial class FloorPlan
                   Catga.Raft.Hosting         -> Catga.Raft, Microsoft.AspNetCore.App
 
         floor 1   Catga                      -> Catga.Abstractions, Microsoft.Extensions.*.Abstractions,
-                                                Microsoft.Extensions.Options
+                                                Microsoft.Extensions.Diagnostics.HealthChecks, Microsoft.Extensions.Options
                                                 carries Catga.SourceGen, Catga.CodeFixes
                   Catga.Raft                 -> nothing
                   Catga.SourceGen            -> Microsoft.CodeAnalysis.CSharp

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Testing;
+using Catga.Work;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Tests.Outbox;
@@ -146,11 +147,11 @@ public class OutboxRelayTests
     {
         OutboxRelayOptions options = new();
 
-        Assert.Equal(TimeSpan.FromSeconds(1), options.RetryDelayAfter(1));
-        Assert.Equal(TimeSpan.FromSeconds(2), options.RetryDelayAfter(2));
-        Assert.Equal(TimeSpan.FromSeconds(8), options.RetryDelayAfter(4));
-        Assert.Equal(TimeSpan.FromMinutes(5), options.RetryDelayAfter(10));
-        Assert.Equal(TimeSpan.FromMinutes(5), options.RetryDelayAfter(1_000));
+        Assert.Equal(TimeSpan.FromSeconds(1), Pauses.After(1, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromSeconds(2), Pauses.After(2, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromSeconds(8), Pauses.After(4, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromMinutes(5), Pauses.After(10, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromMinutes(5), Pauses.After(1_000, options.FirstRetryDelay, options.MaxRetryDelay));
     }
 
     [Fact]

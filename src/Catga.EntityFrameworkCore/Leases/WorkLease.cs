@@ -1,23 +1,48 @@
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace Catga.EntityFrameworkCore.Outboxes;
+namespace Catga.EntityFrameworkCore.Leases;
 
-/// <summary>Decides which process relays the messages when there is no cluster that elects a leader.</summary>
+/// <summary>Decides which process does some work when there is no cluster that elects a leader.</summary>
 /// <remarks>
 /// The holder changes its row again and again. Another process takes over when the row has not changed for the length
-/// of the lease, measured by its own clock, so the clocks of the processes can differ. If the holder was only paused,
-/// the fencing token prevents it from changing the outbox.
+/// of the lease, measured by its own clock, so the clocks of the processes can differ. Each holder gets a newer
+/// fencing token.
 /// </remarks>
-internal sealed class RelayLease(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, TimeProvider clock)
+internal sealed class WorkLease(
+    ApplicationDatabase database,
+    IOptions<EntityFrameworkOptions> options,
+    TimeProvider clock,
+    ILogger<WorkLease> logger)
 {
     private long? _held;
     private (Lease Lease, long At)? _seen;
 
+    /// <summary>The name of the work in the table of fencing tokens.</summary>
+    internal string Resource { get; init; } = FenceRow.Outbox;
+
+    /// <summary>
+    /// Whether the work ends when the lease cannot be renewed. Otherwise, it goes on until another process has it.
+    /// </summary>
+    internal bool EndsInSilence { get; init; } = true;
+
+    internal TimeSpan Length => options.Value.RelayLease;
+
+    internal TimeSpan RenewalInterval => Length / 5;
+
     // Older versions of this package compare this time with their clock.
-    private DateTime End => clock.GetUtcNow().UtcDateTime + options.Value.RelayLease;
+    private DateTime End => clock.GetUtcNow().UtcDateTime + Length;
+
+    /// <summary>Takes the lease and keeps it. If another process has it, returns null after a pause.</summary>
+    internal async ValueTask<HeldLease?> TakeOrWaitAsync(TimeSpan pause, CancellationToken cancellationToken)
+    {
+        if (await TryTakeAsync(cancellationToken).ConfigureAwait(false) is { } token)
+            return new(this, token, clock, logger);
+        await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
+        return null;
+    }
 
     /// <summary>Takes the lease if no other process has it.</summary>
     /// <returns>The next fencing token; null when another process has the lease.</returns>
@@ -51,7 +76,7 @@ internal sealed class RelayLease(
         await database.RunAsync(
             (context, token) => context.UpdateQuietlyAsync<FenceRow>(
                 (nameof(FenceRow.HeldUntil), End),
-                [(nameof(FenceRow.Resource), RelayStatements.Resource), (nameof(FenceRow.Token), held.Value)],
+                [(nameof(FenceRow.Resource), Resource), (nameof(FenceRow.Token), held.Value)],
                 token),
             cancellationToken).ConfigureAwait(false) == 1;
 
@@ -65,7 +90,7 @@ internal sealed class RelayLease(
 
     private async Task<FencingToken?> AddAsync(CancellationToken cancellationToken)
     {
-        FenceRow first = new() { Resource = RelayStatements.Resource, Token = 1, HeldUntil = End };
+        FenceRow first = new() { Resource = Resource, Token = 1, HeldUntil = End };
         bool isAdded = await database
             .RunAsync((context, token) => context.TryInsertAsync(first, token), cancellationToken)
             .ConfigureAwait(false);
@@ -76,11 +101,11 @@ internal sealed class RelayLease(
     {
         if (_seen is not { } seen || seen.Lease != lease)
             _seen = seen = (lease, clock.GetTimestamp());
-        return clock.GetElapsedTime(seen.At) >= options.Value.RelayLease;
+        return clock.GetElapsedTime(seen.At) >= Length;
     }
 
-    private static IQueryable<FenceRow> Rows(DbContext context) =>
-        context.Set<FenceRow>().Where(fence => fence.Resource == RelayStatements.Resource);
+    private IQueryable<FenceRow> Rows(DbContext context) =>
+        context.Set<FenceRow>().Where(fence => fence.Resource == Resource);
 
     private sealed record Lease(long Token, DateTime? HeldUntil);
 }

@@ -1,0 +1,68 @@
+using Catga.Work;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.EntityFrameworkCore.Leases;
+
+/// <summary>A lease that this process has taken. It is renewed until it is given back or lost.</summary>
+internal sealed class HeldLease : IWorkPermit
+{
+    private readonly CancellationTokenSource _lost = new();
+    private readonly CancellationTokenSource _givenBack = new();
+    private readonly WorkLease _lease;
+    private readonly TimeProvider _clock;
+    private readonly ILogger _logger;
+    private readonly Task _renewing;
+
+    internal HeldLease(WorkLease lease, FencingToken token, TimeProvider clock, ILogger logger)
+    {
+        (_lease, Token, _clock, _logger, Ending) = (lease, token, clock, logger, _lost.Token);
+        _renewing = RenewAsync();
+    }
+
+    public CancellationToken Ending { get; }
+
+    internal FencingToken Token { get; }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _givenBack.CancelAsync().ConfigureAwait(false);
+        await _renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _givenBack.Dispose();
+
+        // The next process need not wait for the end of the lease. If the database does not answer, it has to.
+        using CancellationTokenSource timeout = new(_lease.Length, _clock);
+        await _lease.ReleaseAsync(Token, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task RenewAsync()
+    {
+        // The clocks of two processes can run at different speeds, so this one ends before another one takes over.
+        TimeSpan longestSilence = _lease.Length * 0.75;
+        for (long confirmed = _clock.GetTimestamp();
+            !_lease.EndsInSilence || _clock.GetElapsedTime(confirmed) <= longestSilence;)
+        {
+            await Task.Delay(_lease.RenewalInterval, _clock, _givenBack.Token).ConfigureAwait(false);
+            long now = _clock.GetTimestamp();
+            try
+            {
+                if (!await _lease.RenewAsync(Token, _givenBack.Token).ConfigureAwait(false))
+                    break;
+                confirmed = now;
+            }
+            catch (Exception failure) when (!_givenBack.IsCancellationRequested)
+            {
+                WorkLeaseLog.RenewalFailed(_logger, failure, _lease.Resource);
+            }
+        }
+
+        await _lost.CancelAsync().ConfigureAwait(false);
+    }
+}
+
+/// <summary>Event ids 4700 to 4799.</summary>
+internal static partial class WorkLeaseLog
+{
+    [LoggerMessage(EventId = 4700, Level = LogLevel.Warning,
+        Message = "This process cannot confirm to the database that it still does the work '{Work}'")]
+    internal static partial void RenewalFailed(ILogger logger, Exception exception, string work);
+}

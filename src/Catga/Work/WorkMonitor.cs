@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Catga.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Catga.Work;
+
+/// <summary>Tells the health check and the metrics about work that is due and does not move.</summary>
+internal sealed class WorkMonitor : IHealthCheck, IDisposable
+{
+    private readonly ConcurrentDictionary<string, WorkProgress> _work = new(StringComparer.Ordinal);
+    private readonly Meter _meter = new(CatgaTelemetry.MeterName);
+    private readonly TimeProvider _clock;
+
+    public WorkMonitor(TimeProvider clock)
+    {
+        _clock = clock;
+        _meter.CreateObservableGauge(
+            CatgaTelemetry.WorkStandstill,
+            () => _work.Select(work => new Measurement<double>(
+                work.Value.Standstill.TotalSeconds,
+                KeyValuePair.Create<string, object?>(CatgaTelemetry.WorkName, work.Key))),
+            "s",
+            "How long work has been due without moving.");
+    }
+
+    /// <summary>Registers the monitor and its health check, unless they are there.</summary>
+    internal static void AddTo(IServiceCollection services)
+    {
+        if (services.Any(service => service.ServiceType == typeof(WorkMonitor)))
+            return;
+
+        // A probe that restarts a process which is not healthy would not repair its database.
+        services.AddSingleton<WorkMonitor>().Configure<HealthCheckServiceOptions>(static health =>
+            health.Registrations.Add(new(
+                "catga-work",
+                static provider => provider.GetRequiredService<WorkMonitor>(),
+                HealthStatus.Degraded,
+                tags: null)));
+    }
+
+    internal WorkProgress Watch(string name, TimeSpan? patience = null) =>
+        _work[name] = new(patience ?? TimeSpan.FromMinutes(1), _clock);
+
+    // Anybody can read the result, so it has no message of an exception.
+    public Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        string problems = string.Join(' ', _work.Where(work => work.Value.StandsStill).Select(work =>
+            $"The work '{work.Key}' is due, and has not moved for {(long)work.Value.Standstill.TotalSeconds} s."
+            + (work.Value.Failure is { } failure ? $" It fails with {failure}; see the log." : "")));
+        return Task.FromResult(problems.Length == 0
+            ? HealthCheckResult.Healthy("No work stands still")
+            : new HealthCheckResult(context.Registration.FailureStatus, problems));
+    }
+
+    public void Dispose() => _meter.Dispose();
+}

@@ -1,0 +1,84 @@
+namespace Catga.Work;
+
+/// <summary>Runs work in the background, logs each of its failures, and starts it again after growing pauses.</summary>
+/// <param name="firstPause">The pause after the first failure. It grows up to 30 times this.</param>
+/// <param name="logFailure">Logs a failure, and the pause that follows it.</param>
+/// <param name="clock">Measures the pauses.</param>
+/// <param name="progress">Tells the health check of failures; null if nobody watches the work.</param>
+internal sealed class WorkRunner(
+    TimeSpan firstPause, Action<Exception, TimeSpan> logFailure, TimeProvider clock, WorkProgress? progress = null)
+{
+    private readonly TimeSpan _longestPause =
+        TimeSpan.FromTicks(long.Clamp(firstPause.Ticks * 30, firstPause.Ticks, TimeSpan.TicksPerDay * 7));
+
+    /// <summary>Runs work that needs no permit, until it returns or the process stops.</summary>
+    internal async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await RunAsync<Alone>(
+            static _ => new(new Alone()),
+            async (_, token) =>
+            {
+                await work(token).ConfigureAwait(false);
+                await end.CancelAsync().ConfigureAwait(false);
+            },
+            end.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs work whenever this process has the permit for it, until the process stops.</summary>
+    /// <param name="take">Waits for the permit. It can also return null after a while, and is then asked again.</param>
+    /// <param name="work">The work. Its token is cancelled when the permit ends, or the process stops.</param>
+    /// <param name="cancellationToken">Cancelled when the process stops.</param>
+    internal async Task RunAsync<TPermit>(
+        Func<CancellationToken, ValueTask<TPermit?>> take,
+        Func<TPermit, CancellationToken, Task> work,
+        CancellationToken cancellationToken)
+        where TPermit : class, IWorkPermit
+    {
+        for (int failures = 0; !cancellationToken.IsCancellationRequested;)
+        {
+            using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            CancellationTokenRegistration ending = default;
+            long start = clock.GetTimestamp();
+            TPermit? permit = null;
+            TimeSpan pause = TimeSpan.Zero;
+            try
+            {
+                permit = await take(cancellationToken).ConfigureAwait(false);
+                ending = permit?.Ending.Register(end.Cancel) ?? default;
+                if (permit is not null && !end.IsCancellationRequested)
+                    await work(permit, end.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (end.IsCancellationRequested)
+            {
+                // The work has done as it was told.
+            }
+            catch (Exception failure)
+            {
+                // Work that has gone well for a while begins with the shortest pause again.
+                failures = permit is not null && clock.GetElapsedTime(start) > _longestPause ? 1 : failures + 1;
+                pause = Pauses.After(failures, firstPause, _longestPause);
+                progress?.Fail(failure);
+                logFailure(failure, pause);
+            }
+
+            // Another process may do better in the meantime. A new leadership need not wait for the end of the pause.
+            if (permit is not null)
+                await permit.DisposeAsync().ConfigureAwait(false);
+            await Task.Delay(pause, clock, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ending.DisposeAsync().ConfigureAwait(false);
+            if (pause == TimeSpan.Zero || end.IsCancellationRequested)
+            {
+                failures = 0;
+                progress?.Rest();
+            }
+        }
+    }
+
+    private sealed class Alone : IWorkPermit
+    {
+        public CancellationToken Ending => CancellationToken.None;
+
+        public ValueTask DisposeAsync() => default;
+    }
+}
