@@ -52,12 +52,10 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddScoped<DomainEventPublisher>();
         services.AddSingleton<DomainEventInterceptor>();
         services.AddSingleton<ConnectionGuard>();
-        services.AddSingleton<PostgresSave>();
         services.AddSingleton<PostgresCommit>();
         services.ConfigureDbContext<TDbContext>(static (provider, context) => context.AddInterceptors(
             provider.GetRequiredService<DomainEventInterceptor>(),
             provider.GetRequiredService<ConnectionGuard>(),
-            provider.GetRequiredService<PostgresSave>(),
             provider.GetRequiredService<PostgresCommit>()));
         services.AddSingleton<OutboxWatch>();
         services.AddSingleton<RelayStatements>();

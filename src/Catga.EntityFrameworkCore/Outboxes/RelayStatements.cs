@@ -98,19 +98,22 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     private async Task<IReadOnlyList<OutboxRow>?> TryReadAsync(
         FencingToken token, int max, CancellationToken cancellationToken)
     {
+        // The relay runs this query for almost every message with a key, so it is compiled, once for each model.
         OutboxRow[] rows = await database.RunAsync(
-            (context, cancelled) =>
-            {
-                IQueryable<FenceRow> newer = FindNewer(context, token);
-                return context.Set<OutboxRow>().AsNoTracking()
-                    .Where(row => row.State == OutboxState.Ready && !newer.Any())
-                    .OrderBy(row => row.Position)
-                    .Take(max)
-                    .ToArrayAsync(cancelled);
-            },
+            (context, cancelled) => context.Model
+                .GetOrAddRuntimeAnnotationValue("Catga:ReadyMessages", static _ => CompileRead(), 0)(
+                    context, token.Value, max)
+                .ToArrayAsync(cancelled).AsTask(),
             cancellationToken).ConfigureAwait(false);
         return rows.Length == 0 || rows.Any(row => !row.IsClaimed) ? null : rows;
     }
+
+    private static Func<DbContext, long, int, IAsyncEnumerable<OutboxRow>> CompileRead() =>
+        EF.CompileAsyncQuery((DbContext context, long token, int max) => context.Set<OutboxRow>().AsNoTracking()
+            .Where(row => row.State == OutboxState.Ready
+                && !context.Set<FenceRow>().Any(fence => fence.Resource == FenceRow.Outbox && fence.Token > token))
+            .OrderBy(row => row.Position)
+            .Take(max));
 
     /// <summary>Removes messages that were published.</summary>
     internal async ValueTask<CatgaResult<Unit>> CompleteAsync(

@@ -35,9 +35,6 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// </summary>
     internal Type? FailedRequest { get; private set; }
 
-    /// <summary>The rows that <see cref="PostgresSave"/> inserts. It removes them here when it has done so.</summary>
-    internal IReadOnlyList<TableRow> RowsOfSave { get; set; } = [];
-
     /// <summary>The rows that <see cref="PostgresCommit"/> inserts.</summary>
     internal IReadOnlyList<TableRow> RowsOfCommit { get; private set; } = [];
 
@@ -76,12 +73,8 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
         using SavepointScope savepoints = new(context, isEnabled: false);
         if (PostgresCommit.IsPossible(context))
         {
-            if (CanJoinSave(replies))
-                (RowsOfSave, replies) = ([.. replies, .. TakeMessages()], []);
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-
-            // If the handler has changed nothing, there was no command that could take the rows.
-            (RowsOfCommit, RowsOfSave) = ([.. RowsOfSave, .. replies, .. TakeMessages()], []);
+            RowsOfCommit = [.. replies, .. TakeMessages()];
             return;
         }
 
@@ -89,17 +82,6 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
         await SaveAsync(cancellationToken).ConfigureAwait(false);
         foreach (ReplyRow reply in replies)
             context.Entry(reply).State = EntityState.Detached;
-    }
-
-    // Messages with a key must follow all changes, and a save can have several commands.
-    private bool CanJoinSave(IReadOnlyList<ReplyRow> replies)
-    {
-        lock (_messages)
-        {
-            return replies.Count + _messages.Count is > 0 and <= PostgresSave.MostRows
-                && _messages.TrueForAll(static message => message.Key is null)
-                && services.GetRequiredService<PostgresSave>().IsPossible(context);
-        }
     }
 
     /// <summary>Whether messages must be saved after the other changes, which costs another round trip.</summary>

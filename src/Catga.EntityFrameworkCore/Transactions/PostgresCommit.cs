@@ -55,7 +55,7 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
     // Interceptors of the application can change statements, or expect that nothing is committed before their turn.
     private static bool HasOtherInterceptors(IInterceptors interceptors) =>
         interceptors.Aggregate<IDbTransactionInterceptor>() is not PostgresCommit
-        || interceptors.Aggregate<IDbCommandInterceptor>() is not PostgresSave;
+        || interceptors.Aggregate<IDbCommandInterceptor>() is not null;
 
     private static DbBatch CreateBatch(DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows)
     {

@@ -27,6 +27,9 @@ internal sealed class RelayLoop(
     /// <summary>With more bytes in one claim, the claims do not grow any further.</summary>
     private const int LargeBatchBytes = 4_000_000;
 
+    /// <summary>With fewer messages than these, the relay has nothing else to do, and reads new ones at once.</summary>
+    private const int Few = 16;
+
     /// <summary>How long outcomes are collected, because a report costs as much as the storage of a message.</summary>
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(40);
 
@@ -42,6 +45,7 @@ internal sealed class RelayLoop(
     private long? _lastReport;
     private long _lastRead;
     private Task _nextRead = Task.CompletedTask;
+    private Task _nextReport = Task.CompletedTask;
     private Task? _nextChange;
     private Task<CatgaResult<Unit>>? _nextMessage;
 
@@ -73,10 +77,13 @@ internal sealed class RelayLoop(
             cancellationToken.ThrowIfCancellationRequested();
             Task finished = queue.Finished.Next;
             NoticeChange();
+            bool collects = queue.HasOutcome && IsHalfEmpty && MillisecondsUntilReport > 0;
             if (queue.Count == 0 && !_mayHaveMore)
                 isIdle = await WaitForMessageAsync(finished, idleLimit, cancellationToken).ConfigureAwait(false);
-            else if (queue.HasOutcome && IsHalfEmpty && MillisecondsUntilReport > 0)
-                await Task.Delay(MillisecondsUntilReport, cancellationToken).ConfigureAwait(false);
+            else if (collects && !(_mayHaveMore && queue.Unfinished < Few))
+                await CollectAsync(_mayHaveMore ? finished : _nextChange, cancellationToken).ConfigureAwait(false);
+            else if (collects && _relayed is not null && queue.Count < Few)
+                isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
             else if (queue.HasOutcome || (_mayHaveMore && IsHalfEmpty))
                 isIdle = await ReportAndClaimAsync(cancellationToken).ConfigureAwait(false);
             else
@@ -155,6 +162,14 @@ internal sealed class RelayLoop(
             return;
         _mayHaveMore = true;
         _nextChange = _relayed.Changed.Next;
+    }
+
+    /// <summary>Waits until the outcomes have to be reported, or until a claim may be useful.</summary>
+    private async Task CollectAsync(Task? change, CancellationToken cancellationToken)
+    {
+        if (_nextReport.IsCompleted)
+            _nextReport = Task.Delay(MillisecondsUntilReport, cancellationToken);
+        await Task.WhenAny(_nextReport, change ?? _nextReport).ConfigureAwait(false);
     }
 
     private async Task WaitForOutcomeAsync(Task finished, CancellationToken cancellationToken)

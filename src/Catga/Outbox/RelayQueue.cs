@@ -51,7 +51,15 @@ internal sealed class RelayQueue(
         }
     }
 
-    internal int Room => options.BatchSize - Count;
+    /// <summary>How many messages have no outcome yet.</summary>
+    internal int Unfinished
+    {
+        get
+        {
+            lock (_lock)
+                return _messages.Count - _outcome.Published.Count - _outcome.Failed.Count;
+        }
+    }
 
     /// <summary>Whether there are outcomes that the store does not know.</summary>
     internal bool HasOutcome

@@ -1,4 +1,3 @@
-using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
@@ -8,32 +7,12 @@ using OutboxShop;
 
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 
-/// <summary>On PostgreSQL, messages without a key travel in the command that saves the changes of their handler.</summary>
-public sealed class PostgresSaveTests(TestServers servers) : PostgresInsertContract(servers, interceptor: null)
+/// <summary>On PostgreSQL, messages travel with the commit, and so are stored only if the last save succeeds.</summary>
+public sealed class PostgresSaveTests(TestServers servers)
 {
-    private readonly TestServers _servers = servers;
     private readonly Script _script = new();
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
-    [Fact]
-    public async Task The_last_save_inserts_the_message_too_and_returns_generated_keys()
-    {
-        await using TestDatabase database = Create();
-        Parcel parcel = new() { OrderId = Guid.NewGuid() };
-        int messages = 0;
-        _script.Then = (shop, _, _) =>
-        {
-            shop.Add(parcel);
-            shop.SavedChanges += (_, _) => messages = shop.Set<OutboxRow>().Count();
-            return Task.FromResult<CatgaResult<string>>("done");
-        };
-
-        await database.SendAsync(new Work(Guid.NewGuid()));
-
-        Assert.Equal((1, 1), (parcel.Id, messages));
-        Assert.Equal(1, await CountAsync(database.Get<IOutboxOperations>()));
-    }
 
     [Fact]
     public async Task No_message_is_stored_if_a_changed_row_does_not_exist_any_more()
@@ -69,7 +48,7 @@ public sealed class PostgresSaveTests(TestServers servers) : PostgresInsertContr
     [Fact]
     public async Task A_context_that_undoes_a_part_of_its_save_loses_no_message()
     {
-        string connection = TestDatabase.NewConnection(_servers, DatabaseKind.Postgres);
+        string connection = TestDatabase.NewConnection(servers, DatabaseKind.Postgres);
         await using ServiceProvider services = new ServiceCollection()
             .AddLogging()
             .AddCatga()
@@ -88,7 +67,7 @@ public sealed class PostgresSaveTests(TestServers servers) : PostgresInsertContr
         (await outbox.GetStatusAsync(Cancelled)).Pending;
 
     private TestDatabase Create() => TestDatabase.Create(
-        _servers, DatabaseKind.Postgres, more: services => services.AddSingleton(_script), retries: false);
+        servers, DatabaseKind.Postgres, more: services => services.AddSingleton(_script), retries: false);
 
     /// <summary>Tries to save one more row, and takes it back.</summary>
     private sealed class UndoingContext(DbContextOptions<UndoingContext> options) : DbContext(options)
