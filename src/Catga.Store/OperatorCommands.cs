@@ -35,7 +35,7 @@ public static class OperatorCommands
     public static Task<int?> TryRunAsync(string[] arguments, IConfiguration? configuration = null)
     {
         ArgumentNullException.ThrowIfNull(arguments);
-        return CommandRunner.TryRunAsync(
+        return OperatorConsole.TryRunAsync(
             arguments,
             () => configuration ?? WebApplication.CreateSlimBuilder().Configuration,
             Console.Out,

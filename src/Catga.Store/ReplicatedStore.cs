@@ -12,14 +12,14 @@ namespace Catga.Store;
 /// <summary>The replicated store on the log of this node.</summary>
 internal sealed class ReplicatedStore(
     StoreLogClient log,
-    TransactionRunner runner,
-    CurrentTransaction current,
+    StoreTransactions runner,
+    StoreOfHandler current,
     IStoreSerializer serializer,
     IOptions<StoreOptions> options,
     TimeProvider clock)
     : IReplicatedStore
 {
-    internal CurrentTransaction Current => current;
+    internal StoreOfHandler Current => current;
 
     public async ValueTask<CatgaResult<IStoreReader>> ReadAsync(
         ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)

@@ -52,7 +52,7 @@ internal sealed class StoreGauges(StoreLogClient log, IOptions<StoreOptions> opt
 /// Reports <see cref="HealthStatus.Degraded"/> when the store is almost full, or when nothing sends the messages of the
 /// outbox. The node can still answer, so it is never unhealthy.
 /// </summary>
-internal sealed class StoreHealthCheck(StoreLogClient log, OutboxWatch outbox, IOptions<StoreOptions> options)
+internal sealed class StoreHealthCheck(StoreLogClient log, SenderCheck outbox, IOptions<StoreOptions> options)
     : IHealthCheck
 {
     private const double WarningShare = 0.8;
@@ -65,7 +65,7 @@ internal sealed class StoreHealthCheck(StoreLogClient log, OutboxWatch outbox, I
         double share = (double)used / limit;
         Dictionary<string, object> facts = new(StringComparer.Ordinal) { ["UsedBytes"] = used, ["MaxBytes"] = limit };
         return Task.FromResult(share >= WarningShare ? HealthCheckResult.Degraded(Describe(share), data: facts)
-            : outbox.HasNoSender ? HealthCheckResult.Degraded(OutboxWatch.Advice, data: facts)
+            : outbox.HasNoSender ? HealthCheckResult.Degraded(SenderCheck.Advice, data: facts)
             : HealthCheckResult.Healthy("The store has enough space", facts));
     }
 

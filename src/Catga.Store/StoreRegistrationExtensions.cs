@@ -51,12 +51,12 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<StoreLogClient>();
         services.TryAddSingleton<IStoreSerializer, JsonStoreSerializer>();
         services.TryAddSingleton<StoreCapacity>();
-        services.TryAddSingleton<CurrentTransaction>();
-        services.TryAddSingleton<TransactionRunner>();
+        services.TryAddSingleton<StoreOfHandler>();
+        services.TryAddSingleton<StoreTransactions>();
         services.AddCommandExecutor();
         services.TryAddSingleton<IStoreTransaction>(
-            static provider => provider.GetRequiredService<CurrentTransaction>());
-        services.TryAddSingleton<IStoreReader>(static provider => provider.GetRequiredService<CurrentTransaction>());
+            static provider => provider.GetRequiredService<StoreOfHandler>());
+        services.TryAddSingleton<IStoreReader>(static provider => provider.GetRequiredService<StoreOfHandler>());
         services.TryAddSingleton<ReplicatedStore>();
         services.TryAddSingleton<IReplicatedStore>(static provider => provider.GetRequiredService<ReplicatedStore>());
         services.TryAddSingleton<HandlerTransactions>();
@@ -64,7 +64,7 @@ public static class StoreRegistrationExtensions
             static provider => provider.GetRequiredService<HandlerTransactions>());
         services.TryAddSingleton<IRecordsAnswers>(
             static provider => provider.GetRequiredService<HandlerTransactions>());
-        services.TryAddSingleton<OutboxWatch>();
+        services.TryAddSingleton<SenderCheck>();
         services.TryAddSingleton<StoreOutbox>();
         services.TryAddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<StoreOutbox>());
         services.TryAddSingleton<IOutboxOperations>(static provider => provider.GetRequiredService<StoreOutbox>());
@@ -76,7 +76,7 @@ public static class StoreRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<StoreOptions>, StoreOptionsValidator>());
         services.AddOptions<StoreOptions>().ValidateOnStart();
         services.AddHostedService<StoreGauges>();
-        services.AddHostedService(static provider => provider.GetRequiredService<OutboxWatch>());
+        services.AddHostedService(static provider => provider.GetRequiredService<SenderCheck>());
         services.Configure<HealthCheckServiceOptions>(static health => health.Registrations.Add(new(
             "store",
             ActivatorUtilities.GetServiceOrCreateInstance<StoreHealthCheck>,

@@ -20,7 +20,7 @@ public sealed class OutboxWatchTests : IAsyncLifetime
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     private BackgroundService Watch =>
-        _store.Services.GetServices<IHostedService>().OfType<Adapters.OutboxWatch>().Single();
+        _store.Services.GetServices<IHostedService>().OfType<Adapters.SenderCheck>().Single();
 
     public async ValueTask InitializeAsync()
     {

@@ -15,6 +15,7 @@ public class SendInScope
     private readonly IServiceProvider _scope;
     private readonly IMediator _catga;
     private readonly MediatR.ISender _mediatR;
+    private readonly IServiceProvider _mediatorScope = ScopedPeer.Start().CreateScope().ServiceProvider;
     private readonly Mediator.ISender _mediator;
     private readonly ScopedAsked _message = new();
 
@@ -23,7 +24,7 @@ public class SendInScope
         _scope = CatgaPeer.Start().CreateScope().ServiceProvider;
         _catga = _scope.GetRequiredService<IMediator>();
         _mediatR = MediatRPeer.Start().CreateScope().ServiceProvider.GetRequiredService<MediatR.ISender>();
-        _mediator = ScopedPeer.Start().CreateScope().ServiceProvider.GetRequiredService<Mediator.ISender>();
+        _mediator = _mediatorScope.GetRequiredService<Mediator.ISender>();
     }
 
     [Benchmark(Baseline = true, Description = "resolving the handler")]
@@ -42,6 +43,10 @@ public class SendInScope
 
     [Benchmark(Description = "Mediator")]
     public bool WithMediator() => _mediator.Send(_message).IsCompletedSuccessfully;
+
+    [Benchmark(Description = "Mediator, resolving the mediator and sending")]
+    public bool WithMediatorResolved() =>
+        _mediatorScope.GetRequiredService<Mediator.ISender>().Send(_message).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR")]
     public bool WithMediatR() => _mediatR.Send(_asked).IsCompletedSuccessfully;

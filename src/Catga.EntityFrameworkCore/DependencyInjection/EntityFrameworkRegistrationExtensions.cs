@@ -44,7 +44,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton(static provider =>
             new ApplicationDatabase(provider.GetRequiredService<IServiceScopeFactory>(), typeof(TDbContext)));
         services.AddSingleton<CurrentTransaction>();
-        services.AddSingleton<ReplyTable>();
+        services.AddSingleton<ReplyStatements>();
         services.AddSingleton<TransactionParts>();
         services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionParts>());
         services.AddScoped<ITransactionRunner>(static provider => new TransactionRunner(

@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 /// transactions with the same message wait. Without a transaction, only the callers of this process wait for each
 /// other, and a crash between the handler and the storage of its reply lets a repeat run again.
 /// </remarks>
-internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatabase database, ReplyTable replies)
+internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies)
     : IInboxStore
 {
     private readonly InboxTurns _turns = new();
@@ -55,7 +55,7 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
             // The transaction is undone after a refusal. The refusal itself is stored after that.
             if (reply.Error is { } error)
                 transaction.Remember(error, row);
-            await ReplyTable.CompleteAsync(transaction.Context, row, cancellationToken).ConfigureAwait(false);
+            await ReplyStatements.CompleteAsync(transaction.Context, row, cancellationToken).ConfigureAwait(false);
             return;
         }
 

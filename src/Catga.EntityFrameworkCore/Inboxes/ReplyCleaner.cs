@@ -10,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 /// </summary>
 internal sealed class ReplyCleaner(
     ApplicationDatabase database,
-    ReplyTable replies,
+    ReplyStatements replies,
     WorkMonitor monitor,
     TimeProvider clock,
     ILogger<ReplyCleaner> logger)

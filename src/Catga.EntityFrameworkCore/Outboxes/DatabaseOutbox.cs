@@ -88,7 +88,7 @@ internal sealed class DatabaseOutbox(
         // The application publishes the messages itself.
         watch.StartRelay();
         IReadOnlyList<OutboxRow> rows = await database.RunInTransactionAsync(
-            (context, token) => PendingMessages.FindAsync(context, Now, max, token), cancellationToken)
+            (context, token) => DueRows.FindAsync(context, Now, max, token), cancellationToken)
             .ConfigureAwait(false);
         return [.. rows.Select(row => row.ToMessage())];
     }

@@ -58,7 +58,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
                 }
 
                 IReadOnlyList<OutboxRow> rows =
-                    await PendingMessages.FindAsync(context, Now, max, cancellationToken).ConfigureAwait(false);
+                    await DueRows.FindAsync(context, Now, max, cancellationToken).ConfigureAwait(false);
                 await MarkAsync(context, rows, cancellationToken).ConfigureAwait(false);
                 return rows;
             },

@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>The newest fencing token of a resource. Older tokens are refused.</summary>
-internal class FenceRow : TableRow
+public class FenceRow : TableRow
 {
     internal const int LongestResource = 250;
 

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A job in the database.</summary>
-internal class JobRow : TableRow
+public class JobRow : TableRow
 {
     private const int LongestName = 200;
 

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A run of a job, or a delayed command, in the database.</summary>
-internal class JobRunRow : TableRow
+public class JobRunRow : TableRow
 {
     private const int LongestName = 200;
 

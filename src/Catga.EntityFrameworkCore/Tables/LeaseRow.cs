@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>The lease of the leader, or of a node that runs. Its holder changes it again and again.</summary>
-internal class LeaseRow : TableRow
+public class LeaseRow : TableRow
 {
     private const int LongestName = 200;
 

@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A message that is not published yet, or a dead letter.</summary>
-internal class OutboxRow : TableRow
+public class OutboxRow : TableRow
 {
     /// <summary>How many values one statement may list, because databases limit the number of parameters.</summary>
     internal const int MaxParameters = 500;

@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// A negative number means that the message waits behind a failed one with the same key. Each key has its own number,
 /// so that the index of the state also finds the next message of a key, whatever waits behind it.
 /// </remarks>
-internal enum OutboxState
+public enum OutboxState
 {
     /// <summary>The message can be published.</summary>
     Ready = 0,

@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>The reply to a message that was handled, so that a repeat gets the same reply.</summary>
-internal class ReplyRow : TableRow
+public class ReplyRow : TableRow
 {
     /// <summary>The value of <see cref="ReplyKey.Id"/>.</summary>
     public required virtual Guid Id { get; init; }

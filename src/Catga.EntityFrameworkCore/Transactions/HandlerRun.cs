@@ -212,7 +212,7 @@ internal sealed class HandlerRun<TState, TResponse>(
             return new(successful: false, default);
 
         bool isCommitted = await parts.Database.RunAsync(
-            (other, token) => ReplyTable.IsCommittedAsync(other, attempt.Proof, token), cancellationToken)
+            (other, token) => ReplyStatements.IsCommittedAsync(other, attempt.Proof, token), cancellationToken)
             .ConfigureAwait(false);
         _uncertain = null;
         return new(isCommitted, attempt.Result);

@@ -11,7 +11,7 @@ internal sealed class TransactionParts(
     CurrentTransaction current,
     CommandScope commands,
     ApplicationDatabase database,
-    ReplyTable replies,
+    ReplyStatements replies,
     IOptions<EntityFrameworkOptions> options,
     ITransactionFence? fence = null) : IRecordsAnswers
 {
@@ -21,7 +21,7 @@ internal sealed class TransactionParts(
 
     internal ApplicationDatabase Database => database;
 
-    internal ReplyTable Replies => replies;
+    internal ReplyStatements Replies => replies;
 
     internal EntityFrameworkOptions Options => options.Value;
 

@@ -15,8 +15,8 @@ namespace Catga.Store.Adapters;
 /// of them can commit.
 /// </remarks>
 internal sealed class HandlerTransactions(
-    TransactionRunner runner,
-    CurrentTransaction current,
+    StoreTransactions runner,
+    StoreOfHandler current,
     CommandScope commands,
     StoreLogClient log,
     IStoreSerializer serializer,

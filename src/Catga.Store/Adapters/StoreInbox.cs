@@ -14,7 +14,7 @@ namespace Catga.Store.Adapters;
 /// </summary>
 internal sealed class StoreInbox(
     StoreLogClient log,
-    CurrentTransaction current,
+    StoreOfHandler current,
     StoreCapacity capacity,
     IStoreSerializer serializer,
     IOptions<StoreOptions> options)

@@ -9,7 +9,7 @@ namespace Catga.Store.Adapters;
 /// The records are entries under <see cref="StoreKeys.Reserved"/>, which applications do not see. So nodes of every
 /// version can apply them. Beside each record are small entries that serve as its indexes.
 /// </remarks>
-internal sealed class StoreJobs(IReplicatedStore store, CurrentTransaction current) : IJobStore
+internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current) : IJobStore
 {
     private const string Jobs = StoreKeys.Reserved + "job/";
     private const string NextJobs = StoreKeys.Reserved + "next-job/";

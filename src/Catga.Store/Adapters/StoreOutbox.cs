@@ -12,9 +12,9 @@ namespace Catga.Store.Adapters;
 /// </summary>
 internal sealed class StoreOutbox(
     StoreLogClient log,
-    CurrentTransaction current,
+    StoreOfHandler current,
     StoreCapacity capacity,
-    OutboxWatch watch,
+    SenderCheck watch,
     IOptions<StoreOptions> options,
     TimeProvider clock)
     : IOutboxStore, IOutboxOperations, IOutboxStatistics, IDisposable

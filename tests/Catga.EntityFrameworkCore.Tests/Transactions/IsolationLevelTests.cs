@@ -51,7 +51,7 @@ public sealed class IsolationLevelTests(TestServers servers)
     public async Task A_reply_that_has_replaced_an_expired_one_is_found_by_an_older_transaction()
     {
         await using var database = TestDatabase.Create(servers, DatabaseKind.MariaDb, retries: false);
-        ReplyTable replies = database.Get<ReplyTable>();
+        ReplyStatements replies = database.Get<ReplyStatements>();
         ReplyKey key = new(Guid.NewGuid(), "Order", Guid.NewGuid(), Digest: null);
         await database.ReadAsync(shop => replies.AddAsync(shop, replies.CreateRow(key, "expired"), Cancelled));
         await database.ReadAsync(shop => shop.Set<ReplyRow>()

@@ -112,7 +112,7 @@ public sealed class OperatorCommandTests : IDisposable
     {
         using StringWriter output = new();
         using StringWriter errors = new();
-        int? exitCode = await CommandRunner.TryRunAsync(
+        int? exitCode = await OperatorConsole.TryRunAsync(
             arguments, () => new ConfigurationBuilder().AddInMemoryCollection(settings).Build(), output, errors);
         return new CommandEnd(exitCode, output.ToString(), errors.ToString());
     }

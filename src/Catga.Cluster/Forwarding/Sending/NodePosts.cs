@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Catga.Cluster.Forwarding.Receiving;
@@ -164,15 +165,16 @@ internal sealed class NodePosts(
     {
         try
         {
-            byte[] body =
-                JsonSerializer.SerializeToUtf8Bytes(commands, ForwardingJson.Default.ForwardedCommandArray);
-            string header = proof.SignRequest(number, body);
             using HttpRequestMessage request = new(HttpMethod.Post, _address)
             {
-                Content = new ByteArrayContent(body),
+                Content = JsonContent.Create(commands, ForwardingJson.Default.ForwardedCommandArray),
                 Version = http.DefaultRequestVersion,
                 VersionPolicy = http.DefaultVersionPolicy,
             };
+
+            // The proof is in a header, and covers the raw bytes. The content keeps them, and sends exactly these.
+            byte[] body = await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+            string header = proof.SignRequest(number, body);
             request.Headers.TryAddWithoutValidation(PeerProof.Header, header);
             HttpResponseMessage response = await http
                 .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken)
@@ -250,6 +252,7 @@ internal sealed class NodePosts(
         while (!read.IsCompleted);
     }
 
+    // ReadFromJsonAsync does not fit: each answer is a line with a proof of its raw bytes, which is checked first.
     private ForwardedAnswer ReadAnswer(ReadOnlySpan<byte> line, string requestProof)
     {
         if (line.Length <= PeerProof.Length)

@@ -8,7 +8,7 @@ namespace Catga.Store.Adapters;
 /// The <see cref="IStoreTransaction"/> and <see cref="IStoreReader"/> that handlers take in their constructors. It
 /// passes all calls to the transaction of the running handler.
 /// </summary>
-internal sealed class CurrentTransaction(CommandScope commands) : IStoreTransaction
+internal sealed class StoreOfHandler(CommandScope commands) : IStoreTransaction
 {
     /// <summary>
     /// The state that the running handler reads; null if there is none. A value applies until the async method that has

@@ -3,7 +3,7 @@ using Catga.Raft.Hosting.Storage;
 namespace Catga.Store.Commands;
 
 /// <summary>Finds the command that the arguments name, runs it, and writes down how it ended.</summary>
-internal static class CommandRunner
+internal static class OperatorConsole
 {
     /// <summary>Runs the command that the first argument names.</summary>
     /// <returns>The exit code; null if there is no such command.</returns>

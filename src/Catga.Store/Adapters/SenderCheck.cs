@@ -8,7 +8,7 @@ namespace Catga.Store.Adapters;
 /// A relay claims the oldest message at once, whatever happens to the message afterwards. So if the same message is
 /// there and unclaimed at two checks, no relay runs.
 /// </remarks>
-internal sealed class OutboxWatch(StoreLogClient log, TimeProvider clock, ILogger<OutboxWatch>? logger = null)
+internal sealed class SenderCheck(StoreLogClient log, TimeProvider clock, ILogger<SenderCheck>? logger = null)
     : BackgroundService
 {
     internal const string Advice =
@@ -41,7 +41,7 @@ internal sealed class OutboxWatch(StoreLogClient log, TimeProvider clock, ILogge
                     : OutboxQueue.FindUnclaimed(log.State, log.Time);
                 bool hasNoSender = now is not null && now == before;
                 if (hasNoSender && !_hasNoSender && logger is not null)
-                    OutboxWatchLog.HasNoSender(logger);
+                    SenderCheckLog.HasNoSender(logger);
                 _hasNoSender = hasNoSender;
                 before = now;
             }
@@ -54,8 +54,8 @@ internal sealed class OutboxWatch(StoreLogClient log, TimeProvider clock, ILogge
 }
 
 /// <summary>Event ids 4200 to 4299.</summary>
-internal static partial class OutboxWatchLog
+internal static partial class SenderCheckLog
 {
-    [LoggerMessage(EventId = 4200, Level = LogLevel.Warning, Message = OutboxWatch.Advice)]
+    [LoggerMessage(EventId = 4200, Level = LogLevel.Warning, Message = SenderCheck.Advice)]
     internal static partial void HasNoSender(ILogger logger);
 }

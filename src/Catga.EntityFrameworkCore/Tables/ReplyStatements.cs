@@ -11,7 +11,7 @@ using Microsoft.Extensions.Options;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>Stores the replies to messages, and finds them when a message is repeated.</summary>
-internal sealed class ReplyTable(
+internal sealed class ReplyStatements(
     ApplicationDatabase database,
     IOptions<EntityFrameworkOptions> options,
     IOptions<MessageSerializerOptions> messages,

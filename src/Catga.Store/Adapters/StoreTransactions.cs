@@ -9,9 +9,9 @@ namespace Catga.Store.Adapters;
 /// <summary>
 /// Runs transactions. After a conflict, it runs them again, but never if the transaction may have been committed.
 /// </summary>
-internal sealed class TransactionRunner(
+internal sealed class StoreTransactions(
     StoreLogClient log,
-    CurrentTransaction current,
+    StoreOfHandler current,
     StoreCapacity capacity,
     IStoreSerializer serializer,
     CommandScope commands,
@@ -57,7 +57,7 @@ internal sealed class TransactionRunner(
         return error!;
     }
 
-    // This is a separate method because the value of CurrentTransaction ends with the method that sets it.
+    // This is a separate method because the value of StoreOfHandler ends with the method that sets it.
     private async ValueTask<CatgaResult<T>> RunWorkAsync<T>(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
         StoreTransaction transaction,

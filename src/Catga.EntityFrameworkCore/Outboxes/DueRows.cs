@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// Each statement compares the state of the messages first, and an index begins with it. The database therefore reads
 /// only the rows that it needs, even if a million messages wait.
 /// </remarks>
-internal static class PendingMessages
+internal static class DueRows
 {
     /// <summary>
     /// Finds the next messages, in their order. Messages behind a failed one with the same key are moved to
