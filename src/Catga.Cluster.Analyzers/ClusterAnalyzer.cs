@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -7,10 +8,12 @@ namespace Catga.Cluster.Analyzers;
 /// The base class of the cluster analyzers. They run in parallel, skip generated code, and do nothing in a project that
 /// does not reference the cluster package.
 /// </summary>
-internal abstract class ClusterAnalyzer : DiagnosticAnalyzer
+internal abstract class ClusterAnalyzer(DiagnosticDescriptor rule) : DiagnosticAnalyzer
 {
     /// <summary>The category of every diagnostic.</summary>
     protected const string Category = "Catga.Cluster";
+
+    public sealed override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [rule];
 
     public sealed override void Initialize(AnalysisContext context)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA103: a forwarded handler finds only the user in the HTTP context.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class HttpContextAnalyzer : ClusterAnalyzer
+internal sealed class HttpContextAnalyzer() : ClusterAnalyzer(Rule)
 {
     private const string Accessor = "Microsoft.AspNetCore.Http.IHttpContextAccessor";
 
@@ -20,8 +19,6 @@ internal sealed class HttpContextAnalyzer : ClusterAnalyzer
         isEnabledByDefault: true,
         description: "Headers, route and connection stay on the node that received the HTTP request.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.HttpContext + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA102: <c>[LeaderOnly]</c> and <c>[ForwardToLeader]</c> must be where they have an effect.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class MisplacedAttributeAnalyzer : ClusterAnalyzer
+internal sealed class MisplacedAttributeAnalyzer() : ClusterAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.MisplacedAttribute,
@@ -17,8 +16,6 @@ internal sealed class MisplacedAttributeAnalyzer : ClusterAnalyzer
         isEnabledByDefault: true,
         description: "These attributes add a behavior, which streams and open generic handlers cannot have.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.MisplacedAttribute + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA101: it must be possible to serialize a forwarded command and its response as JSON.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class UnserializableAnalyzer : ClusterAnalyzer
+internal sealed class UnserializableAnalyzer() : ClusterAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.Unserializable,
@@ -17,8 +16,6 @@ internal sealed class UnserializableAnalyzer : ClusterAnalyzer
         isEnabledByDefault: true,
         description: "The leader does not get values that cannot be serialized, or it refuses the command.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.Unserializable + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)
     {

@@ -1,4 +1,5 @@
 using Catga.Cluster.Engines;
+using Catga.Work;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -25,17 +26,15 @@ internal sealed class ClusterHealthCheck(IClusterCoordinator coordinator, IClust
     {
         bool isAlone = coordinator is { Members.Count: <= 1, Status.MissingMembers: null };
         TimeSpan longest = isAlone ? LongestStart : LongestWait;
-        using CancellationTokenSource limit = new(longest, clock);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using TimeLimit limit = new(longest, clock, cancellationToken);
         try
         {
             if (coordinator.Status is { IsStarting: true, IsStateLost: false })
-                await coordinator.WaitForLeaderAsync(either.Token).ConfigureAwait(false);
+                await coordinator.WaitForLeaderAsync(limit.Token).ConfigureAwait(false);
 
             // Once is enough: from then on, the leader keeps this node up to date.
             if (!_hasCaughtUp && coordinator.Status.LeaderNodeId is not null)
-                _hasCaughtUp = await engine.CatchUpAsync(either.Token).ConfigureAwait(false) is null;
+                _hasCaughtUp = await engine.CatchUpAsync(limit.Token).ConfigureAwait(false) is null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

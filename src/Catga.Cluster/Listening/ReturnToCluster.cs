@@ -2,6 +2,7 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Locks;
 using Catga.Raft.Hosting;
+using Catga.Work;
 
 namespace Catga.Cluster.Listening;
 
@@ -29,9 +30,7 @@ internal sealed class ReturnToCluster(
         if (cluster.Value.IsAlone)
             return;
 
-        using CancellationTokenSource limit = new(LongestReturn, clock);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using TimeLimit limit = new(LongestReturn, clock, cancellationToken);
         try
         {
             // Releasing a lock that nobody holds changes nothing, and leaders of every version know this command.
@@ -39,13 +38,13 @@ internal sealed class ReturnToCluster(
             IEnumerable<Task<bool>> questions =
                 from member in host.Status.Members
                 where member.Endpoint != host.Status.Endpoint
-                select KnowsLeaderAsync(Endpoints.Format(member.Endpoint), command, either.Token);
+                select KnowsLeaderAsync(Endpoints.Format(member.Endpoint), command, limit.Token);
             bool[] answers = await Task.WhenAll(questions).ConfigureAwait(false);
             if (host.Status.Phase != ClusterPhase.Member || !answers.Contains(true))
                 return;
 
-            _ = await mediator.SendAsync<LockRequest, LockReply>(command, either.Token).ConfigureAwait(false);
-            _ = await host.AwaitReadIndexAsync(either.Token).ConfigureAwait(false);
+            _ = await mediator.SendAsync<LockRequest, LockReply>(command, limit.Token).ConfigureAwait(false);
+            _ = await host.AwaitReadIndexAsync(limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

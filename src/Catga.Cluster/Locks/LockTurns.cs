@@ -1,3 +1,5 @@
+using Catga.Work;
+
 namespace Catga.Cluster.Locks;
 
 /// <summary>
@@ -23,10 +25,8 @@ internal sealed class LockTurns(TimeProvider clock)
             hasTurn = line.Gate.Wait(TimeSpan.Zero, CancellationToken.None);
             if (!hasTurn && timeout > TimeSpan.Zero)
             {
-                using CancellationTokenSource limit = new(timeout, clock);
-                using CancellationTokenSource either =
-                    CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
-                await line.Gate.WaitAsync(either.Token).ConfigureAwait(false);
+                using TimeLimit limit = new(timeout, clock, cancellationToken);
+                await line.Gate.WaitAsync(limit.Token).ConfigureAwait(false);
                 hasTurn = true;
             }
 

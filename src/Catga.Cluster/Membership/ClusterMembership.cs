@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Catga.Cluster.Engines;
+using Catga.Work;
 
 namespace Catga.Cluster.Membership;
 
@@ -91,12 +92,10 @@ internal sealed class ClusterMembership : IClusterMembership, IDisposable
     /// </summary>
     private async Task AwaitAsync(MemberChange change, string member, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(LongestWait, _clock);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using TimeLimit limit = new(LongestWait, _clock, cancellationToken);
         try
         {
-            await foreach (IReadOnlyList<ClusterMember> members in WatchAsync(either.Token).ConfigureAwait(false))
+            await foreach (IReadOnlyList<ClusterMember> members in WatchAsync(limit.Token).ConfigureAwait(false))
             {
                 if (change == MemberChange.Add
                     ? members.Any(known => known.Endpoint == member)

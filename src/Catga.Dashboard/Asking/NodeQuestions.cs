@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster;
 using Catga.Cluster.Operations;
+using Catga.Work;
 
 namespace Catga.Dashboard.Asking;
 
@@ -38,12 +39,10 @@ internal sealed class NodeQuestions(IClusterMessenger messenger, TimeProvider cl
     public async Task<CatgaResult<T>> TryAsync<T>(
         Func<CancellationToken, ValueTask<CatgaResult<T>>> ask, TimeSpan within, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(within, clock);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using TimeLimit limit = new(within, clock, cancellationToken);
         try
         {
-            return await ask(either.Token).ConfigureAwait(false);
+            return await ask(limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

@@ -67,10 +67,9 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<IInboxKeys, DatabaseInboxKeys>();
         services.AddSingleton<IJobStore, DatabaseJobStore>();
         services.AddHostedService<ReplyCleaner>();
-        services.AddSingleton<PostgresNotifications>();
-        services.AddHostedService(static provider => provider.GetRequiredService<PostgresNotifications>());
+        services.AddSingleton<RelayNotifications>();
+        services.AddHostedService(static provider => provider.GetRequiredService<RelayNotifications>());
         services.AddRequestHandler<ReadOutbox, Unit, ReadOutboxHandler>();
-        services.AddHostedService<LeaderNotifications>();
         services.AddHostedService<RelayCheck>();
         services.AddHostedService<OutboxGauges>();
         services.AddOptions<EntityFrameworkOptions>()

@@ -45,7 +45,8 @@ internal sealed class HeldLease : IWorkPermit
             long now = _clock.GetTimestamp();
             try
             {
-                if (!await _lease.RenewAsync(Token, _givenBack.Token).ConfigureAwait(false))
+                // SQLite blocks the thread while another transaction writes, and that can be the thread of a timer.
+                if (!await Task.Run(() => _lease.RenewAsync(Token, _givenBack.Token)).ConfigureAwait(false))
                     break;
                 confirmed = now;
             }

@@ -16,7 +16,7 @@ internal sealed class LeasedRelay(
     WorkLease lease,
     OutboxRelay relay,
     OutboxWatch watch,
-    PostgresNotifications notifications,
+    RelayNotifications notifications,
     IOptions<EntityFrameworkOptions> options,
     TimeProvider clock,
     ILogger<LeasedRelay> logger) : BackgroundService

@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Work;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -16,52 +17,36 @@ internal sealed class RelayCheck(
     // A message can be stored before the service runs.
     private Task _stored = watch.StoredForOthers.Next;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    // A database that does not answer is reported by those who need it.
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new WorkRunner(Patience, logFailure: static (_, _) => { }, clock).RunAsync(CheckAsync, stoppingToken);
+
+    private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        try
+        while (!watch.RelayStarted.IsCompleted)
         {
-            while (!watch.RelayStarted.IsCompleted)
-            {
-                await Task.WhenAny(_stored, watch.RelayStarted).WaitAsync(stoppingToken).ConfigureAwait(false);
-                _stored = watch.StoredForOthers.Next;
-                long? oldest = watch.RelayStarted.IsCompleted
-                    ? null
-                    : await FindOldestAsync(stoppingToken).ConfigureAwait(false);
-                if (oldest is null)
-                    continue;
+            await Task.WhenAny(_stored, watch.RelayStarted).WaitAsync(cancellationToken).ConfigureAwait(false);
+            _stored = watch.StoredForOthers.Next;
+            if (await FindOldestAsync(cancellationToken).ConfigureAwait(false) is not { } oldest)
+                continue;
 
-                await Task.Delay(Patience, clock, stoppingToken).ConfigureAwait(false);
-                bool hasNoRelay = !watch.RelayStarted.IsCompleted
-                    && await FindOldestAsync(stoppingToken).ConfigureAwait(false) == oldest;
-                if (hasNoRelay && !watch.HasNoRelay)
-                    DatabaseOutboxLog.HasNoRelay(logger);
-                watch.HasNoRelay = hasNoRelay;
-            }
+            await Task.Delay(Patience, clock, cancellationToken).ConfigureAwait(false);
+            bool hasNoRelay = await FindOldestAsync(cancellationToken).ConfigureAwait(false) == oldest;
+            if (hasNoRelay && !watch.HasNoRelay)
+                DatabaseOutboxLog.HasNoRelay(logger);
+            watch.HasNoRelay = hasNoRelay;
+        }
 
-            watch.HasNoRelay = false;
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The application stops.
-        }
+        watch.HasNoRelay = false;
     }
 
-    private async Task<long?> FindOldestAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await database.RunAsync(
-                static (context, token) => context.Set<OutboxRow>()
-                    .Where(row => row.State == OutboxState.Ready && !row.IsClaimed)
-                    .OrderBy(row => row.Position)
-                    .Select(row => (long?)row.Position)
-                    .FirstOrDefaultAsync(token),
-                cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            // A database that does not answer is reported by those who need it.
-            return null;
-        }
-    }
+    private async Task<long?> FindOldestAsync(CancellationToken cancellationToken) => watch.RelayStarted.IsCompleted
+        ? null
+        : await database.RunAsync(
+            static (context, token) => context.Set<OutboxRow>()
+                .Where(row => row.State == OutboxState.Ready && !row.IsClaimed)
+                .OrderBy(row => row.Position)
+                .Select(row => (long?)row.Position)
+                .FirstOrDefaultAsync(token),
+            cancellationToken).ConfigureAwait(false);
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text;
+using Catga.Cluster.Receiving;
 
 namespace Catga.Jobs.Planning;
 
@@ -19,13 +19,5 @@ internal static class RunIds
     internal static Guid OfCommand(JobRun run) =>
         run.Failures == 0 ? run.Id : Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Failures} {run.Id}"));
 
-    private static Guid Digest(string text)
-    {
-        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(text));
-
-        // Version 8 and the usual variant: an id whose content is defined by the application (RFC 9562, section 5.8).
-        hash[6] = (byte)((hash[6] & 0x0F) | 0x80);
-        hash[8] = (byte)((hash[8] & 0x3F) | 0x80);
-        return new Guid(hash.AsSpan(0, 16), bigEndian: true);
-    }
+    private static Guid Digest(string text) => AttemptIds.Of(Encoding.UTF8.GetBytes(text));
 }

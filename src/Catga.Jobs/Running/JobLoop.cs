@@ -77,6 +77,7 @@ internal sealed class JobLoop(
     private async Task TakeTurnAsync(Turn turn)
     {
         Progress.Begin();
+        Task change = signal.Changed.Next;
         DateTimeOffset now = Now;
         List<AttemptOutcome> ended = turn.Running.TakeEnded();
         List<JobChanges> changes = await EndAsync(ended, now, turn.Lost).ConfigureAwait(false);
@@ -94,7 +95,7 @@ internal sealed class JobLoop(
         }
 
         IEnumerable<JobRun> saved = await _writer
-            .SaveAsync([.. changes.Select(change => Begin(change, turn.Node, now))], turn.Lost).ConfigureAwait(false);
+            .SaveAsync([.. changes.Select(each => Begin(each, turn.Node, now))], turn.Lost).ConfigureAwait(false);
         if (interrupted is not null)
             turn.Running.Release(interrupted);
         foreach (JobRun run in saved)
@@ -111,7 +112,8 @@ internal sealed class JobLoop(
         if (changes.Count == 0)
         {
             TimeSpan pause = free > 0 ? turn.NextLook - now : LongestSleep;
-            await signal.WaitAsync(pause, clock, turn.Lost).ConfigureAwait(false);
+            await change.WaitAsync(pause, clock, turn.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            turn.Lost.ThrowIfCancellationRequested();
         }
     }
 

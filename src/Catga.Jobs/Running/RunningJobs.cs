@@ -92,6 +92,6 @@ internal sealed class RunningJobs(
         }
 
         _ended.Enqueue(outcome);
-        signal.Set();
+        signal.Changed.Fire();
     }
 }

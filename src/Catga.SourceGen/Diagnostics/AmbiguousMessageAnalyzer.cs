@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,7 +5,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA007: a message must have one kind and one response type.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class AmbiguousMessageAnalyzer : CatgaAnalyzer
+internal sealed class AmbiguousMessageAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.AmbiguousMessage,
@@ -17,8 +16,6 @@ internal sealed class AmbiguousMessageAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "The type of the variable that holds the message would decide which handler runs.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.AmbiguousMessage + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
         context.RegisterSymbolAction(

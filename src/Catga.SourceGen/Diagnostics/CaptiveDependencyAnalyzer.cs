@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Catga.SourceGen.Models;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
@@ -10,7 +9,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA005: a singleton handler or behavior must not use a service with a shorter lifetime.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class CaptiveDependencyAnalyzer : CatgaAnalyzer
+internal sealed class CaptiveDependencyAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.CaptiveDependency,
@@ -23,8 +22,6 @@ internal sealed class CaptiveDependencyAnalyzer : CatgaAnalyzer
         description: "Without scope validation, all requests would share one instance of the service.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.CaptiveDependency + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

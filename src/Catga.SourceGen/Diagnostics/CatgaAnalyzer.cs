@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Catga.SourceGen.Diagnostics;
@@ -6,10 +8,12 @@ namespace Catga.SourceGen.Diagnostics;
 /// The base class of all analyzers. They run in parallel, skip generated code, and do nothing in a project that does
 /// not reference Catga.
 /// </summary>
-internal abstract class CatgaAnalyzer : DiagnosticAnalyzer
+internal abstract class CatgaAnalyzer(DiagnosticDescriptor rule) : DiagnosticAnalyzer
 {
     /// <summary>The category of every diagnostic.</summary>
     protected const string Category = "Catga";
+
+    public sealed override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [rule];
 
     public sealed override void Initialize(AnalysisContext context)
     {

@@ -8,7 +8,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA012: several requests share the fields of a handler or behavior, so they should not change.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ChangedFieldAnalyzer : CatgaAnalyzer
+internal sealed class ChangedFieldAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.ChangedField,
@@ -24,8 +24,6 @@ internal sealed class ChangedFieldAnalyzer : CatgaAnalyzer
     // Objects of these types are changed by calling their methods.
     private static readonly ImmutableHashSet<string> ChangeableTypes =
         ["System.Diagnostics.Stopwatch", "System.Text.StringBuilder"];
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -7,7 +6,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA013: a result must not be used where its value was meant.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ConvertedResultAnalyzer : CatgaAnalyzer
+internal sealed class ConvertedResultAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.ConvertedResult,
@@ -19,8 +18,6 @@ internal sealed class ConvertedResultAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "A method that takes any object accepts a result too, and nobody notices.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.ConvertedResult + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -8,7 +7,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA015: the default of a result is a failure, and not the default of its response.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class DefaultResultAnalyzer : CatgaAnalyzer
+internal sealed class DefaultResultAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.DefaultResult,
@@ -19,8 +18,6 @@ internal sealed class DefaultResultAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "In MediatR, 'return default;' returns false, zero or null. Here, the caller gets an error.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.DefaultResult + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

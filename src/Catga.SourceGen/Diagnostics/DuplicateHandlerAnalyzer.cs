@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -8,7 +7,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA002: a request must have only one handler.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class DuplicateHandlerAnalyzer : CatgaAnalyzer
+internal sealed class DuplicateHandlerAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.DuplicateHandler,
@@ -20,8 +19,6 @@ internal sealed class DuplicateHandlerAnalyzer : CatgaAnalyzer
         description: "Only one of several registered handlers would ever run.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.DuplicateHandler + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -9,7 +8,7 @@ namespace Catga.SourceGen.Diagnostics;
 /// <summary>CATGA016: a program with handlers builds its services, but has not called <c>AddCatga()</c>.</summary>
 /// <remarks>Without the diagnostic, the program ends with a message about a missing <c>IMediator</c>.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ForgottenAddCatgaAnalyzer : CatgaAnalyzer
+internal sealed class ForgottenAddCatgaAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.ForgottenAddCatga,
@@ -22,8 +21,6 @@ internal sealed class ForgottenAddCatgaAnalyzer : CatgaAnalyzer
         description: "AddCatga() registers the mediator and all handlers of the project.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.ForgottenAddCatga + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -8,7 +7,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA006: the result of <c>SendAsync</c> must be used or explicitly discarded.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class IgnoredResultAnalyzer : CatgaAnalyzer
+internal sealed class IgnoredResultAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.IgnoredResult,
@@ -20,8 +19,6 @@ internal sealed class IgnoredResultAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "A handler refuses a request with a failed result and not with an exception.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.IgnoredResult + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
         context.RegisterOperationAction(

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -9,7 +8,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA010: <c>[PipelineBehavior]</c> must name a class that can be used as a behavior.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class InvalidBehaviorAnalyzer : CatgaAnalyzer
+internal sealed class InvalidBehaviorAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.InvalidBehavior,
@@ -20,8 +19,6 @@ internal sealed class InvalidBehaviorAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "Generated code must be able to access the class, and the container must be able to create it.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.InvalidBehavior + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
         context.RegisterSyntaxNodeAction(

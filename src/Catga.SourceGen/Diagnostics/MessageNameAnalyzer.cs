@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -8,7 +7,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA011: every message must have a unique name.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class MessageNameAnalyzer : CatgaAnalyzer
+internal sealed class MessageNameAnalyzer() : CatgaAnalyzer(Rule)
 {
     private const string Remedy = "Use a unique name, such as \"orders.create.v1\".";
 
@@ -22,8 +21,6 @@ internal sealed class MessageNameAnalyzer : CatgaAnalyzer
         description: "A receiver identifies a message only by its name.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.MessageName + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

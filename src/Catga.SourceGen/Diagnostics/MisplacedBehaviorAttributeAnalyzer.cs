@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -8,7 +7,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA009: <c>[PipelineBehavior]</c> must be where the generator uses it.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class MisplacedBehaviorAttributeAnalyzer : CatgaAnalyzer
+internal sealed class MisplacedBehaviorAttributeAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.MisplacedBehaviorAttribute,
@@ -20,8 +19,6 @@ internal sealed class MisplacedBehaviorAttributeAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "The generator reads this attribute from the class that handles a request. It is not inherited.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.MisplacedBehaviorAttribute + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

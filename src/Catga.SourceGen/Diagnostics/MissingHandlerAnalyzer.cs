@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -9,7 +8,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA001: every request must have a handler in a project that calls <c>AddCatga()</c>.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class MissingHandlerAnalyzer : CatgaAnalyzer
+internal sealed class MissingHandlerAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.MissingHandler,
@@ -21,8 +20,6 @@ internal sealed class MissingHandlerAnalyzer : CatgaAnalyzer
         description: "Sending this request throws a MissingHandlerException.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.MissingHandler + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

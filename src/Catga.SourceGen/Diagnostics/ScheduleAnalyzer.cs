@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,7 +5,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA017: the schedule of a job must be a cron expression or an interval.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ScheduleAnalyzer : CatgaAnalyzer
+internal sealed class ScheduleAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.Schedule,
@@ -17,8 +16,6 @@ internal sealed class ScheduleAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "The application would not start with this schedule.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.Schedule + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

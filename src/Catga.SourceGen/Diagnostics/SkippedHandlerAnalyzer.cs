@@ -7,7 +7,7 @@ namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>CATGA008: reports a handler that the generator does not register, with the reason.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class SkippedHandlerAnalyzer : CatgaAnalyzer
+internal sealed class SkippedHandlerAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.SkippedHandler,
@@ -18,8 +18,6 @@ internal sealed class SkippedHandlerAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "A handler that AddCatga() does not register is never called, unless you register it by hand.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.SkippedHandler + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
         context.RegisterSymbolAction(symbol => Check(symbol, symbols), SymbolKind.NamedType);

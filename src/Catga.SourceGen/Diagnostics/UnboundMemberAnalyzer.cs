@@ -12,7 +12,7 @@ namespace Catga.SourceGen.Diagnostics;
 /// which types are services, so it does not report interfaces and abstract classes.
 /// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class UnboundMemberAnalyzer : CatgaAnalyzer
+internal sealed class UnboundMemberAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.UnboundMember,
@@ -24,8 +24,6 @@ internal sealed class UnboundMemberAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "GET and DELETE requests have no body. Their values come from the route and the query.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.UnboundMember + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Catga.SourceGen.Models;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
@@ -10,7 +9,7 @@ namespace Catga.SourceGen.Diagnostics;
 /// CATGA004: a behavior must apply to at least one request of the handler or project that declares it.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class UnusedBehaviorAnalyzer : CatgaAnalyzer
+internal sealed class UnusedBehaviorAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.UnusedBehavior,
@@ -22,8 +21,6 @@ internal sealed class UnusedBehaviorAnalyzer : CatgaAnalyzer
         description: "The constraints of a behavior select the requests that it applies to.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.UnusedBehavior + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {

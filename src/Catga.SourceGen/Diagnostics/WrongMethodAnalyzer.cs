@@ -12,7 +12,7 @@ namespace Catga.SourceGen.Diagnostics;
 /// syntax.
 /// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class WrongMethodAnalyzer : CatgaAnalyzer
+internal sealed class WrongMethodAnalyzer() : CatgaAnalyzer(Rule)
 {
     private const string Send = "SendAsync";
     private const string Publish = "PublishAsync";
@@ -26,8 +26,6 @@ internal sealed class WrongMethodAnalyzer : CatgaAnalyzer
         isEnabledByDefault: true,
         description: "Requests are sent with SendAsync. Notifications are published with PublishAsync.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.WrongMethod + ".md");
-
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
         context.RegisterSyntaxNodeAction(node => Check(node, symbols), SyntaxKind.InvocationExpression);

@@ -19,19 +19,17 @@ internal sealed class MessagePublisher(
     internal async ValueTask<OutboxFailure?> PublishAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        using CancellationTokenSource timeout = new(options.Timeout, clock);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        using TimeLimit limit = new(options.Timeout, clock, cancellationToken);
         try
         {
-            await bus.PublishAsync(message, either.Token).ConfigureAwait(false);
+            await bus.PublishAsync(message, limit.Token).ConfigureAwait(false);
             return null;
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
             throw new OperationCanceledException(cancellationToken);
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.HasPassed)
         {
             return CreateFailure(message, new TimeoutException(
                 $"Publishing took longer than OutboxRelayOptions.Timeout ({options.Timeout})."));

@@ -29,7 +29,7 @@ public sealed class NotifyingTheLeader(TestServers servers)
         int first = Count(leader);
         await Poll.UntilAsync("it is notified again after a pause", () =>
         {
-            clock.Advance(LeaderNotifications.Pause);
+            clock.Advance(RelayNotifications.Pause);
             return Task.FromResult(Count(leader) > 1);
         });
 

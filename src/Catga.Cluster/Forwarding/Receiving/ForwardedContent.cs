@@ -1,7 +1,6 @@
-using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Cluster.Receiving;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
@@ -9,11 +8,15 @@ namespace Catga.Cluster.Forwarding.Receiving;
 internal static class ForwardedContent
 {
     /// <exception cref="JsonException">The JSON does not describe such a request.</exception>
-    internal static object ReadRequest(ForwardedCommand command, JsonTypeInfo contract) =>
-        (command.HasNoMessageId || FindIgnoredId(contract) is not { } name
-            ? JsonSerializer.Deserialize(command.Body.Span, contract)
-            : ReadWithId(command, name, contract))
-        ?? throw new JsonException($"The body is null, and a {contract.Type.Name} is expected.", "$", 0, 0);
+    internal static object ReadRequest(ForwardedCommand command, JsonTypeInfo contract)
+    {
+        // [JsonIgnore] keeps an id out of the body, but it can still be read.
+        ReadOnlySpan<byte> body = command.Body.Span;
+        if (!command.HasNoMessageId && IdentifiedReader.FindId(contract) is { Get: null, Set: not null } id)
+            body = IdentifiedReader.AddId(body, id, command.CommandId);
+        return JsonSerializer.Deserialize(body, contract)
+            ?? throw new JsonException($"The body is null, and a {contract.Type.Name} is expected.", "$", 0, 0);
+    }
 
     internal static CatgaResult<byte[]> WriteResponse(
         Guid commandId, object? response, Type type, JsonSerializerOptions json)
@@ -27,24 +30,5 @@ internal static class ForwardedContent
             return ClusterErrors.OutcomeUnknown(
                 commandId, $"The handler has succeeded, but its response cannot be sent as JSON. {failure.Message}");
         }
-    }
-
-    /// <summary>Finds the name of the id if [JsonIgnore] keeps it out of the body. It can still be read.</summary>
-    private static string? FindIgnoredId(JsonTypeInfo contract) =>
-        contract.Type.IsAssignableTo(typeof(IIdentified))
-            ? contract.Properties.FirstOrDefault(static member => member is
-                {
-                    Get: null,
-                    Set: not null,
-                    AttributeProvider: PropertyInfo { Name: nameof(IIdentified.MessageId) },
-                })?.Name
-            : null;
-
-    private static object? ReadWithId(ForwardedCommand command, string name, JsonTypeInfo contract)
-    {
-        var body = JsonNode.Parse(command.Body.Span);
-        if (body is JsonObject members)
-            members[name] = command.CommandId;
-        return body.Deserialize(contract);
     }
 }

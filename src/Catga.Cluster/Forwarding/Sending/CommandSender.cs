@@ -160,7 +160,7 @@ internal sealed class CommandSender(
 
         public bool IsRetry { get; private set; }
 
-        /// <summary>Whether the last attempt may have reached the leader, and has got no answer.</summary>
+        /// <summary>Whether the command may be running, and the last attempt has learned nothing about it.</summary>
         public bool IsUnanswered { get; private set; }
 
         /// <summary>Whether this node runs the command if it leads.</summary>
@@ -198,7 +198,8 @@ internal sealed class CommandSender(
         /// <returns>The answer as the sender sees it.</returns>
         public ForwardedAnswer Learn(ForwardedAnswer answer)
         {
-            IsUnanswered = answer is { Outcome: ForwardedOutcome.Unknown, MayRetry: true };
+            IsUnanswered =
+                answer.MayRetry && (answer.Outcome == ForwardedOutcome.Unknown || Command.BegunTerm is not null);
             if (answer.Outcome == ForwardedOutcome.Unknown)
             {
                 Command = Command with { BegunTerm = Command.BegunTerm ?? _leaderTerm };

@@ -1,3 +1,4 @@
+using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Commands;

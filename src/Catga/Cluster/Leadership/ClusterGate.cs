@@ -41,16 +41,8 @@ public sealed class ClusterGate
         TimeProvider clock,
         ILogger logger)
     {
-        _coordinator = coordinator;
-        _forwarder = forwarder;
-        _executor = executor;
-        _commands = commands;
-        _caller = caller;
-        _queue = queue;
-        _nodes = nodes;
-        _timeout = timeout;
-        _clock = clock;
-        _logger = logger;
+        (_coordinator, _forwarder, _executor, _commands) = (coordinator, forwarder, executor, commands);
+        (_caller, _queue, _nodes, _timeout, _clock, _logger) = (caller, queue, nodes, timeout, clock, logger);
     }
 
     /// <summary>Explains why there is no gate.</summary>

@@ -1,3 +1,5 @@
+using Catga.Work;
+
 namespace Catga.Cluster.Leadership;
 
 /// <summary>Lets requests wait for a leader, up to a maximum number of them.</summary>
@@ -21,10 +23,8 @@ internal sealed class LeaderQueue(IClusterCoordinator coordinator, int capacity,
             if (Interlocked.Increment(ref _waiting) > capacity)
                 return null;
 
-            using CancellationTokenSource limit = new(longest, clock);
-            using CancellationTokenSource either =
-                CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
-            return await coordinator.WaitForLeaderAsync(either.Token).ConfigureAwait(false);
+            using TimeLimit limit = new(longest, clock, cancellationToken);
+            return await coordinator.WaitForLeaderAsync(limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -11,6 +11,11 @@ internal static class AttemptIds
         Span<byte> source = stackalloc byte[20];
         _ = messageId.TryWriteBytes(source, bigEndian: true, out _);
         BinaryPrimitives.WriteInt32BigEndian(source[16..], failedAttempts);
+        return Of(source);
+    }
+
+    internal static Guid Of(ReadOnlySpan<byte> source)
+    {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         _ = SHA256.HashData(source, hash);
 

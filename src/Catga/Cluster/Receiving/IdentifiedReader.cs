@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 using Microsoft.Extensions.Options;
 
@@ -13,21 +14,21 @@ internal sealed class IdentifiedReader(MessageReader reader, IOptions<MessageSer
     {
         object message = reader.Read(envelope);
         return message is IIdentified { MessageId: var id } && id == Guid.Empty
-            && FindMember(message.GetType()) is { } member
-                ? reader.Read(envelope with { Payload = AddId(envelope, member) })
+            && FindId(options.Value.Json.GetTypeInfo(message.GetType())) is { } member
+                ? reader.Read(envelope with { Payload = AddId(envelope.Payload.Span, member, envelope.Id) })
                 : message;
     }
 
-    private string? FindMember(Type type) =>
-        options.Value.Json.GetTypeInfo(type).Properties.FirstOrDefault(static member =>
-            member.AttributeProvider is PropertyInfo { Name: nameof(IIdentified.MessageId) })?.Name;
+    internal static JsonPropertyInfo? FindId(JsonTypeInfo contract) => contract.Type.IsAssignableTo(typeof(IIdentified))
+        ? contract.Properties.FirstOrDefault(static member =>
+            member.AttributeProvider is PropertyInfo { Name: nameof(IIdentified.MessageId) })
+        : null;
 
-    private static byte[] AddId(MessageEnvelope envelope, string member)
+    internal static byte[] AddId(ReadOnlySpan<byte> json, JsonPropertyInfo member, Guid id)
     {
         // The sender can have written the names as they are declared.
-        JsonNodeOptions names = new() { PropertyNameCaseInsensitive = true };
-        JsonObject content = JsonNode.Parse(envelope.Payload.Span, names)!.AsObject();
-        content[member] = envelope.Id;
-        return Encoding.UTF8.GetBytes(content.ToJsonString());
+        JsonNode? content = JsonNode.Parse(json, new JsonNodeOptions { PropertyNameCaseInsensitive = true });
+        (content as JsonObject)?[member.Name] = id;
+        return Encoding.UTF8.GetBytes(content?.ToJsonString() ?? "null");
     }
 }

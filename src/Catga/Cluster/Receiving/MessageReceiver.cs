@@ -1,48 +1,35 @@
-using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Reflection;
 using Catga.Cluster.Commands;
 using Catga.Dispatch;
 using Catga.Messaging;
+using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Receiving;
 
 /// <summary>Hands commands of a bus in with <see cref="ICommandReceiver"/>, and publishes its notifications.</summary>
-internal sealed class MessageReceiver : IMessageReceiver
+internal sealed class MessageReceiver(
+    IMessageRegistry registry,
+    CommandTargets commands,
+    MediatorRoot mediator,
+    IdentifiedReader reader,
+    ICommandReceiver receiver,
+    IServiceScopeFactory scopes,
+    TimeProvider clock)
+    : IMessageReceiver
 {
-    private readonly CommandTargets _commands;
-    private readonly FrozenSet<string> _names;
-    private readonly IdentifiedReader _reader;
-    private readonly ICommandReceiver _receiver;
-    private readonly IServiceScopeFactory _scopes;
-    private readonly TimeProvider _clock;
+    private readonly SortedList<string, IncomingMessage> _messages = new(
+        (from name in registry.Names
+         let type = registry.TryGetType(name, out Type? known) ? known : null
+         let incoming = type?.GetCustomAttribute<FromBusAttribute>(inherit: false)
+         where incoming is not null
+         where commands.Find(name) is not null
+             || (type.IsAssignableTo(typeof(INotification)) && mediator.FindNotification(type).Subscriptions.Count > 0)
+         select new IncomingMessage(name, type!) { Queue = incoming.Queue }).ToDictionary(message => message.Name),
+        StringComparer.Ordinal);
 
-    public MessageReceiver(
-        IMessageRegistry registry,
-        CommandTargets commands,
-        MediatorRoot mediator,
-        IdentifiedReader reader,
-        ICommandReceiver receiver,
-        IServiceScopeFactory scopes,
-        TimeProvider clock)
-    {
-        (_commands, _reader, _receiver, _scopes, _clock) = (commands, reader, receiver, scopes, clock);
-        Messages =
-        [
-            .. from name in registry.Names
-            let type = registry.TryGetType(name, out Type? known) ? known : null
-            let incoming = type?.GetCustomAttribute<FromBusAttribute>(inherit: false)
-            where incoming is not null
-            where commands.Find(name) is not null
-                || (type.IsAssignableTo(typeof(INotification))
-                    && mediator.FindNotification(type).Subscriptions.Count > 0)
-            select new IncomingMessage(name, type!) { Queue = incoming.Queue },
-        ];
-        _names = Messages.Select(message => message.Name).ToFrozenSet(StringComparer.Ordinal);
-    }
-
-    public IReadOnlyCollection<IncomingMessage> Messages { get; }
+    public IReadOnlyCollection<IncomingMessage> Messages => field ??= [.. _messages.Values];
 
     public async ValueTask<CatgaResult<Unit>> ReceiveAsync(
         MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
@@ -67,7 +54,7 @@ internal sealed class MessageReceiver : IMessageReceiver
     private async ValueTask<CatgaResult<Unit>> HandleAsync(
         MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken)
     {
-        if (!_names.Contains(envelope.Name))
+        if (!_messages.ContainsKey(envelope.Name))
         {
             throw new UndeliverableMessageException(
                 envelope,
@@ -75,19 +62,19 @@ internal sealed class MessageReceiver : IMessageReceiver
                 + "to its type.");
         }
 
-        object message = _reader.Read(envelope);
-        if (_commands.Find(envelope.Name) is { } command)
+        object message = reader.Read(envelope);
+        if (commands.Find(envelope.Name) is { } command)
         {
             CatgaResult<object?> result = await command
-                .HandInAsync(_receiver, message, Describe(command, envelope, delivery), cancellationToken)
+                .HandInAsync(receiver, message, Describe(command, envelope, delivery), cancellationToken)
                 .ConfigureAwait(false);
             return result.Error is { } error ? error : Unit.Value;
         }
 
-        using TimeLimit limit = new(delivery.Timeout, _clock, cancellationToken);
+        using TimeLimit limit = new(delivery.Timeout, clock, cancellationToken);
         try
         {
-            await InProcessMessageBus.DeliverAsync(_scopes, envelope, (INotification)message, limit.Token)
+            await InProcessMessageBus.DeliverAsync(scopes, envelope, (INotification)message, limit.Token)
                 .ConfigureAwait(false);
             return Unit.Value;
         }

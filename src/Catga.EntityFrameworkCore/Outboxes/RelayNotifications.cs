@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Work;
 using Microsoft.EntityFrameworkCore;
@@ -7,19 +8,26 @@ using Npgsql;
 
 namespace Catga.EntityFrameworkCore.Outboxes;
 
-/// <summary>Lets the processes that share a PostgreSQL database wake the one that publishes the messages.</summary>
+/// <summary>Wakes the relay of another process: through PostgreSQL, or else with a request to the leader.</summary>
 /// <remarks>
 /// A notification is sent after the commit, because it would make all commits of the database wait for each other. If
 /// it is lost, the relay finds the message when it looks the next time. The project uses Npgsql only while it is built:
 /// applications on PostgreSQL have it, and the others never load it.
 /// </remarks>
-internal sealed class PostgresNotifications(
-    ApplicationDatabase database, OutboxWatch watch, TimeProvider clock, ILogger<PostgresNotifications> logger)
+internal sealed class RelayNotifications(
+    ApplicationDatabase database,
+    OutboxWatch watch,
+    TimeProvider clock,
+    ILogger<RelayNotifications> logger,
+    IClusterMessenger? cluster = null)
     : BackgroundService
 {
+    /// <summary>The pause between two requests to the leader, so that a busy node sends only a few.</summary>
+    internal static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
     private const string Channel = "catga_outbox";
 
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(30);
 
     // A message can be stored before the service runs.
@@ -31,26 +39,40 @@ internal sealed class PostgresNotifications(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        WorkRunner runner = new(Patience, (failure, _) => DatabaseOutboxLog.NotificationFailed(logger, failure), clock);
         if (await IsSupportedAsync(stoppingToken).ConfigureAwait(false))
         {
-            WorkRunner runner =
-                new(PauseAfterFailure, (failure, _) => DatabaseOutboxLog.NotificationFailed(logger, failure), clock);
-            await Task.WhenAll(runner.RunAsync(SendAsync, stoppingToken), runner.RunAsync(ListenAsync, stoppingToken))
-                .ConfigureAwait(false);
+            await Task.WhenAll(
+                runner.RunAsync(token => SendAsync(NotifyAllAsync, token), stoppingToken),
+                runner.RunAsync(ListenAsync, stoppingToken)).ConfigureAwait(false);
+        }
+        else if (cluster is not null)
+        {
+            await runner.RunAsync(token => SendAsync(NotifyLeaderAsync, token), stoppingToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Notifies the others when this process has stored messages that it does not publish.</summary>
-    private async Task SendAsync(CancellationToken cancellationToken)
+    private async Task SendAsync(Func<CancellationToken, Task> notify, CancellationToken cancellationToken)
     {
         while (true)
         {
             await _stored.WaitAsync(cancellationToken).ConfigureAwait(false);
             _stored = watch.StoredForOthers.Next;
-            await database.RunAsync(
-                static (context, token) => context.ExecuteQuietlyAsync($"NOTIFY {Channel}", token), cancellationToken)
-                .ConfigureAwait(false);
+            await notify(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private Task NotifyAllAsync(CancellationToken cancellationToken) => database.RunAsync(
+        static (context, token) => context.ExecuteQuietlyAsync($"NOTIFY {Channel}", token), cancellationToken);
+
+    // Without a leader, there is nobody to notify.
+    private async Task NotifyLeaderAsync(CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(Patience, clock, cancellationToken);
+        Task sending = cluster!.SendToLeaderAsync(new ReadOutbox(), limit.Token).AsTask();
+        await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(Pause, clock, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task ListenAsync(CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
-namespace Catga.Cluster.Commands;
+namespace Catga.Work;
 
-/// <summary>Cancels handlers that take too long.</summary>
+/// <summary>Cancels work that takes too long, or whose caller no longer waits.</summary>
 internal sealed class TimeLimit : IDisposable
 {
     // Timers support at most 49 days.
