@@ -17,6 +17,20 @@ public sealed class JobPlannerTests
     };
 
     [Fact]
+    public void A_run_that_has_failed_very_often_is_planned_like_any_other()
+    {
+        DateTimeOffset now = DateTimeOffset.UnixEpoch;
+        JobRun run = new()
+        {
+            Id = Guid.NewGuid(), Job = "", Message = "close", Content = "{}", DueAt = now, StartAt = now, Failures = 40,
+        };
+
+        JobRun failed = JobPlanner.Fail(run, "No.", job: null, now);
+
+        Assert.Equal((JobRunState.Failed, 41), (failed.State, failed.Failures));
+    }
+
+    [Fact]
     public void A_job_that_is_due_runs_and_moves_to_its_next_time()
     {
         JobChanges changes = Plan(Nightly, Three.AddSeconds(1))!;

@@ -36,6 +36,7 @@ public sealed class PackedCatga : IAsyncLifetime
         ["CatgaVersion"] = Version,
         ["CatgaFolder"] = _folder.FullName,
         ["ExtensionsVersion"] = ExtensionsVersion,
+        ["EntityFrameworkVersion"] = VersionOf("Microsoft.EntityFrameworkCore.Sqlite"),
         ["MachinePackages"] = MachinePackages,
         ["NUGET_PACKAGES"] = OwnPackages,
     };

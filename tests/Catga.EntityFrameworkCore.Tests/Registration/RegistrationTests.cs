@@ -13,6 +13,21 @@ public sealed class RegistrationTests(TestServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public void The_code_of_a_compiled_model_can_name_all_types_of_the_tables()
+    {
+        ModelBuilder model = new ModelBuilder().AddCatgaTables().AddCatgaJobs().AddCatgaLeases();
+
+        Type?[] types =
+        [
+            .. model.Model.GetEntityTypes().SelectMany(table => table.GetProperties()).SelectMany(column =>
+                new[] { column.DeclaringType.ClrType, column.ClrType, column.GetValueConverter()?.GetType() }),
+        ];
+
+        Assert.NotEmpty(types);
+        Assert.All(types.OfType<Type>(), type => Assert.True(type.IsVisible, type.Name));
+    }
+
+    [Fact]
     public void The_replicated_store_and_this_one_cannot_be_registered_together()
     {
         IServiceCollection first = new ServiceCollection().AddReplicatedStore();

@@ -1,0 +1,52 @@
+using Catga.Store;
+
+namespace Catga.Commands.Tests.Applications;
+
+[FromBus]
+[MessageName(Name)]
+internal sealed record Pay(Guid MessageId, int Amount) : ICommand, IIdentified
+{
+    internal const string Name = "bank.pay";
+}
+
+/// <summary>Books the payment in the store of the application, and then does what the test wants.</summary>
+internal sealed class PayHandler(Script script, BankContext? database = null, IStoreTransaction? store = null)
+    : IRequestHandler<Pay, Unit>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Pay request, CancellationToken cancellationToken)
+    {
+        database?.Add(new Booking { Amount = request.Amount });
+        store?.Put($"bookings/{Guid.NewGuid()}", request.Amount);
+        await script.RunAsync(cancellationToken);
+        return Unit.Value;
+    }
+}
+
+/// <summary>What the handlers of all nodes do, and how often they have begun.</summary>
+internal sealed class Script
+{
+    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _runs;
+
+    internal int Runs => Volatile.Read(ref _runs);
+
+    internal Task Begun => _begun.Task;
+
+    internal Exception? Failure { get; set; }
+
+    /// <summary>How many of the first runs wait until they are cancelled, or until <see cref="LetEnd"/>.</summary>
+    internal int WaitingRuns { get; set; }
+
+    internal void LetEnd() => _mayEnd.TrySetResult();
+
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        int run = Interlocked.Increment(ref _runs);
+        _begun.TrySetResult();
+        if (Failure is not null)
+            throw Failure;
+        if (run <= WaitingRuns)
+            await _mayEnd.Task.WaitAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text.Json;
+using Catga.Cluster;
+using Catga.Commands.Tests.Applications;
+using Catga.Jobs;
+using Catga.Messaging;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Commands.Tests.Origins;
+
+/// <summary>Where a command comes from.</summary>
+public enum Origin
+{
+    /// <summary>A client of the leader, or of the only process.</summary>
+    Client,
+
+    /// <summary>A client of a follower.</summary>
+    Forwarded,
+
+    /// <summary>A bus that delivers to a follower, or to the only process.</summary>
+    Bus,
+
+    BusOnLeader,
+
+    Job,
+
+    /// <summary>An origin that Catga does not know: <see cref="FileImport"/>.</summary>
+    Import,
+}
+
+/// <summary>A new origin. It only says what identifies a command, where it comes from, and how long it may take.</summary>
+internal sealed class FileImport(ICommandReceiver commands)
+{
+    internal ValueTask<CatgaResult<Unit>> ImportAsync(Guid lineId, ICommand line, TimeSpan timeout) =>
+        commands.ReceiveAsync(line, new() { CommandId = lineId, Timeout = timeout, Origin = "payments.csv" });
+}
+
+/// <summary>Sends a command in the way of each origin.</summary>
+internal static class Sending
+{
+    /// <summary>The time that a bus or an import gives to a handler.</summary>
+    internal static readonly TimeSpan OwnTime = TimeSpan.FromMinutes(6);
+
+    /// <summary>Sends a command, and waits for the end of its first attempt.</summary>
+    /// <returns>What the origin learns of a failure; null after a success.</returns>
+    internal static Task<string?> SendAsync(this Bank bank, Origin origin, Pay command) => Task.Run(async () =>
+    {
+        try
+        {
+            return origin == Origin.Job
+                ? await RunAsync(bank, command)
+                : (await HandInAsync(bank, origin, command)).Error?.ToString();
+        }
+        catch (IOException failure)
+        {
+            return $"thrown {failure.GetType().Name}: {failure.Message}";
+        }
+    });
+
+    private static async Task<CatgaResult<Unit>> HandInAsync(Bank bank, Origin origin, Pay command)
+    {
+        await using AsyncServiceScope scope =
+            (origin is Origin.Client or Origin.BusOnLeader ? bank.Leader : bank.Follower).CreateAsyncScope();
+        IServiceProvider services = scope.ServiceProvider;
+        return origin switch
+        {
+            Origin.Client or Origin.Forwarded => await services.GetRequiredService<ISender>().SendAsync(command),
+            Origin.Import => await ActivatorUtilities.CreateInstance<FileImport>(services)
+                .ImportAsync(command.MessageId, command, OwnTime),
+            _ => await services.GetRequiredService<IMessageReceiver>().ReceiveAsync(
+                new()
+                {
+                    Id = command.MessageId,
+                    Name = Pay.Name,
+                    Payload = JsonSerializer.SerializeToUtf8Bytes(new { amount = command.Amount }),
+                },
+                new() { Origin = "queue bank", Timeout = OwnTime }),
+        };
+    }
+
+    private static async Task<string?> RunAsync(Bank bank, Pay command)
+    {
+        CatgaResult<Guid> id = await bank.Follower.GetRequiredService<IJobScheduler>()
+            .SendAtAsync(command, bank.Clock.GetUtcNow(), command.MessageId);
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
+        while (true)
+        {
+            if (await bank.Follower.GetRequiredService<IJobStore>().FindRunsAsync([id.Value]) is [var run]
+                && (run.State == JobRunState.Succeeded || run.Failures > 0))
+            {
+                return run.Error;
+            }
+
+            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
+        }
+    }
+}
