@@ -14,6 +14,7 @@ tests:
       - { series: 'catga_cluster_outbox_pending', values: '2x240' }
       - { series: 'catga_outbox_published_total', values: '0+9x240' }
       - { series: 'catga_cluster_outbox_dead_letters', values: '0x240' }
+      - { series: 'catga_work_standstill_seconds', values: '0.01x240' }
       - { series: 'catga_cluster_store_utilization_ratio', values: '0.5x240' }
     promql_expr_test:
       - { expr: 'ALERTS', eval_time: 1h, exp_samples: [] }
@@ -32,6 +33,7 @@ tests:
       - { series: 'catga_cluster_outbox_pending', values: '7x240' }
       - { series: 'catga_outbox_published_total', values: '5x240' }
       - { series: 'catga_cluster_outbox_dead_letters', values: '1x240' }
+      - { series: 'catga_work_standstill_seconds', values: '0+15x240' }
       - { series: 'catga_cluster_store_utilization_ratio', values: '0.85x240' }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -43,6 +45,7 @@ tests:
           - { labels: '{alertname="LeaderUnreachable"}', value: 1 }
           - { labels: '{alertname="OutcomeUnknown"}', value: 1 }
           - { labels: '{alertname="MessagesNotPublished"}', value: 1 }
+          - { labels: '{alertname="WorkStandsStill"}', value: 1 }
           - { labels: '{alertname="DeadLetters"}', value: 1 }
           - { labels: '{alertname="StoreNearlyFull"}', value: 1 }
 
@@ -60,8 +63,9 @@ tests:
       - { series: 'catga_cluster_outbox_pending', values: '7x60' }
       - { series: 'catga_outbox_published_total', values: '5x60' }
       - { series: 'catga_cluster_outbox_dead_letters', values: '1x60' }
+      - { series: 'catga_work_standstill_seconds', values: '0+60x60' }
       - { series: 'catga_cluster_store_utilization_ratio', values: '0.85x60' }
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [ { labels: '{}', value: 8 } ]
+        exp_samples: [ { labels: '{}', value: 9 } ]

@@ -52,6 +52,12 @@ groups:
         annotations:
           summary: "{{ $value }} messages wait in the outbox, and none is published."
 
+      - alert: WorkStandsStill
+        expr: catga_work_standstill_seconds > 300
+        labels: { severity: critical }
+        annotations:
+          summary: "The work {{ $labels.catga_work_name }} is due, and has not moved for {{ $value | humanizeDuration }}."
+
       - alert: DeadLetters
         expr: max by (job) (catga_cluster_outbox_dead_letters) > 0
         labels: { severity: warning }

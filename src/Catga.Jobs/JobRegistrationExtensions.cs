@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
-using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;

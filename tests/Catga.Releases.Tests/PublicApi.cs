@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Catga.Releases.Tests;
 
 /// <summary>
@@ -51,9 +53,11 @@ public sealed class PublicApi
                     : type),
         ];
 
+        string?[] forwarded = [.. Assembly.Load(Forwarding).GetForwardedTypes().Select(type => type.FullName)];
+
         Directory.Delete(folder, recursive: true);
         Assert.NotEmpty(types);
-        Assert.All(types, type => Assert.NotNull(Type.GetType($"{type}, {Forwarding}")));
+        Assert.All(types, type => Assert.Contains(type, forwarded));
     }
 
     [Fact]

@@ -1,5 +1,5 @@
+using Catga.Background;
 using Catga.Cluster.Engines;
-using Catga.Work;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;

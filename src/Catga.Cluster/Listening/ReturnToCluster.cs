@@ -1,8 +1,8 @@
+using Catga.Background;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Locks;
 using Catga.Raft.Hosting;
-using Catga.Work;
 
 namespace Catga.Cluster.Listening;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using Catga.Background;
 using Catga.Cluster.Engines;
-using Catga.Work;
 
 namespace Catga.Cluster.Membership;
 

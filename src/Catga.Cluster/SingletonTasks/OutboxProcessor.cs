@@ -1,5 +1,5 @@
+using Catga.Background;
 using Catga.Outbox;
-using Catga.Work;
 
 namespace Catga.Cluster.SingletonTasks;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Cluster.Operations;
-using Catga.Work;
 
 namespace Catga.Dashboard.Asking;
 

@@ -1,5 +1,5 @@
+using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

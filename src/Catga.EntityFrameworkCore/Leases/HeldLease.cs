@@ -1,4 +1,4 @@
-using Catga.Work;
+using Catga.Background;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.EntityFrameworkCore.Leases;

@@ -1,6 +1,6 @@
+using Catga.Background;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.Outbox;
-using Catga.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

@@ -1,6 +1,6 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Work;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,5 @@
+using Catga.Background;
 using Catga.Jobs.Planning;
-using Catga.Work;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 

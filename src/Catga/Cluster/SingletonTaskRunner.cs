@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Catga.Work;
+using Catga.Background;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

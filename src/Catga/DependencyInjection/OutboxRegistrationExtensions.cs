@@ -1,7 +1,7 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;

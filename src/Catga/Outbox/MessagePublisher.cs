@@ -1,6 +1,6 @@
+using Catga.Background;
 using Catga.Messaging;
 using Catga.Telemetry;
-using Catga.Work;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Outbox;

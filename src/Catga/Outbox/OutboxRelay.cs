@@ -1,5 +1,5 @@
+using Catga.Background;
 using Catga.Messaging;
-using Catga.Work;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 

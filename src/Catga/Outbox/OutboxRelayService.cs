@@ -1,4 +1,4 @@
-using Catga.Work;
+using Catga.Background;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Catga.Background;
 using Catga.Telemetry;
-using Catga.Work;
 
 namespace Catga.Outbox;
 

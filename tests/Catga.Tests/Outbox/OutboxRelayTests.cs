@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using Catga.Background;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Testing;
-using Catga.Work;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Tests.Outbox;

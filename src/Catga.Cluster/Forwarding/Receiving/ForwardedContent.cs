@@ -7,7 +7,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// <summary>Reads the requests that other nodes send, and writes the responses.</summary>
 internal static class ForwardedContent
 {
-    /// <exception cref="JsonException">The JSON does not describe such a request.</exception>
+    /// <summary>Reads a request. A <see cref="JsonException"/> says why the body is none.</summary>
     internal static object ReadRequest(ForwardedCommand command, JsonTypeInfo contract)
     {
         // [JsonIgnore] keeps an id out of the body, but it can still be read.

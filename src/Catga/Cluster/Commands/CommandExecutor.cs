@@ -1,4 +1,4 @@
-using Catga.Work;
+using Catga.Background;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Commands;

@@ -1,4 +1,4 @@
-using Catga.Work;
+using Catga.Background;
 
 namespace Catga.Cluster.Leadership;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Reflection;
+using Catga.Background;
 using Catga.Cluster.Commands;
 using Catga.Dispatch;
 using Catga.Messaging;
-using Catga.Work;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Receiving;

@@ -1,4 +1,4 @@
-namespace Catga.Work;
+namespace Catga.Background;
 
 /// <summary>Cancels work that takes too long, or whose caller no longer waits.</summary>
 internal sealed class TimeLimit : IDisposable

@@ -4,7 +4,7 @@ using Catga.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
-namespace Catga.Work;
+namespace Catga.Background;
 
 /// <summary>Tells the health check and the metrics about work that is due and does not move.</summary>
 internal sealed class WorkMonitor : IHealthCheck, IDisposable

@@ -1,4 +1,4 @@
-namespace Catga.Work;
+namespace Catga.Background;
 
 /// <summary>Knows for how long some work of this process has been due without moving.</summary>
 /// <param name="patience">How long this can be before something is wrong.</param>

@@ -1,4 +1,4 @@
-namespace Catga.Work;
+namespace Catga.Background;
 
 /// <summary>The right to do work that only one process may do. Disposing it gives it back, and never throws.</summary>
 internal interface IWorkPermit : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace Catga.Work;
+namespace Catga.Background;
 
 /// <summary>Runs work in the background, logs each of its failures, and starts it again after growing pauses.</summary>
 /// <param name="firstPause">The pause after the first failure. It grows up to 30 times this.</param>

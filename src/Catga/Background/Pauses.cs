@@ -1,4 +1,4 @@
-namespace Catga.Work;
+namespace Catga.Background;
 
 /// <summary>Calculates the growing pauses between attempts.</summary>
 internal static class Pauses
