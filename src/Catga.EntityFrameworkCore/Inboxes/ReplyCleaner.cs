@@ -21,6 +21,7 @@ internal sealed class ReplyCleaner(
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
 
     private readonly WorkProgress _progress = monitor.Watch("replies");
+    private Task _begin = Task.CompletedTask;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -31,12 +32,13 @@ internal sealed class ReplyCleaner(
                 return Task.FromResult(true);
             },
             cancellationToken).ConfigureAwait(false);
+        _begin = Task.Delay(Soon, clock, CancellationToken.None);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await Task.Delay(Soon, clock, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _begin.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await new WorkRunner(
             Soon, (failure, pause) => DatabaseInboxLog.CleaningFailed(logger, failure, pause), clock, _progress)
             .RunAsync(CleanAsync, stoppingToken).ConfigureAwait(false);

@@ -6,6 +6,4 @@ internal sealed class RelayOutcome
     internal List<OutboxMessage> Published { get; } = [];
 
     internal List<(OutboxMessage Message, OutboxFailure Failure)> Failed { get; } = [];
-
-    internal bool IsEmpty => Published.Count == 0 && Failed.Count == 0;
 }

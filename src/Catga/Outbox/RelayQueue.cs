@@ -52,22 +52,17 @@ internal sealed class RelayQueue(
     }
 
     /// <summary>How many messages have no outcome yet.</summary>
-    internal int Unfinished
-    {
-        get
-        {
-            lock (_lock)
-                return _messages.Count - _outcome.Published.Count - _outcome.Failed.Count;
-        }
-    }
+    internal int Unfinished => Count - Outcomes;
 
     /// <summary>Whether there are outcomes that the store does not know.</summary>
-    internal bool HasOutcome
+    internal bool HasOutcome => Outcomes > 0;
+
+    private int Outcomes
     {
         get
         {
             lock (_lock)
-                return !_outcome.IsEmpty;
+                return _outcome.Published.Count + _outcome.Failed.Count;
         }
     }
 

@@ -43,7 +43,8 @@ public sealed class ReplicaTests : IDisposable
         await Eventually.HoldsAsync(() => Count("CatgaJobRuns WHERE EndedAt IS NOT NULL") == 1, "the first payment");
         await using Replica next = await Replica.StartAsync(_database, _second);
 
-        await PayAsync(next, amount: 2);
+        // The clock of the silent replica never shows this time.
+        await PayAsync(next, amount: 2, next.Clock.GetUtcNow().AddMinutes(1));
         await next.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 2, "the second payment");
 
         Assert.Equal((1, 1), (_first.Runs, _second.Runs));
@@ -62,16 +63,11 @@ public sealed class ReplicaTests : IDisposable
             BEGIN SELECT RAISE(ABORT, 'The disk is full.'); END;
             """);
         await using Replica replica = await Replica.StartAsync(_database, _first);
-        DateTimeOffset start = replica.Clock.GetUtcNow();
 
         // The last part fails. If one statement took all rows, none of them would be gone.
+        replica.Clock.Advance(TimeSpan.FromSeconds(30));
         await Eventually.HoldsAsync(
-            () =>
-            {
-                if (replica.Clock.GetUtcNow() - start < TimeSpan.FromMinutes(30))
-                    replica.Clock.Advance(TimeSpan.FromSeconds(1));
-                return replica.Log.Lines.Any(line => line.Contains("Expired replies", StringComparison.Ordinal));
-            },
+            () => replica.Log.Lines.Any(line => line.Contains("Expired replies", StringComparison.Ordinal)),
             "the failure of the last part");
         int afterFailure = Count("CatgaReplies");
         _database.Execute("DROP TRIGGER KeepLast");
@@ -80,10 +76,10 @@ public sealed class ReplicaTests : IDisposable
         Assert.Equal(201, afterFailure);
     }
 
-    private static async Task PayAsync(Replica replica, int amount)
+    private static async Task PayAsync(Replica replica, int amount, DateTimeOffset? time = null)
     {
         CatgaResult<Guid> sent = await replica.Services.GetRequiredService<IJobScheduler>()
-            .SendAtAsync(new Pay(Guid.NewGuid(), amount), DateTimeOffset.UnixEpoch);
+            .SendAtAsync(new Pay(Guid.NewGuid(), amount), time ?? DateTimeOffset.UnixEpoch);
         Assert.True(sent.IsSuccess);
     }
 

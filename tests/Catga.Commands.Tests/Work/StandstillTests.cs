@@ -26,7 +26,7 @@ public sealed class StandstillTests : IDisposable
         string table, string work, string logged)
     {
         _database.Execute($"ALTER TABLE {table} RENAME TO Renamed");
-        await using Replica replica = await Replica.StartAsync(_database, _script, services => services.AddOutboxRelay());
+        await using Replica replica = await Replica.StartAsync(_database, _script, AddRelay);
 
         await Eventually.HoldsAsync(
             () => replica.Log.Lines.Any(line => line.StartsWith(logged, StringComparison.Ordinal)), "the error");
@@ -47,7 +47,7 @@ public sealed class StandstillTests : IDisposable
         RecordingMessageBus bus = new() { Publishing = async (_, _) => await _script.RunAsync(CancellationToken.None) };
         _script.WaitingRuns = 1;
         await using Replica replica = await Replica.StartAsync(
-            _database, _script, services => services.AddSingleton<IMessageBus>(bus).AddOutboxRelay());
+            _database, _script, services => AddRelay(services.AddSingleton<IMessageBus>(bus)));
 
         MessageEnvelope message = new() { Id = Guid.NewGuid(), Name = "bank.paid", Payload = "{}"u8.ToArray() };
         Assert.True((await replica.Services.GetRequiredService<IOutboxStore>().AppendAsync([new(message)])).IsSuccess);
@@ -81,6 +81,10 @@ public sealed class StandstillTests : IDisposable
 
         Assert.Equal(HealthStatus.Unhealthy, status);
     }
+
+    // The clock of a test runs much faster than the database renews a lease.
+    private static void AddRelay(IServiceCollection services) =>
+        services.AddOutboxRelay().Configure<EntityFrameworkOptions>(options => options.RelayLease = TimeSpan.FromDays(1));
 
     private static async Task<HealthStatus> UntilAsync(Replica replica, string text)
     {

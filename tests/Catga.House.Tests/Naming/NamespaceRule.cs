@@ -21,6 +21,7 @@ internal static class NamespaceRule
     // Registration methods are in namespaces that the user has already imported.
     private static bool IsRegistration(SourceFile file, string name) =>
         (file.Room == "DependencyInjection" && name == file.Project)
+        || (file.Name == "MessageReceiverRegistrationExtensions" && name == "Catga.Cluster") // As it was released.
         || (file.Project == "Catga.OpenTelemetry" && name is "OpenTelemetry.Trace" or "OpenTelemetry.Metrics");
 
     // The compiler looks for these types by their full names, and older frameworks do not have them.
