@@ -93,6 +93,7 @@ public sealed class PackageContentTests(PackedCatga package)
     [InlineData("Catga.Dashboard", "Catga.Cluster")]
     [InlineData("Catga.EntityFrameworkCore", "Catga")]
     [InlineData("Catga.Jobs", "Catga")]
+    [InlineData("Catga.RabbitMQ", "Catga")]
     [InlineData("Catga.Store", "Catga.Cluster")]
     public void Packages_that_share_internal_types_ask_for_the_same_version(string packageId, string dependency)
     {

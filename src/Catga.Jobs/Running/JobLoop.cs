@@ -52,7 +52,7 @@ internal sealed class JobLoop(
             await store.FindRunsAsync(JobRunState.Running, int.MaxValue, cancellationToken).ConfigureAwait(false))
         {
             running.Reserve(run);
-            turn.Interrupted.Enqueue(run);
+            turn.Interrupted.Add(run);
         }
 
         try
@@ -81,9 +81,9 @@ internal sealed class JobLoop(
         DateTimeOffset now = Now;
         List<AttemptOutcome> ended = turn.Running.TakeEnded();
         List<JobChanges> changes = await EndAsync(ended, now, turn.Lost).ConfigureAwait(false);
-        JobRun? interrupted = turn.NextInterrupted();
-        if (interrupted is not null)
-            changes.Add(new() { Runs = [JobPlanner.Repeat(interrupted, EndedInTheMiddle, now)] });
+        List<JobRun> interrupted = turn.TakeInterrupted();
+        foreach (JobRun run in interrupted)
+            changes.Add(new() { Runs = [JobPlanner.Repeat(run, EndedInTheMiddle, now)] });
 
         int free = (options.Value.MaxParallelRuns * BeginningsPerPlace) - turn.Running.Count;
         if (free > 0 && (signal.TakeStoreChanged() || now >= turn.NextLook || (turn.HasToWait && ended.Count > 0)))
@@ -96,8 +96,7 @@ internal sealed class JobLoop(
 
         IEnumerable<JobRun> saved = await _writer
             .SaveAsync([.. changes.Select(each => Begin(each, turn.Node, now))], turn.Lost).ConfigureAwait(false);
-        if (interrupted is not null)
-            turn.Running.Release(interrupted);
+        interrupted.ForEach(turn.Running.Release);
         foreach (JobRun run in saved)
         {
             if (run.State == JobRunState.Running)
@@ -105,7 +104,7 @@ internal sealed class JobLoop(
         }
 
         await _history.TrimAsync(ended, now, turn.Lost).ConfigureAwait(false);
-        if (!turn.Running.HasWaiting)
+        if (!turn.Running.HasWaiting && turn.Interrupted.Count == 0)
             Progress.Rest();
         else if (ended.Count > 0)
             Progress.Move();
@@ -179,7 +178,7 @@ internal sealed class JobLoop(
     /// <summary>What the loop remembers from one turn to the next.</summary>
     private sealed class Turn(JobNode node, RunningJobs running, CancellationToken lost)
     {
-        private Guid? _repeated;
+        private Guid _repeated;
 
         internal JobNode Node => node;
 
@@ -187,21 +186,22 @@ internal sealed class JobLoop(
 
         internal CancellationToken Lost => lost;
 
-        internal Queue<JobRun> Interrupted { get; } = new();
+        internal List<JobRun> Interrupted { get; } = [];
 
         internal DateTimeOffset NextLook { get; set; }
 
         internal bool HasToWait { get; set; }
 
         /// <summary>
-        /// Returns a run whose node has ended in the middle. The run may be the reason for that. Such runs are
-        /// therefore repeated one after the other, so that only the one that is the reason has too many starts.
+        /// Takes runs whose node has ended in the middle. If that has happened twice, one of them may be the reason.
+        /// They are then repeated one after the other, so that only this one has too many starts.
         /// </summary>
-        internal JobRun? NextInterrupted()
+        internal List<JobRun> TakeInterrupted()
         {
-            if ((_repeated is { } id && running.IsRunning(id)) || !Interrupted.TryDequeue(out JobRun? next))
-                return null;
-            _repeated = next.Id;
+            List<JobRun> next = Interrupted.FindAll(run => run.Starts - run.Failures < 2);
+            if (next.Count == 0 && Interrupted is [var suspect, ..] && !running.IsRunning(_repeated))
+                (next, _repeated) = ([suspect], suspect.Id);
+            Interrupted.RemoveAll(next.ToHashSet().Contains);
             return next;
         }
     }

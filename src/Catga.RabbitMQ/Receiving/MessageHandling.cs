@@ -151,7 +151,7 @@ internal sealed class MessageHandling(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return new(envelope, $"{failure.GetType().Name}: {failure.Message}", failure)
+            return new(envelope, Failures.Describe(failure), failure)
             {
                 IsFinal = failure is UndeliverableMessageException,
             };

@@ -55,12 +55,7 @@ internal sealed class MessagePublisher(
         if (retryAfter is null)
             CatgaInstruments.OutboxDead.Add(1, name);
 
-        string error = Describe(thrown);
+        string error = Failures.Describe(thrown);
         return new OutboxFailure(message.Id, error[..int.Min(error.Length, LongestError)], retryAfter);
     }
-
-    /// <summary>If several handlers have failed, or one of several, names what each of them has thrown.</summary>
-    private static string Describe(Exception thrown) => thrown is AggregateException several
-        ? string.Join("; ", several.Flatten().InnerExceptions.Select(Describe))
-        : $"{thrown.GetType().Name}: {thrown.Message}";
 }

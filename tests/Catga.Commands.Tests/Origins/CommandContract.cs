@@ -87,6 +87,20 @@ public sealed class CommandContract
     }
 
     [Theory]
+    [InlineData(SetUp.DatabaseAlone, Origin.Job)]
+    [InlineData(SetUp.ReplicatedStore, Origin.Bus)]
+    public async Task The_error_also_names_the_cause_of_an_exception(SetUp setUp, Origin origin)
+    {
+        await using Bank bank = await Bank.StartAsync(setUp);
+        bank.Script.Failure = new IOException("See the inner exception.", new TimeoutException("The vault is slow."));
+
+        string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
+
+        Assert.EndsWith(
+            "IOException: See the inner exception. (TimeoutException: The vault is slow.)", failure, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [MemberData(nameof(Patient))]
     public async Task A_slow_handler_has_the_time_of_its_origin(SetUp setUp, Origin origin)
     {

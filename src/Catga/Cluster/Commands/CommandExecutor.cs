@@ -36,7 +36,7 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
         catch (Exception failure)
             when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            CatgaError error = new(CatgaErrorCodes.HandlerFailed, $"{failure.GetType().Name}: {failure.Message}");
+            CatgaError error = new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure));
             return new(CommandEnd.Threw, error, command.HasCertainAnswer, failure);
         }
     }

@@ -1,0 +1,75 @@
+using Catga.Cluster.Tests.Fakes;
+using Catga.Messaging;
+using Catga.Tests;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Tests;
+
+/// <summary>A process starts, and finds three runs during which an earlier one has ended.</summary>
+public sealed class InterruptedRunTests : IAsyncDisposable
+{
+    private readonly FakeTimeProvider _clock = new();
+    private readonly Journal _journal = new();
+    private readonly IHost _host;
+
+    public InterruptedRunTests()
+    {
+        HostApplicationBuilder builder = Host.CreateApplicationBuilder();
+        builder.Logging.ClearProviders();
+        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_journal).AddCatga().AddJobs().AddHealthChecks();
+        _host = builder.Build();
+    }
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _host.StopAsync(CancellationToken.None);
+        _host.Dispose();
+    }
+
+    [Fact]
+    public async Task After_one_crash_a_long_run_does_not_hold_the_others_up()
+    {
+        await StartAsync(starts: 1);
+
+        await Eventually.HoldsAsync(() => _journal.Count("wait") == 3, "all three runs");
+
+        Assert.False(_journal.Release.Task.IsCompleted);
+    }
+
+    [Fact]
+    public async Task After_two_crashes_they_run_one_by_one_and_the_health_check_says_that_the_others_wait()
+    {
+        await StartAsync(starts: 2);
+        await Eventually.HoldsAsync(() => _journal.Count("wait") > 0, "the first run");
+
+        _clock.Advance(TimeSpan.FromMinutes(2));
+        HealthReport health = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled);
+        int atOnce = _journal.Count("wait");
+        _journal.Release.SetResult();
+        await Eventually.HoldsAsync(() => _journal.Count("wait") == 3, "the other runs");
+
+        Assert.Equal((1, HealthStatus.Degraded), (atOnce, health.Status));
+    }
+
+    private async Task StartAsync(int starts)
+    {
+        IEnumerable<JobRun> runs = Enumerable.Range(0, 3).Select(_ => new JobRun
+        {
+            Id = Guid.NewGuid(),
+            Job = "",
+            Message = _host.Services.GetRequiredService<IMessageRegistry>().GetName(typeof(Wait)),
+            Content = "{}",
+            DueAt = _clock.GetUtcNow(),
+            StartAt = _clock.GetUtcNow(),
+            State = JobRunState.Running,
+            Starts = starts,
+        });
+        Assert.True(await _host.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [.. runs] }, Cancelled));
+        await _host.StartAsync(Cancelled);
+    }
+}
