@@ -22,7 +22,7 @@ public interface ICommandReceiver
     /// <param name="context">
     /// The id, which is the same on every attempt, how long to wait for the answer, the caller, and the origin.
     /// </param>
-    /// <param name="cancellationToken">Cancelled when nobody waits for the answer. The command goes on.</param>
+    /// <param name="cancellationToken">Ends the wait. Without a cluster, it also cancels the handler.</param>
     /// <returns>
     /// The answer of the handler. With the error <see cref="ClusterErrorCodes.NoLeader"/> nothing was done; with
     /// <see cref="ClusterErrorCodes.OutcomeUnknown"/> the command may have run. Hand it in again with the same id.
