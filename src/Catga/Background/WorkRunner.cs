@@ -8,8 +8,8 @@ namespace Catga.Background;
 internal sealed class WorkRunner(
     TimeSpan firstPause, Action<Exception, TimeSpan> logFailure, TimeProvider clock, WorkProgress? progress = null)
 {
-    private readonly TimeSpan _longestPause =
-        TimeSpan.FromTicks(long.Clamp(firstPause.Ticks * 30, firstPause.Ticks, TimeSpan.TicksPerDay * 7));
+    // Timers support at most 49 days.
+    private readonly TimeSpan _longestPause = Pauses.After(2, firstPause, TimeSpan.FromDays(49), factor: 30);
 
     /// <summary>Runs work that needs no permit, until it returns or the process stops.</summary>
     internal async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
