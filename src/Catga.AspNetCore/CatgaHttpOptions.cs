@@ -17,6 +17,7 @@ public sealed class CatgaHttpOptions
         [CatgaErrorCodes.NotFound] = 404,
         [CatgaErrorCodes.Conflict] = 409,
         [CatgaErrorCodes.Fenced] = 409,
+        [CatgaErrorCodes.Permanent] = 422,
         [CatgaErrorCodes.Unavailable] = 503,
         [CatgaErrorCodes.TimedOut] = 504,
 

@@ -34,4 +34,9 @@ internal static partial class RabbitMqLog
     [LoggerMessage(EventId = 4606, Level = LogLevel.Error,
         Message = "{Problem} Such messages stay in the queue of the service.")]
     internal static partial void NotMoved(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 4607, Level = LogLevel.Information,
+        Message = "The queue {Queue} now delivers {Count} messages in advance, as many as can be handled before the "
+            + "broker stops waiting")]
+    internal static partial void PrefetchChanged(ILogger logger, string queue, int count);
 }

@@ -10,6 +10,13 @@ public sealed class RabbitMqOptions
     /// <value>Default: <c>amqp://guest:guest@localhost</c>.</value>
     public Uri Broker { get; set; } = new("amqp://guest:guest@localhost");
 
+    /// <summary>
+    /// The nodes of a broker that has several, such as <c>rabbit-1</c> or <c>rabbit-2:5673</c>. The service connects to
+    /// any one that answers. <see cref="Broker"/> still says everything else, also the port of a host without one.
+    /// </summary>
+    /// <value>Default: none, which means the host of <see cref="Broker"/>.</value>
+    public IReadOnlyList<string> Hosts { get; set; } = [];
+
     /// <summary>Changes the settings of the connection, for example for TLS.</summary>
     /// <value>Default: null.</value>
     public Action<ConnectionFactory>? ConfigureConnection { get; set; }
@@ -63,7 +70,8 @@ public sealed class RabbitMqOptions
     public Func<JsonElement, Guid>? MessageId { get; set; }
 
     /// <summary>
-    /// The maximum size of a published message in bytes. Larger ones are refused before they are sent.
+    /// The maximum size of a message in bytes. Larger ones are refused before they are sent. It is also the limit for
+    /// enqueued and received messages, unless <c>MessageSerializerOptions.MaxPayloadBytes</c> is set.
     /// </summary>
     /// <value>Default: 16,777,216 (16 MiB), which RabbitMQ allows since version 4.</value>
     public int MaxMessageBytes { get; set; } = 16 * 1024 * 1024;
@@ -72,7 +80,7 @@ public sealed class RabbitMqOptions
     /// <value>Default: null, which means the name of the application.</value>
     public string? Queue { get; set; }
 
-    /// <summary>How many received messages are handled at the same time.</summary>
+    /// <summary>How many messages are handled at the same time, of all queues without a limit of their own.</summary>
     /// <value>1 to 1,000. Default: 16. With 1, all messages are handled as if they had the same key.</value>
     public int MaxParallelMessages { get; set; } = 16;
 
@@ -93,7 +101,39 @@ public sealed class RabbitMqOptions
     public IReadOnlyList<TimeSpan> RetryDelays { get; set; } =
         [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
 
-    /// <summary>How long the handlers of a message can take. The broker waits for 30 minutes.</summary>
-    /// <value>More than zero, at most 25 min. Default: 20 min.</value>
+    /// <summary>How long the handlers of a message can take. They are cancelled before the broker gives up.</summary>
+    /// <value>
+    /// More than zero, at most 25 min, or five sixths of a longer <see cref="AcknowledgementTimeout"/>.
+    /// Default: 20 min.
+    /// </value>
     public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromMinutes(20);
+
+    /// <summary>
+    /// The <c>consumer_timeout</c> of the broker, which a client cannot read. The service fetches no more messages than
+    /// it can handle in this time. If the broker waits for less, the service loses its connection once, and learns it.
+    /// </summary>
+    /// <value>1 s to 7 days. Default: 30 min.</value>
+    public TimeSpan AcknowledgementTimeout { get; set; } = TimeSpan.FromMinutes(30);
+
+    internal Dictionary<string, RabbitMqQueueOptions> Queues { get; } = new(StringComparer.Ordinal);
+
+    internal Dictionary<Type, RabbitMqMessageOptions> Messages { get; } = [];
+
+    /// <summary>Returns the limits and retries of one queue, so that you can change them.</summary>
+    /// <param name="name">The name that <see cref="FromBusAttribute.Queue"/> or <see cref="Queue"/> has.</param>
+    /// <returns>The same object for each call with this name.</returns>
+    public RabbitMqQueueOptions ForQueue(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return Queues.GetValueOrDefault(name) ?? (Queues[name] = new());
+    }
+
+    /// <summary>Returns the exchange and the routing keys of a type of message, so that you can change them.</summary>
+    /// <typeparam name="TMessage">The message. With MassTransit, it can also be an interface of messages.</typeparam>
+    /// <returns>The same object for each call with this type.</returns>
+    public RabbitMqMessageOptions<TMessage> ForMessage<TMessage>() => (RabbitMqMessageOptions<TMessage>)(
+        FindWay(typeof(TMessage)) ?? (Messages[typeof(TMessage)] = new RabbitMqMessageOptions<TMessage>()));
+
+    internal RabbitMqMessageOptions? FindWay(Type? message) =>
+        message is null ? null : Messages.GetValueOrDefault(message);
 }

@@ -5,34 +5,67 @@ namespace Catga.RabbitMQ;
 /// <summary>Checks the options when the application starts.</summary>
 internal sealed class RabbitMqOptionsValidator : IValidateOptions<RabbitMqOptions>
 {
-    // The broker closes the channel after 30 minutes without an acknowledgement.
-    private static readonly TimeSpan LongestStay = TimeSpan.FromMinutes(25);
+    // By default, the broker closes the channel after 30 minutes without an acknowledgement.
+    private static readonly TimeSpan UsualStay = TimeSpan.FromMinutes(25);
 
     public ValidateOptionsResult Validate(string? name, RabbitMqOptions options)
     {
         ValidateOptionsResultBuilder result = new();
         if (options.Broker.Scheme is not ("amqp" or "amqps"))
             result.AddError("RabbitMqOptions.Broker must be an address such as amqp://user:password@host.");
-        if (options.ExchangeType is not ("topic" or "direct" or "fanout"))
+        if (options.Hosts.Any(host => Connecting.BrokerFactory.ReadHost(host) is null))
+            result.AddError("Each of RabbitMqOptions.Hosts must be one host, such as rabbit-1 or rabbit-1:5672.");
+        if (!IsExchangeType(options.ExchangeType))
             result.AddError("RabbitMqOptions.ExchangeType must be topic, direct or fanout.");
         if (options.MaxMessageBytes < 1)
             result.AddError("RabbitMqOptions.MaxMessageBytes must be at least 1.");
-        if (options.MaxParallelMessages is < 1 or > 1_000)
-            result.AddError("RabbitMqOptions.MaxParallelMessages must be 1 to 1,000.");
-        if (options.RetryDelays.Any(delay => delay != TimeSpan.Zero && !IsDelay(delay)))
-            result.AddError("Each of RabbitMqOptions.RetryDelays must be zero, or 1 second to 1 day.");
-        double delayMinutes = options.RetryDelays.Sum(delay => delay.TotalMinutes);
-        if (options.KeepsOrder && delayMinutes > LongestStay.TotalMinutes)
-        {
-            result.AddError(
-                "With RabbitMqOptions.KeepsOrder, all RetryDelays together must be at most 25 minutes. The broker does "
-                + "not wait longer for a message.");
-        }
+        if (options.AcknowledgementTimeout < TimeSpan.FromSeconds(1) || options.AcknowledgementTimeout.TotalDays > 7)
+            result.AddError("RabbitMqOptions.AcknowledgementTimeout must be 1 second to 7 days.");
 
-        if (options.HandlerTimeout <= TimeSpan.Zero || options.HandlerTimeout > LongestStay)
-            result.AddError("RabbitMqOptions.HandlerTimeout must be more than zero and at most 25 minutes.");
+        Check(result, "RabbitMqOptions", new RabbitMqQueueOptions(), options);
+        foreach ((string queue, RabbitMqQueueOptions own) in options.Queues)
+            Check(result, $"RabbitMqOptions.ForQueue(\"{queue}\")", own, options);
+        foreach ((Type type, RabbitMqMessageOptions way) in options.Messages)
+            Check(result, $"RabbitMqOptions.ForMessage<{type.Name}>()", way, options);
         return result.Build();
     }
+
+    private static void Check(
+        ValidateOptionsResultBuilder result, string name, RabbitMqQueueOptions queue, RabbitMqOptions options)
+    {
+        IReadOnlyList<TimeSpan> delays = queue.RetryDelays ?? options.RetryDelays;
+        TimeSpan timeout = queue.HandlerTimeout ?? options.HandlerTimeout;
+        double minutes = double.Max(UsualStay.TotalMinutes, options.AcknowledgementTimeout.TotalMinutes * 5 / 6);
+        if ((queue.MaxParallelMessages ?? options.MaxParallelMessages) is < 1 or > 1_000)
+            result.AddError($"{name}.MaxParallelMessages must be 1 to 1,000.");
+        if (delays.Any(delay => delay != TimeSpan.Zero && !IsDelay(delay)))
+            result.AddError($"Each of {name}.RetryDelays must be zero, or 1 second to 1 day.");
+        if (options.KeepsOrder && delays.Sum(delay => delay.TotalMinutes) > minutes)
+        {
+            result.AddError(
+                $"With RabbitMqOptions.KeepsOrder, all RetryDelays together must be at most {minutes:0} minutes. The "
+                + "broker does not wait longer for a message.");
+        }
+
+        if (timeout <= TimeSpan.Zero || timeout.TotalMinutes > minutes)
+        {
+            result.AddError($"{name}.HandlerTimeout must be more than zero and at most {minutes:0} minutes. For more, "
+                + "raise consumer_timeout of the broker, and RabbitMqOptions.AcknowledgementTimeout with it.");
+        }
+    }
+
+    private static void Check(
+        ValidateOptionsResultBuilder result, string name, RabbitMqMessageOptions way, RabbitMqOptions options)
+    {
+        if (way.ExchangeType is { } kind && !IsExchangeType(kind))
+            result.AddError($"{name}.ExchangeType must be topic, direct or fanout.");
+        if (way is { Exchange: "" } or { BindingKeys.Count: 0 })
+            result.AddError($"{name}.Exchange and BindingKeys must not be empty.");
+        if (!options.UsesMassTransit && way is { Exchange: null, ExchangeType: not null })
+            result.AddError($"{name}.ExchangeType needs an Exchange of its own.");
+    }
+
+    private static bool IsExchangeType(string kind) => kind is "topic" or "direct" or "fanout";
 
     private static bool IsDelay(TimeSpan delay) => delay >= TimeSpan.FromSeconds(1) && delay <= TimeSpan.FromDays(1);
 }

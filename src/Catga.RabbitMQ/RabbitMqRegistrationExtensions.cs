@@ -45,7 +45,11 @@ public static class RabbitMqRegistrationExtensions
             })));
         services.AddMessageReceiver();
         services.AddOptions<MessageSerializerOptions>().PostConfigure<IOptions<RabbitMqOptions>>(
-            static (messages, bus) => messages.UsesDeclaredNames |= bus.Value.UsesDeclaredNames);
+            static (messages, bus) =>
+            {
+                messages.UsesDeclaredNames |= bus.Value.UsesDeclaredNames;
+                messages.BusLimit = bus.Value.MaxMessageBytes;
+            });
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<RabbitMqOptions>, RabbitMqOptionsValidator>());
         SettingsSection.AddTo<RabbitMqOptions>(services, "RabbitMq");
@@ -57,6 +61,9 @@ public static class RabbitMqRegistrationExtensions
                 ? ActivatorUtilities.CreateInstance<MassTransitFormat>(provider)
                 : ActivatorUtilities.CreateInstance<PlainFormat>(provider));
         services.AddSingleton<QueueTopology>();
+        services.AddSingleton<Lanes>();
+        services.AddSingleton<IStartCheck, LaneCheck>();
+        services.AddSingleton<MessageAttempts>();
         services.AddSingleton<MessageHandling>();
         services.AddSingleton<MessageMoves>();
         services.AddSingleton<ISessionPart, MessageConsumer>();

@@ -4,6 +4,7 @@ using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Health;
 using Catga.Dispatch;
 using Catga.Jobs;
+using Catga.Messaging;
 using Catga.Service.Defaults;
 using Catga.Service.Web;
 using Catga.Settings;
@@ -43,6 +44,10 @@ internal static class CommonSetup
     {
         services.AddJobs();
         DefaultBehaviors.AddTo(services);
+
+        // The options of the application are applied later.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<MessageSerializerOptions>>(
+            new ConfigureOptions<MessageSerializerOptions>(static each => each.RefusesIncompleteMessages = true)));
 
         services.AddHealthChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, HealthStartupFilter>());

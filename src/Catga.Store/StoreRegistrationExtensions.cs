@@ -56,6 +56,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<StoreOfHandler>();
         services.TryAddSingleton<StoreTransactions>();
         services.AddCommandExecutor();
+        services.TryAddSingleton<OnlyLeaderWrites>();
         services.TryAddSingleton<IStoreTransaction>(
             static provider => provider.GetRequiredService<StoreOfHandler>());
         services.TryAddSingleton<IStoreReader>(static provider => provider.GetRequiredService<StoreOfHandler>());

@@ -54,6 +54,18 @@ public sealed class RecordingMessageBus : IMessageBus
         return [.. Published.Where(message => message.Name == name).Select(message => (TMessage)reader.Read(message))];
     }
 
+    /// <summary>
+    /// Delivers an event as if another service had sent it. Each handler has its scope, its transaction and its outbox.
+    /// </summary>
+    /// <param name="message">The event. It is not among the published messages.</param>
+    /// <param name="cancellationToken">Cancels the handlers.</param>
+    /// <returns>A task that completes when all handlers have run, and fails if one of them has failed.</returns>
+    /// <exception cref="InvalidOperationException">The bus was not created by the services.</exception>
+    public ValueTask DeliverAsync(INotification message, CancellationToken cancellationToken = default) =>
+        _services is null
+            ? throw new InvalidOperationException("Register the bus with AddRecordingMessageBus to deliver messages.")
+            : Publishing(_services.GetRequiredService<MessageWriter>().Write(message), cancellationToken);
+
     /// <inheritdoc/>
     public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
     {

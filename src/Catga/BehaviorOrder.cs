@@ -24,6 +24,9 @@ public static class BehaviorOrder
     /// <summary>The timeout applies to each attempt.</summary>
     public const int Timeout = -1800;
 
+    /// <summary>A handler waits for its key before its transaction begins, and keeps it until that has ended.</summary>
+    public const int OneAtATime = -1600;
+
     /// <summary>The transaction contains everything that the inbox, the outbox and the handler write.</summary>
     public const int Transaction = -1500;
 

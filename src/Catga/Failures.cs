@@ -3,10 +3,38 @@ namespace Catga;
 /// <summary>Describes exceptions for operators, in the history of a job or beside a failed message.</summary>
 internal static class Failures
 {
+    /// <summary>The detail of an error that has the full name of the exception's type.</summary>
+    internal const string ExceptionType = "exceptionType";
+
+    private const string HandlerKey = "Catga.Handler";
+
     /// <summary>Names the type and the text of each failure. If the text only points to a cause, adds that.</summary>
-    internal static string Describe(Exception thrown) => thrown switch
+    internal static string Describe(Exception thrown) =>
+        thrown.Data[HandlerKey] is string handler ? $"{handler}: {Explain(thrown)}" : Explain(thrown);
+
+    /// <summary>Notes which of several handlers has failed. The exception keeps its type.</summary>
+    internal static Exception Of(Type handler, Exception thrown)
+    {
+        if (!thrown.Data.IsReadOnly && thrown is not AggregateException)
+            thrown.Data[HandlerKey] = ShortName(handler);
+
+        return thrown;
+    }
+
+    /// <summary>Returns the name of a class without its namespace and the number of its type parameters.</summary>
+    internal static string ShortName(Type type) => type.Name.Split('`')[0];
+
+    /// <summary>Whether each handler that has failed says that no retry can help.</summary>
+    internal static bool IsPermanent(Exception thrown) => thrown switch
+    {
+        AggregateException several => several.InnerExceptions.Count > 0 && several.InnerExceptions.All(IsPermanent),
+        _ => thrown is CatgaException { Error.Code: CatgaErrorCodes.Permanent },
+    };
+
+    private static string Explain(Exception thrown) => thrown switch
     {
         AggregateException several => string.Join("; ", several.Flatten().InnerExceptions.Select(Describe)),
+        CatgaException { Error.Code: CatgaErrorCodes.HandlerFailed } elsewhere => elsewhere.Error.Message,
         { InnerException: { } cause } when !thrown.Message.Contains(cause.Message, StringComparison.Ordinal) =>
             $"{thrown.GetType().Name}: {thrown.Message} ({Describe(cause)})",
         _ => $"{thrown.GetType().Name}: {thrown.Message}",

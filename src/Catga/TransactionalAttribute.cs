@@ -4,7 +4,8 @@ namespace Catga;
 
 /// <summary>
 /// Runs the handler in a transaction. Its changes, its messages in the outbox and the reply that the inbox records are
-/// saved together, or not at all. On an assembly, the attribute applies to all handlers.
+/// saved together, or not at all. On an assembly, the attribute applies to all handlers of requests. The handler of an
+/// event has its transaction when the outbox or a bus delivers the event, and then takes effect once for each message.
 /// </summary>
 /// <remarks>
 /// The changes are saved if the handler returns a success. They are undone if it returns a failure or throws an

@@ -60,10 +60,13 @@ internal sealed class ClusterMessenger(
         INotification notification, CancellationToken cancellationToken = default) =>
         SendToAllAsync(Wrap(notification), cancellationToken);
 
-    // The command has the trace. Without it, an envelope with the same id has the same content when it is sent again.
+    // The command has the trace and the headers. Without them, an envelope has the same content when it is sent again.
     private DeliverMessage Wrap(INotification notification)
     {
-        MessageEnvelope envelope = writer.Write(notification) with { TraceParent = null, TraceState = null };
+        MessageEnvelope envelope = writer.Write(notification) with
+        {
+            TraceParent = null, TraceState = null, Headers = MessageHeaders.None,
+        };
         return notification is IIdentified { MessageId: var id } && id != Guid.Empty
             ? new DeliverMessage(envelope with { Id = id })
             : new DeliverMessage(envelope);

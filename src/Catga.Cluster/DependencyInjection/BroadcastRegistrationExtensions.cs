@@ -1,4 +1,5 @@
 using Catga.Cluster.Broadcasting;
+using Catga.Delivering;
 using Catga.Messaging;
 using Catga.Settings;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -34,7 +35,7 @@ public static class BroadcastRegistrationExtensions
             return services;
 
         services.AddInProcessMessageBus();
-        if (BusOf(services).ImplementationType != InProcessBus.ImplementationType)
+        if (BusOf(services).ImplementationType != typeof(InProcessMessageBus))
         {
             throw new InvalidOperationException(
                 "AddMessageBroadcast replaces the in-process message bus, but another message bus is registered.");
@@ -56,8 +57,7 @@ public static class BroadcastRegistrationExtensions
         if (services.Any(service => service.ServiceType == typeof(LocalMessageBus)))
             return;
 
-        services.AddSingleton(static provider => new LocalMessageBus(
-            (IMessageBus)ActivatorUtilities.CreateInstance(provider, InProcessBus.ImplementationType!)));
+        services.AddSingleton(CreateLocalBus);
         services.TryAddSingleton<IClusterMessenger, ClusterMessenger>();
         services.AddRequestHandler<DeliverMessage, Unit, DeliverMessageHandler>();
         services.Configure<MessageSerializerOptions>(
@@ -65,7 +65,12 @@ public static class BroadcastRegistrationExtensions
     }
 
     // The application may have another bus, or none.
-    private static ServiceDescriptor InProcessBus => BusOf(new ServiceCollection().AddInProcessMessageBus());
+    private static LocalMessageBus CreateLocalBus(IServiceProvider provider)
+    {
+        InProcessMessageBus bus = ActivatorUtilities.CreateInstance<InProcessMessageBus>(provider);
+        bus.IsForEachNode = true;
+        return new(bus);
+    }
 
     private static ServiceDescriptor BusOf(IServiceCollection services) =>
         services.Last(service => service.ServiceType == typeof(IMessageBus));

@@ -1,4 +1,5 @@
 using System.Net;
+using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Forwarding.Sending;
@@ -48,6 +49,7 @@ internal static class ForwardingRegistration
         if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
             services.Remove(own);
         services.TryAddSingleton<ICommandReceiver, CommandReceiver>();
+        services.TryAddSingleton<ILeaderDoor, CommandReceiver>();
         services.TryAddSingleton<NodeSender>();
         services.TryAddSingleton<IClusterForwarder, HttpClusterForwarder>();
         services.TryAddSingleton<FailedCallers>();

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding;
 
@@ -62,13 +63,40 @@ internal sealed record ForwardedCommand
     /// <summary>What tracing systems add to <see cref="TraceParent"/>.</summary>
     public string? TraceState { get; init; }
 
+    /// <summary>The headers that travel with the command; null if there are none.</summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>The message in which the outbox or a bus has delivered the body; null for other origins.</summary>
+    public ForwardedDelivery? Delivery { get; init; }
+
     /// <summary>Names the time limit in errors.</summary>
     [JsonIgnore]
     public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the time limit of {Origin}";
 
-    public CommandContext ToContext() =>
-        new() { CommandId = CommandId, Timeout = Timeout, Caller = Caller, Origin = Origin };
+    public CommandContext ToContext() => new()
+    {
+        CommandId = CommandId,
+        Timeout = Timeout,
+        Caller = Caller,
+        Origin = Origin,
+        Headers = Headers is null ? MessageHeaders.None : ContextHeaders.Join(Headers),
+        Attempt = Delivery?.Attempt ?? 1,
+        Envelope = Delivery is null ? null : new()
+        {
+            Id = Delivery.Id,
+            Name = Delivery.Name,
+            Payload = Body,
+            Key = Delivery.Key,
+            Headers = Delivery.Headers,
+            TraceParent = TraceParent,
+            TraceState = TraceState,
+        },
+    };
 }
+
+/// <summary>What the handler on another node learns about the message that it handles.</summary>
+internal sealed record ForwardedDelivery(
+    Guid Id, string Name, string? Key, int Attempt, IReadOnlyDictionary<string, string> Headers);
 
 /// <summary>
 /// Marks a request that contains another message. <see cref="ForwardingOptions.MaxRequestBytes"/> does not apply to it.

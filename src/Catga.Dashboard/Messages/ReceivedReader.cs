@@ -35,7 +35,7 @@ internal sealed class ReceivedReader(
         deliveries is null
             ? null
             : (await deliveries.GetFailedAsync(MostMessages, cancellationToken).ConfigureAwait(false))
-                .FirstOrDefault(message => message.Id == id);
+                .FirstOrDefault(message => message.FailureId == id);
 
     private static async Task<ReceivedState> ReadAsync(
         IFailedDeliveries deliveries, CancellationToken cancellationToken)
@@ -49,8 +49,13 @@ internal sealed class ReceivedReader(
             count,
             [
                 // After a failure of the broker, a message can be there twice.
-                .. oldest.DistinctBy(message => message.Id).Select(message => new FailedMessage(
-                    message.Id, message.Name, message.Sender, message.Attempts, message.LastError, message.FailedAt)),
+                .. oldest.DistinctBy(message => message.FailureId).Select(message => new FailedMessage(
+                    message.FailureId,
+                    message.FailureId == message.Id ? message.Name : $"{message.Name} in {message.Queue}",
+                    message.Sender,
+                    message.Attempts,
+                    message.LastError,
+                    message.FailedAt)),
             ]);
     }
 }

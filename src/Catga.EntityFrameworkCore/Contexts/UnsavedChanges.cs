@@ -22,6 +22,8 @@ internal sealed class UnsavedChanges(
     /// <summary>The last request of the scope, if it has succeeded without a transaction.</summary>
     internal Type? Command { get; set; }
 
+    public bool Exist => Find(scope.All) is not null;
+
     /// <summary>Returns the first context that has changes; null if there is none.</summary>
     internal static DbContext? Find(IEnumerable<DbContext> contexts) => contexts.FirstOrDefault(HasChanges);
 

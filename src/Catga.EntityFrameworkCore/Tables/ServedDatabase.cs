@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -77,6 +78,11 @@ internal sealed class ServedDatabase(ApplicationDatabase database, IEnumerable<P
         try
         {
             return await FenceTable.FindAsync(reader, probe, cancellationToken).ConfigureAwait(false) is not null;
+        }
+        catch (DbException failure) when (!failure.IsTransient && failure.SqlState is "42P01" or "42S02" or null)
+        {
+            // The database of a tenant need not have the tables of Catga, as long as nothing is stored in them.
+            return false;
         }
         finally
         {

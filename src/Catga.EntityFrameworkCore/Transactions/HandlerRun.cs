@@ -141,6 +141,7 @@ internal sealed class HandlerRun<TState, TResponse>(
     private async Task<CatgaResult<TResponse>> FindOrHandleAsync(
         HandlerTransaction transaction, CancellationToken cancellationToken)
     {
+        await KeyLock.TakeAsync(context, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
         if (_key is null)
             return await handler(state, cancellationToken).ConfigureAwait(false);
 

@@ -27,7 +27,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
 
     // A context has one transaction, so a request that the handler sends shares it. If that request fails, its changes
     // can only be undone together with those of the handler.
-    private static async ValueTask<CatgaResult<TResponse>> JoinAsync<TState, TResponse>(
+    private async ValueTask<CatgaResult<TResponse>> JoinAsync<TState, TResponse>(
         HandlerTransaction outer,
         Type requestType,
         Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
@@ -37,6 +37,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         bool hasSucceeded = false;
         try
         {
+            await KeyLock.TakeAsync(context, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
             CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
             hasSucceeded = result.IsSuccess;
             return result;

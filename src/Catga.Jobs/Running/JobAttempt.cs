@@ -3,7 +3,6 @@ using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
@@ -39,8 +38,7 @@ internal sealed class JobAttempt(
             {
                 Leadership = leadership, RecordedSince = run.CommitIndex, MayHaveRun = run.Starts - run.Failures > 1,
             },
-            (services, token) => target.SendAsync(
-                services.GetRequiredService<ISender>(), serializer.Deserialize(content, target.Type), token),
+            (services, token) => target.SendAsync(services, serializer.Deserialize(content, target.Type), token),
             cancellationToken).ConfigureAwait(false);
         if (outcome.Exception is { } failure)
             JobLog.Failed(logger, failure, run.Message, run.Id);

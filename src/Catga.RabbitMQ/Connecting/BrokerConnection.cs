@@ -94,11 +94,10 @@ internal sealed class BrokerConnection(
     /// <summary>Connects, and returns only by an exception that says why the connection has ended.</summary>
     private async Task RunSessionAsync(CancellationToken cancellationToken)
     {
-        ConnectionFactory factory = BrokerFactory.Create(options.Value, application.ApplicationName);
-        IConnection connection = await factory.CreateConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
+        IConnection connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
+        BrokerSession session = new(connection, ConnectAsync, problem => Problem = problem);
+        await using (session.ConfigureAwait(false))
         {
-            BrokerSession session = new(connection, problem => Problem = problem);
             await session.UseChannelAsync(
                 channel => format.DeclareExchangesAsync(channel, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
@@ -122,6 +121,9 @@ internal sealed class BrokerConnection(
             }
         }
     }
+
+    private Task<IConnection> ConnectAsync(CancellationToken cancellationToken) =>
+        BrokerFactory.ConnectAsync(options.Value, application.ApplicationName, cancellationToken);
 
     private Task ReportAsync(string? problem)
     {

@@ -32,14 +32,23 @@ internal static class BrokerErrors
             + "only declaring is forbidden, set RabbitMqOptions.DeclaresTopology to false.",
         NotFound => $"Something does not exist on the broker: {reason.ReplyText}.",
         PreconditionFailed when reason.ReplyText.Contains("timed out", StringComparison.Ordinal) =>
-            $"The broker has waited too long for the end of a handler: {reason.ReplyText}. Set "
-            + "RabbitMqOptions.HandlerTimeout to a shorter time, or consumer_timeout of the broker to a longer one.",
+            $"The broker has waited too long for the end of a handler: {reason.ReplyText}. This "
+            + "process now keeps to that time. Set RabbitMqOptions.AcknowledgementTimeout to it, or consumer_timeout "
+            + "of the broker to a longer one.",
         PreconditionFailed when FindMaxMessageBytes(reason) is not null =>
             $"The broker refuses a message because of its size: {reason.ReplyText}.",
         PreconditionFailed => $"The broker refuses the settings: {reason.ReplyText}. If somebody else has declared "
-            + "this exchange or queue, use the same settings, or set RabbitMqOptions.DeclaresTopology to false.",
+            + "this exchange or queue, use the same settings, or set RabbitMqOptions.DeclaresTopology to false. The "
+            + "exchange of one message has its type in RabbitMqOptions.ForMessage<T>().ExchangeType.",
         _ => $"The broker has closed the connection: {reason.ReplyText}",
     };
+
+    /// <summary>Finds how long the broker waits for an acknowledgement, if it has waited in vain.</summary>
+    internal static TimeSpan? FindTimeout(ShutdownEventArgs reason) =>
+        reason.ReplyText.Split("Timeout value used: ") is [_, var rest]
+        && int.TryParse(rest.Split(' ')[0], CultureInfo.InvariantCulture, out int milliseconds) && milliseconds > 0
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : null;
 
     /// <summary>Finds the size that the broker allows, if it has refused a larger message; otherwise null.</summary>
     internal static int? FindMaxMessageBytes(ShutdownEventArgs reason)

@@ -5,18 +5,26 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Catga.RabbitMQ.Connecting;
 
-/// <summary>One connection to the broker, from its beginning to the first error.</summary>
-internal sealed class BrokerSession
+/// <summary>The connections to the broker, from their beginning to the first error.</summary>
+/// <remarks>
+/// While the broker is short of memory or disk space, it reads nothing from a connection that has published. So the
+/// acknowledgements, which let it free that space, have a connection of their own.
+/// </remarks>
+internal sealed class BrokerSession : IAsyncDisposable
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Publisher _publisher;
+    private readonly Func<CancellationToken, Task<IConnection>> _connect;
+    private IConnection? _receiving;
 
     /// <summary>Begins a session on an open connection.</summary>
-    /// <param name="connection">The connection.</param>
+    /// <param name="connection">The connection for everything but receiving.</param>
+    /// <param name="connect">Opens another connection.</param>
     /// <param name="report">Says why nothing can be published; null when it is possible again.</param>
-    internal BrokerSession(IConnection connection, Action<string?> report)
+    internal BrokerSession(
+        IConnection connection, Func<CancellationToken, Task<IConnection>> connect, Action<string?> report)
     {
-        Connection = connection;
+        (Connection, _connect) = (connection, connect);
         _publisher = new(connection, End, report);
         connection.ConnectionShutdownAsync += EndAsync;
     }
@@ -26,12 +34,12 @@ internal sealed class BrokerSession
     /// <summary>Fails when the connection, or one of its channels, does not work any more.</summary>
     internal Task Ended => _ended.Task;
 
-    /// <summary>Opens a channel that the session needs. If the broker closes it, the session ends.</summary>
-    internal async Task<IChannel> OpenChannelAsync(CreateChannelOptions? options, CancellationToken cancellationToken)
+    /// <summary>Opens the connection on which nothing is published. If it ends, the session ends.</summary>
+    internal async Task<IConnection> OpenForReceivingAsync(CancellationToken cancellationToken)
     {
-        IChannel channel = await Connection.CreateChannelAsync(options, cancellationToken).ConfigureAwait(false);
-        channel.ChannelShutdownAsync += EndAsync;
-        return channel;
+        _receiving = await _connect(cancellationToken).ConfigureAwait(false);
+        _receiving.ConnectionShutdownAsync += EndAsync;
+        return _receiving;
     }
 
     /// <summary>Uses a channel for something that the broker may refuse. The session then continues.</summary>
@@ -88,6 +96,16 @@ internal sealed class BrokerSession
 
     /// <summary>Ends the session, so that the service connects again.</summary>
     internal void End(Exception reason) => _ended.TrySetException(reason);
+
+    /// <summary>Closes the connections. The broker then has the messages again that are not acknowledged.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await using (Connection.ConfigureAwait(false))
+        {
+            if (_receiving is not null)
+                await _receiving.DisposeAsync().ConfigureAwait(false);
+        }
+    }
 
     private Task EndAsync(object sender, ShutdownEventArgs reason)
     {

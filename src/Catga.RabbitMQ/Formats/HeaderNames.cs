@@ -18,8 +18,11 @@ internal static class HeaderNames
     /// <summary>The queue in which a message has arrived first. It returns to another one after a failure.</summary>
     internal const string Queue = "catga-queue";
 
-    /// <summary>What the broker calls <see cref="Queue"/> when it gives a message up.</summary>
-    internal const string DeadQueue = "x-first-death-queue";
+    /// <summary>The exchange to which a message was published.</summary>
+    internal const string Exchange = "catga-exchange";
+
+    /// <summary>The handlers that have succeeded with the message, one in each line.</summary>
+    internal const string Succeeded = "catga-succeeded";
 
     /// <summary>How many attempts to handle the message have failed.</summary>
     internal const string FailedAttempts = "catga-failed-attempts";
@@ -47,4 +50,15 @@ internal static class HeaderNames
 
     /// <summary>How often a quorum queue has delivered the message before.</summary>
     internal const string Deliveries = "x-delivery-count";
+
+    private static readonly string[] BrokerPrefixes =
+    [
+        "x-death", "x-first-death-", "x-last-death-", Deliveries, "x-acquired-count", "x-dotnet-pub-seq-no",
+        "x-received-from", "x-shovelled", "x-stream-", "x-deduplication-header", GivenUp,
+    ];
+
+    /// <summary>Whether a header belongs to one way through the broker, so that a copy must not have it.</summary>
+    internal static bool IsOfBroker(string name) =>
+        name is "CC" or "BCC" or "x-delay"
+        || Array.Exists(BrokerPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal));
 }

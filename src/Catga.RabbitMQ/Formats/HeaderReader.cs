@@ -19,25 +19,44 @@ internal static class HeaderReader
     {
         byte[] text => Encoding.UTF8.GetString(text),
         string text => text,
-        int or long or bool => string.Create(CultureInfo.InvariantCulture, $"{value}"),
+        bool or sbyte or byte or short or ushort or int or uint or long or float or double or decimal =>
+            string.Create(CultureInfo.InvariantCulture, $"{value}"),
         _ => null,
     };
 
+    /// <summary>Reads all headers that have one value.</summary>
+    internal static Dictionary<string, string> ReadHeaders(this IReadOnlyBasicProperties properties)
+    {
+        Dictionary<string, string> headers = new(StringComparer.Ordinal);
+        foreach ((string name, object? value) in properties.Headers ?? new Dictionary<string, object?>())
+        {
+            if (ToText(value) is { } text)
+                headers[name] = text;
+        }
+
+        return headers;
+    }
+
     /// <summary>Finds the routing key with which the message was published first.</summary>
     internal static string FindRoutingKey(this IReadOnlyBasicProperties properties, string current) =>
-        properties.ReadText(HeaderNames.RoutingKey) ?? FindDeadRoutingKey(properties) ?? current;
+        properties.ReadText(HeaderNames.RoutingKey)
+        ?? (FindDeath(properties, ^1, "routing-keys") is IList<object?> { Count: > 0 } keys ? ToText(keys[0]) : null)
+        ?? current;
 
-    /// <summary>Finds the queue in which the message has arrived first; null if it is still there.</summary>
-    internal static string? FindFirstQueue(this IReadOnlyBasicProperties properties) =>
-        properties.ReadText(HeaderNames.Queue) ?? properties.ReadText(HeaderNames.DeadQueue);
+    /// <summary>Finds the exchange to which the message was published first.</summary>
+    internal static string FindExchange(this IReadOnlyBasicProperties properties, string current) =>
+        properties.ReadText(HeaderNames.Exchange) ?? ToText(FindDeath(properties, ^1, "exchange")) ?? current;
+
+    /// <summary>Finds the queue from which a failed message comes; null if that is not known.</summary>
+    internal static string? FindFirstQueue(this IReadOnlyBasicProperties failed) =>
+        failed.ReadText(HeaderNames.Queue) ?? ToText(FindDeath(failed, 0, "queue"));
 
     // The broker adds a table for each queue that has given the message up, with the newest first.
-    private static string? FindDeadRoutingKey(IReadOnlyBasicProperties properties) =>
+    private static object? FindDeath(IReadOnlyBasicProperties properties, Index which, string name) =>
         properties.Headers?.TryGetValue("x-death", out object? value) == true
         && value is IList<object?> { Count: > 0 } deaths
-        && deaths[^1] is IDictionary<string, object?> first
-        && first.TryGetValue("routing-keys", out object? keys)
-        && keys is IList<object?> { Count: > 0 } list
-            ? ToText(list[0])
+        && deaths[which] is IDictionary<string, object?> death
+        && death.TryGetValue(name, out object? found)
+            ? found
             : null;
 }

@@ -22,22 +22,29 @@ internal interface IMessageFormat
         IReadOnlyCollection<IncomingMessage> messages,
         CancellationToken cancellationToken);
 
+    /// <summary>Removes what connects a queue to a message, if there is something.</summary>
+    Task UnbindAsync(IChannel channel, string queue, IncomingMessage message, CancellationToken cancellationToken);
+
     /// <summary>Writes a message.</summary>
     Publication Write(MessageEnvelope envelope);
 
     /// <summary>Reads a message.</summary>
     /// <param name="delivery">The message.</param>
     /// <param name="messages">The messages that the service receives.</param>
+    /// <param name="ofQueue">Those of them that are bound to the queue of the message.</param>
     /// <returns>
     /// The message once for each of its types that the service receives, with the registered name of that type. If
     /// there is no such type, the message with its name on the bus.
     /// </returns>
     /// <exception cref="FormatException">The message cannot be read.</exception>
-    MessageEnvelope[] Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages);
+    MessageEnvelope[] Read(
+        BasicDeliverEventArgs delivery,
+        IReadOnlyCollection<IncomingMessage> messages,
+        IReadOnlyCollection<IncomingMessage> ofQueue);
 
     /// <summary>Writes a message that tells others about a failure.</summary>
     /// <param name="delivery">The message that could not be handled.</param>
-    /// <param name="reason">Why the last attempt has failed.</param>
+    /// <param name="causes">Why the last attempt has failed.</param>
     /// <returns>The message; null if nobody expects one.</returns>
-    Publication? WriteFailure(BasicDeliverEventArgs delivery, string reason) => null;
+    Publication? WriteFailure(BasicDeliverEventArgs delivery, IEnumerable<Exception> causes) => null;
 }

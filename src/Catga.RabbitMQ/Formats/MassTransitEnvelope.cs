@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Catga.Messaging;
+using Catga.Messaging.Foreign;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Formats;
@@ -12,56 +14,28 @@ namespace Catga.RabbitMQ.Formats;
 /// </param>
 /// <param name="Message">The message, as JSON.</param>
 /// <param name="TraceParent">The trace; null if there is none.</param>
-/// <param name="FailureAddress">Where the sender wants to be told about a failure; null if it does not say.</param>
+/// <param name="Headers">The headers, with the ids that <see cref="MessageHeaders"/> names.</param>
 internal sealed record MassTransitEnvelope(
-    Guid Id, IReadOnlyList<string> Names, byte[] Message, string? TraceParent, string? FailureAddress)
+    Guid Id,
+    IReadOnlyList<string> Names,
+    ReadOnlyMemory<byte> Message,
+    string? TraceParent,
+    IReadOnlyDictionary<string, string> Headers)
 {
     internal const string ActivityId = "MT-Activity-Id";
 
     private const string ContentType = "application/vnd.masstransit+json";
     private const string OriginalId = "MT-OriginalMessageId";
 
-    internal static BasicProperties CreateProperties(Guid id, string? traceParent, string? key = null)
-    {
-        Dictionary<string, object?> headers = new(StringComparer.Ordinal);
-        if (traceParent is not null)
-            headers[ActivityId] = traceParent;
-        if (key is not null)
-            headers[HeaderNames.Key] = key;
-        return new()
-        {
-            MessageId = id.ToString(),
-            ContentType = ContentType,
-            DeliveryMode = DeliveryModes.Persistent,
-            Headers = headers,
-        };
-    }
+    /// <summary>Where the sender wants to be told about a failure; null if it does not say.</summary>
+    internal string? FailureAddress { get; private init; }
 
-    internal static byte[] Write(
-        Guid id, IEnumerable<string> names, ReadOnlySpan<byte> message, DateTimeOffset now, string? traceParent)
-    {
-        ArrayBufferWriter<byte> buffer = new(message.Length + 512);
-        using (Utf8JsonWriter writer = new(buffer))
-        {
-            writer.WriteStartObject();
-            writer.WriteString("messageId", id);
-            writer.WriteString("conversationId", id);
-            writer.WriteStartArray("messageType");
-            foreach (string name in names)
-                writer.WriteStringValue(MassTransitNames.Urn + name);
-            writer.WriteEndArray();
-            writer.WritePropertyName("message");
-            writer.WriteRawValue(message, skipInputValidation: true);
-            writer.WriteString("sentTime", now.UtcDateTime);
-            writer.WriteStartObject("headers");
-            if (traceParent is not null)
-                writer.WriteString(ActivityId, traceParent);
-            writer.WriteEndObject();
-            writer.WriteEndObject();
-        }
+    private Guid? CorrelationId => FindId(MessageHeaders.CorrelationId);
 
-        return buffer.WrittenSpan.ToArray();
-    }
+    // A consumer of MassTransit passes these on to its own messages, unlike its ids and its own header for the trace.
+    private IEnumerable<KeyValuePair<string, string>> SentHeaders => Headers
+        .Where(header => header.Key == MessageHeaders.CorrelationId || !IsOfOneMessage(header.Key))
+        .Concat(TraceParent is null ? [] : [new(ActivityId, TraceParent), new(HeaderNames.TraceParent, TraceParent)]);
 
     /// <summary>Reads an envelope.</summary>
     /// <exception cref="FormatException">The content is no envelope.</exception>
@@ -69,15 +43,18 @@ internal sealed record MassTransitEnvelope(
     {
         try
         {
-            using var document = JsonDocument.Parse(body);
+            using var document = JsonDocument.Parse(ForeignValues.WithoutByteOrderMark(body));
             JsonElement envelope = document.RootElement;
-            JsonElement headers = Find(envelope, "headers") ?? default;
+            Dictionary<string, string> headers = ReadHeaders(envelope);
             return new(
-                Guid.Parse(FindText(headers, OriginalId) ?? FindText(envelope, "messageId")!),
+                Guid.Parse(headers.GetValueOrDefault(OriginalId) ?? FindText(envelope, "messageId")!),
                 ReadNames(envelope.GetProperty("messageType")),
                 JsonMarshal.GetRawUtf8Value(envelope.GetProperty("message")).ToArray(),
-                FindText(headers, ActivityId),
-                FindText(envelope, "faultAddress") ?? FindText(envelope, "responseAddress"));
+                headers.GetValueOrDefault(ActivityId) ?? headers.GetValueOrDefault(HeaderNames.TraceParent),
+                headers)
+            {
+                FailureAddress = FindText(envelope, "faultAddress") ?? FindText(envelope, "responseAddress"),
+            };
         }
         catch (Exception failure) when (failure is JsonException or KeyNotFoundException or InvalidOperationException
             or FormatException or ArgumentNullException)
@@ -87,6 +64,71 @@ internal sealed record MassTransitEnvelope(
                 + $"of MassTransit. {failure.Message}",
                 failure);
         }
+    }
+
+    internal BasicProperties CreateProperties(string? key = null)
+    {
+        var headers = SentHeaders.ToDictionary(header => header.Key, object? (header) => header.Value);
+        if (key is not null)
+            headers[HeaderNames.Key] = key;
+        return new()
+        {
+            MessageId = Id.ToString(),
+            CorrelationId = CorrelationId?.ToString(),
+            ContentType = ContentType,
+            DeliveryMode = DeliveryModes.Persistent,
+            Headers = headers,
+        };
+    }
+
+    internal byte[] Write(DateTimeOffset now)
+    {
+        ArrayBufferWriter<byte> buffer = new(Message.Length + 512);
+        using (Utf8JsonWriter writer = new(buffer))
+        {
+            writer.WriteStartObject();
+            writer.WriteString("messageId", Id);
+            writer.WriteString("conversationId", FindId(MessageHeaders.ConversationId) ?? Id);
+            if (CorrelationId is { } correlation)
+                writer.WriteString("correlationId", correlation);
+            writer.WriteStartArray("messageType");
+            foreach (string name in Names)
+                writer.WriteStringValue(MassTransitNames.Urn + name);
+            writer.WriteEndArray();
+            writer.WritePropertyName("message");
+            writer.WriteRawValue(Message.Span, skipInputValidation: true);
+            writer.WriteString("sentTime", now.UtcDateTime);
+            writer.WriteStartObject("headers");
+            foreach ((string name, string value) in SentHeaders)
+                writer.WriteString(name, value);
+            writer.WriteEndObject();
+            writer.WriteEndObject();
+        }
+
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    private static bool IsOfOneMessage(string header) =>
+        header.StartsWith("catga-", StringComparison.Ordinal) || header.StartsWith("MT-", StringComparison.Ordinal)
+        || header == HeaderNames.TraceParent || HeaderNames.IsOfBroker(header);
+
+    private static Dictionary<string, string> ReadHeaders(JsonElement envelope)
+    {
+        Dictionary<string, string> headers = new(StringComparer.OrdinalIgnoreCase);
+        if (Find(envelope, "headers") is { ValueKind: JsonValueKind.Object } given)
+        {
+            foreach (JsonProperty header in given.EnumerateObject())
+            {
+                if (header.Value.ValueKind != JsonValueKind.Null)
+                    headers[header.Name] = FindText(header.Value) ?? header.Value.GetRawText();
+            }
+        }
+
+        if (FindText(envelope, "correlationId") is { } correlation)
+            headers[MessageHeaders.CorrelationId] = correlation;
+        if (FindText(envelope, "conversationId") is { } conversation)
+            headers[MessageHeaders.ConversationId] = conversation;
+        return headers;
     }
 
     private static string[] ReadNames(JsonElement urns)
@@ -101,9 +143,14 @@ internal sealed record MassTransitEnvelope(
         return names.Length > 0 ? names : throw new FormatException("Its member messageType names no type.");
     }
 
-    private static string? FindText(JsonElement parent, string name) =>
-        Find(parent, name) is { ValueKind: JsonValueKind.String } value ? value.GetString() : null;
+    private static string? FindText(JsonElement parent, string name) => FindText(Find(parent, name) ?? default);
+
+    private static string? FindText(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 
     private static JsonElement? Find(JsonElement parent, string name) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out JsonElement value) ? value : null;
+
+    // MassTransit refuses a message that has other text than a Guid in these members.
+    private Guid? FindId(string header) => Guid.TryParse(Headers.GetValueOrDefault(header), out Guid id) ? id : null;
 }

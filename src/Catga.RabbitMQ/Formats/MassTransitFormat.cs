@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.Messaging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
@@ -7,13 +8,15 @@ namespace Catga.RabbitMQ.Formats;
 
 /// <summary>The envelopes and the exchanges of MassTransit 8.</summary>
 /// <remarks>
-/// Each type has a fanout exchange. It passes the messages on to the exchanges of its base classes and interfaces, and
-/// to those of the queues.
+/// Each type has an exchange. It passes the messages on to the exchanges of its base classes and interfaces, and to
+/// those of the queues.
 /// </remarks>
 internal sealed class MassTransitFormat(
-    IOptions<RabbitMqOptions> options, IMessageRegistry registry, TimeProvider clock) : IMessageFormat
+    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, TimeProvider clock)
+    : IMessageFormat
 {
     private readonly RabbitMqOptions _options = options.Value;
+    private readonly ConcurrentDictionary<Type, (string Name, string Exchange)> _names = new();
 
     public string FailedQueueSuffix => "_error";
 
@@ -33,18 +36,27 @@ internal sealed class MassTransitFormat(
         IReadOnlyCollection<IncomingMessage> messages,
         CancellationToken cancellationToken)
     {
-        await DeclareAsync(channel, queue, cancellationToken).ConfigureAwait(false);
+        await DeclareAsync(channel, queue, ExchangeType.Fanout, cancellationToken).ConfigureAwait(false);
         await channel.QueueBindAsync(queue, queue, routingKey: "", cancellationToken: cancellationToken)
             .ConfigureAwait(false);
-        foreach (IncomingMessage message in messages)
+        foreach (Type type in messages.Select(message => message.Type))
         {
-            await DeclareAsync(channel, message.Type, cancellationToken).ConfigureAwait(false);
-            await channel.ExchangeBindAsync(
-                queue, ExchangeOf(message.Type), routingKey: "", cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-            await DeclareAsync(
-                channel, MassTransitNames.ExchangeOf(MassTransitFault.NameOf(NameOf(message.Type))), cancellationToken)
-                .ConfigureAwait(false);
+            await DeclareAsync(channel, type, cancellationToken).ConfigureAwait(false);
+            foreach (string key in BindingKeysOf(type))
+            {
+                await channel.ExchangeBindAsync(queue, ExchangeOf(type), key, cancellationToken: cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+    }
+
+    public async Task UnbindAsync(
+        IChannel channel, string queue, IncomingMessage message, CancellationToken cancellationToken)
+    {
+        foreach (string key in BindingKeysOf(message.Type))
+        {
+            await channel.ExchangeUnbindAsync(
+                queue, ExchangeOf(message.Type), key, cancellationToken: cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -53,16 +65,23 @@ internal sealed class MassTransitFormat(
         if (!registry.TryGetType(envelope.Name, out Type? type))
             throw new UndeliverableMessageException(envelope, "Its type is not registered here any more.");
 
-        string[] names = [.. MassTransitNames.BasesOf(type).Prepend(type).Select(NameOf)];
+        MassTransitEnvelope content = new(
+            envelope.Id,
+            [.. MassTransitNames.BasesOf(type).Prepend(type).Select(NameOf)],
+            envelope.Payload,
+            envelope.TraceParent,
+            envelope.Headers);
         return new(
             ExchangeOf(type),
-            RoutingKey: "",
-            MassTransitEnvelope.CreateProperties(envelope.Id, envelope.TraceParent, envelope.Key),
-            MassTransitEnvelope.Write(
-                envelope.Id, names, envelope.Payload.Span, clock.GetUtcNow(), envelope.TraceParent));
+            _options.FindWay(type)?.FindRoutingKey(() => reader.Read(envelope)) ?? "",
+            content.CreateProperties(envelope.Key),
+            content.Write(clock.GetUtcNow()));
     }
 
-    public MessageEnvelope[] Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages)
+    public MessageEnvelope[] Read(
+        BasicDeliverEventArgs delivery,
+        IReadOnlyCollection<IncomingMessage> messages,
+        IReadOnlyCollection<IncomingMessage> ofQueue)
     {
         MassTransitEnvelope content = MassTransitEnvelope.Read(delivery.Body);
         MessageEnvelope envelope = new()
@@ -72,42 +91,60 @@ internal sealed class MassTransitFormat(
             Payload = content.Message,
             Key = delivery.BasicProperties.ReadText(HeaderNames.Key),
             TraceParent = content.TraceParent ?? delivery.BasicProperties.ReadText(MassTransitEnvelope.ActivityId),
+            Headers = ContextHeaders.Join(delivery.BasicProperties.ReadHeaders(), content.Headers),
         };
         MessageEnvelope[] known =
         [
-            .. from message in messages
+            .. from message in messages.DistinctBy(each => each.Name)
             where content.Names.Contains(NameOf(message.Type), StringComparer.OrdinalIgnoreCase)
             select envelope with { Name = message.Name },
         ];
         return known.Length > 0 ? known : [envelope];
     }
 
-    public Publication? WriteFailure(BasicDeliverEventArgs delivery, string reason) =>
-        MassTransitFault.Write(MassTransitEnvelope.Read(delivery.Body), reason, clock.GetUtcNow());
+    public Publication? WriteFailure(BasicDeliverEventArgs delivery, IEnumerable<Exception> causes) =>
+        FaultWriter.Write(MassTransitEnvelope.Read(delivery.Body), causes, clock.GetUtcNow());
 
-    private string NameOf(Type type) => _options.NameOf?.Invoke(type) ?? MassTransitNames.Of(type);
+    private string NameOf(Type type) => _names.GetOrAdd(type, FindNames).Name;
 
-    private string ExchangeOf(Type type) => MassTransitNames.ExchangeOf(NameOf(type));
+    private string ExchangeOf(Type type) => _names.GetOrAdd(type, FindNames).Exchange;
+
+    private (string Name, string Exchange) FindNames(Type type)
+    {
+        string name = type == typeof(MassTransitFault) ? MassTransitNames.Of(type)
+            : type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(MassTransitFault<>)
+                ? FaultWriter.NameOf(NameOf(type.GenericTypeArguments[0]))
+                : _options.NameOf?.Invoke(type) ?? MassTransitNames.Of(type);
+        string? chosen = _options.FindWay(type)?.Exchange ?? MassTransitNames.FindEntityName(type);
+        return (name, chosen ?? MassTransitNames.ExchangeOf(name));
+    }
+
+    private string KindOf(Type type) => _options.FindWay(type)?.ExchangeType ?? ExchangeType.Fanout;
+
+    private string KeyForAll(Type type) => KindOf(type) == ExchangeType.Topic ? "#" : "";
+
+    private IReadOnlyList<string> BindingKeysOf(Type type) => _options.FindWay(type)?.BindingKeys ?? [KeyForAll(type)];
 
     private async Task DeclareAsync(IChannel channel, Type type, CancellationToken cancellationToken)
     {
         string exchange = ExchangeOf(type);
-        await DeclareAsync(channel, exchange, cancellationToken).ConfigureAwait(false);
+        await DeclareAsync(channel, exchange, KindOf(type), cancellationToken).ConfigureAwait(false);
         if (!_options.DeclaresTopology)
             return;
 
-        foreach (string target in MassTransitNames.BasesOf(type).Select(ExchangeOf))
+        foreach (Type target in MassTransitNames.BasesOf(type).Where(each => ExchangeOf(each) != exchange))
         {
-            await DeclareAsync(channel, target, cancellationToken).ConfigureAwait(false);
-            await channel.ExchangeBindAsync(target, exchange, routingKey: "", cancellationToken: cancellationToken)
+            await DeclareAsync(channel, ExchangeOf(target), KindOf(target), cancellationToken).ConfigureAwait(false);
+            await channel.ExchangeBindAsync(
+                ExchangeOf(target), exchange, KeyForAll(type), cancellationToken: cancellationToken)
                 .ConfigureAwait(false);
         }
     }
 
-    private Task DeclareAsync(IChannel channel, string exchange, CancellationToken cancellationToken) =>
+    private Task DeclareAsync(IChannel channel, string exchange, string kind, CancellationToken cancellationToken) =>
         channel.ExchangeDeclareAsync(
             exchange,
-            ExchangeType.Fanout,
+            kind,
             durable: true,
             autoDelete: false,
             passive: !_options.DeclaresTopology,

@@ -13,6 +13,8 @@ internal static class MassTransitNames
     {
         if (type.GetCustomAttribute<MessageNameAttribute>(inherit: false) is { } given)
             return given.Name;
+        if (FindArgument(type, "MassTransit.MessageUrnAttribute") is { } urn)
+            return urn;
 
         string name = type.Name.Split('`')[0];
         for (Type? outer = type.DeclaringType; outer is not null; outer = outer.DeclaringType)
@@ -22,6 +24,9 @@ internal static class MassTransitNames
             : "";
         return type.Namespace is null ? $"{name}{arguments}" : $"{type.Namespace}:{name}{arguments}";
     }
+
+    /// <summary>Returns the exchange that <c>[EntityName]</c> of MassTransit names; null without one.</summary>
+    internal static string? FindEntityName(Type type) => FindArgument(type, "MassTransit.EntityNameAttribute");
 
     /// <summary>Returns the exchange of a type. An argument in the same namespace is written without it.</summary>
     internal static string ExchangeOf(string name)
@@ -52,6 +57,11 @@ internal static class MassTransitNames
         foreach (Type each in type.GetInterfaces().Where(IsOfTheApplication))
             yield return each;
     }
+
+    // A type that other services share can still have the attributes of MassTransit.
+    private static string? FindArgument(Type type, string attribute) =>
+        type.GetCustomAttributesData().FirstOrDefault(each => each.AttributeType.FullName == attribute)
+            ?.ConstructorArguments[0].Value as string;
 
     private static bool IsOfTheApplication(Type type) =>
         type.Assembly != typeof(INotification).Assembly

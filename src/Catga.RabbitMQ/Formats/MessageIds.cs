@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Catga.Messaging.Foreign;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Formats;
@@ -13,10 +14,9 @@ internal static class MessageIds
     internal static Guid Find(
         IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> content, RabbitMqOptions options)
     {
-        if (options.MessageId is { } find)
-            return FindInContent(content, find);
         return properties.MessageId switch
         {
+            null or "" when options.MessageId is { } find => FindInContent(content, find),
             null or "" => throw new FormatException(
                 "The message has no id, so a repeat could not be recognized. Let its sender set the property "
                 + "message_id, or set RabbitMqOptions.MessageId to a function that finds the id in the content."),
@@ -29,7 +29,7 @@ internal static class MessageIds
     {
         try
         {
-            using var document = JsonDocument.Parse(content);
+            using var document = JsonDocument.Parse(ForeignValues.WithoutByteOrderMark(content));
             return find(document.RootElement);
         }
         catch (Exception failure)

@@ -1,3 +1,4 @@
+using System.Text;
 using Catga.Messaging;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -8,20 +9,31 @@ namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Sends the JSON as it is, and everything else in the properties of AMQP.</summary>
 internal sealed class PlainFormat(
-    IOptions<RabbitMqOptions> options, IMessageRegistry registry, IHostEnvironment application) : IMessageFormat
+    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, IHostEnvironment application)
+    : IMessageFormat
 {
+    private const int LongestProperty = 255;
+
     private readonly RabbitMqOptions _options = options.Value;
 
     public string FailedQueueSuffix => ".failed";
 
-    public Task DeclareExchangesAsync(IChannel channel, CancellationToken cancellationToken) =>
-        channel.ExchangeDeclareAsync(
-            _options.Exchange,
-            _options.ExchangeType,
-            _options.ExchangeIsDurable,
-            autoDelete: false,
-            passive: !_options.DeclaresTopology,
-            cancellationToken: cancellationToken);
+    public async Task DeclareExchangesAsync(IChannel channel, CancellationToken cancellationToken)
+    {
+        IEnumerable<(string, string)> exchanges = _options.Messages.Values
+            .Select(way => (way.Exchange ?? _options.Exchange, way.ExchangeType ?? _options.ExchangeType));
+        foreach ((string name, string kind) in exchanges.Prepend((_options.Exchange, _options.ExchangeType)).Distinct())
+        {
+            // The exchanges of the broker itself, such as amq.topic, cannot be declared.
+            await channel.ExchangeDeclareAsync(
+                name,
+                kind,
+                _options.ExchangeIsDurable,
+                autoDelete: false,
+                passive: !_options.DeclaresTopology || name.StartsWith("amq.", StringComparison.Ordinal),
+                cancellationToken: cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     public async Task BindAsync(
         IChannel channel,
@@ -31,17 +43,38 @@ internal sealed class PlainFormat(
     {
         foreach (IncomingMessage message in messages)
         {
-            await channel.QueueBindAsync(
-                queue, _options.Exchange, NameOf(message.Type, message.Name), cancellationToken: cancellationToken)
+            foreach (string key in BindingKeysOf(message))
+            {
+                await channel.QueueBindAsync(queue, ExchangeOf(message), key, cancellationToken: cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+    }
+
+    public async Task UnbindAsync(
+        IChannel channel, string queue, IncomingMessage message, CancellationToken cancellationToken)
+    {
+        foreach (string key in BindingKeysOf(message))
+        {
+            await channel.QueueUnbindAsync(queue, ExchangeOf(message), key, cancellationToken: cancellationToken)
                 .ConfigureAwait(false);
         }
     }
 
-    public MessageEnvelope[] Read(BasicDeliverEventArgs delivery, IReadOnlyCollection<IncomingMessage> messages)
+    public MessageEnvelope[] Read(
+        BasicDeliverEventArgs delivery,
+        IReadOnlyCollection<IncomingMessage> messages,
+        IReadOnlyCollection<IncomingMessage> ofQueue)
     {
         IReadOnlyBasicProperties properties = delivery.BasicProperties;
         string routingKey = properties.FindRoutingKey(delivery.RoutingKey);
-        IncomingMessage? known = Find(properties.Type) ?? Find(routingKey);
+        IncomingMessage? known = Find(properties.Type) ?? Find(routingKey)
+            ?? (string.IsNullOrEmpty(properties.Type)
+                ? FindWithoutName(properties.FindExchange(delivery.Exchange), routingKey, ofQueue)
+                : null);
+        Dictionary<string, string> headers = properties.ReadHeaders();
+        if (properties.CorrelationId is { Length: > 0 } correlation)
+            headers[MessageHeaders.CorrelationId] = correlation;
         MessageEnvelope envelope = new()
         {
             Id = MessageIds.Find(properties, delivery.Body, _options),
@@ -50,7 +83,7 @@ internal sealed class PlainFormat(
             Key = properties.ReadText(HeaderNames.Key),
             TraceParent = properties.ReadText(HeaderNames.TraceParent),
             TraceState = properties.ReadText(HeaderNames.TraceState),
-            Headers = ReadHeaders(properties),
+            Headers = headers,
         };
         return [envelope];
 
@@ -61,31 +94,27 @@ internal sealed class PlainFormat(
     public Publication Write(MessageEnvelope envelope)
     {
         string name = registry.TryGetType(envelope.Name, out Type? type) ? NameOf(type, envelope.Name) : envelope.Name;
+        string? correlation = envelope.Headers.GetValueOrDefault(MessageHeaders.CorrelationId);
         BasicProperties properties = new()
         {
             MessageId = envelope.Id.ToString(),
+            CorrelationId = Encoding.UTF8.GetByteCount(correlation ?? "") <= LongestProperty ? correlation : null,
             Type = name,
             AppId = application.ApplicationName,
             ContentType = envelope.ContentType,
             DeliveryMode = DeliveryModes.Persistent,
             Headers = WriteHeaders(envelope),
         };
-        return new(_options.Exchange, name, properties, envelope.Payload);
+        RabbitMqMessageOptions? way = _options.FindWay(type);
+        return new(
+            way?.Exchange ?? _options.Exchange,
+            way?.FindRoutingKey(() => reader.Read(envelope)) ?? name,
+            properties,
+            envelope.Payload);
     }
 
-    private string NameOf(Type type, string registeredName) => _options.NameOf?.Invoke(type) ?? registeredName;
-
-    private static Dictionary<string, string> ReadHeaders(IReadOnlyBasicProperties properties)
-    {
-        Dictionary<string, string> headers = new(StringComparer.Ordinal);
-        foreach ((string name, object? value) in properties.Headers ?? new Dictionary<string, object?>())
-        {
-            if (HeaderReader.ToText(value) is { } text)
-                headers[name] = text;
-        }
-
-        return headers;
-    }
+    private static IncomingMessage? Only(IEnumerable<IncomingMessage> messages) =>
+        messages.DistinctBy(message => message.Name).ToArray() is [var only] ? only : null;
 
     private static Dictionary<string, object?> WriteHeaders(MessageEnvelope envelope)
     {
@@ -100,4 +129,22 @@ internal sealed class PlainFormat(
             headers[HeaderNames.TraceState] = envelope.TraceState;
         return headers;
     }
+
+    // In the exchange of the service, the routing key is a name. An unknown one can be that of a newer replica.
+    private IncomingMessage? FindWithoutName(
+        string exchange, string routingKey, IReadOnlyCollection<IncomingMessage> ofQueue)
+    {
+        IncomingMessage[] ofExchange = [.. ofQueue.Where(message => ExchangeOf(message) == exchange)];
+        bool isKeyAName = exchange == _options.Exchange && _options.ExchangeType != ExchangeType.Fanout;
+        return Only(ofExchange.Where(message => BindingKeysOf(message).Contains(routingKey)))
+            ?? Only(ofExchange.Where(message => !isKeyAName || _options.FindWay(message.Type)?.BindingKeys is not null))
+            ?? (isKeyAName ? null : Only(ofQueue));
+    }
+
+    private string NameOf(Type type, string registeredName) => _options.NameOf?.Invoke(type) ?? registeredName;
+
+    private string ExchangeOf(IncomingMessage message) => _options.FindWay(message.Type)?.Exchange ?? _options.Exchange;
+
+    private IReadOnlyList<string> BindingKeysOf(IncomingMessage message) =>
+        _options.FindWay(message.Type)?.BindingKeys ?? [NameOf(message.Type, message.Name)];
 }

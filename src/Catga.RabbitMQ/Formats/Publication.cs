@@ -10,4 +10,8 @@ namespace Catga.RabbitMQ.Formats;
 /// </param>
 /// <param name="Body">The content.</param>
 internal sealed record Publication(
-    string Exchange, string RoutingKey, BasicProperties Properties, ReadOnlyMemory<byte> Body);
+    string Exchange, string RoutingKey, BasicProperties Properties, ReadOnlyMemory<byte> Body)
+{
+    /// <summary>The fanout exchanges that must be bound to <see cref="Exchange"/> before the message is sent.</summary>
+    internal IReadOnlyList<string> PassesOnTo { get; init; } = [];
+}

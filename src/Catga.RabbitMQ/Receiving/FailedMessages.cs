@@ -66,10 +66,18 @@ internal sealed class FailedMessages(BrokerConnection connection, FailedQueue qu
     private async ValueTask<CatgaResult<Unit>> DecideAsync(
         Guid messageId, FailureDecision decision, CancellationToken cancellationToken)
     {
-        int decided = await DecideAsync(
-            max: 1, message => message.Id == messageId ? decision : FailureDecision.Keep, cancellationToken)
-            .ConfigureAwait(false);
+        bool isInOtherQueue = false;
+        int decided = await DecideAboutOneAsync(message =>
+        {
+            isInOtherQueue |= message.Id == messageId;
+            return message.FailureId == messageId;
+        }).ConfigureAwait(false);
+        if (decided == 0 && isInOtherQueue)
+            decided = await DecideAboutOneAsync(message => message.Id == messageId).ConfigureAwait(false);
         return decided == 1 ? Unit.Value : CatgaError.NotFound($"failed message {messageId}");
+
+        ValueTask<int> DecideAboutOneAsync(Func<FailedDelivery, bool> isMeant) =>
+            DecideAsync(max: 1, message => isMeant(message) ? decision : FailureDecision.Keep, cancellationToken);
     }
 
     private ValueTask<int> DecideAsync(

@@ -156,7 +156,8 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
         internal FailureDecision Decide(FailedDelivery message)
         {
             IsCancelled = cancellationToken.IsCancellationRequested;
-            FailureDecision decision = !IsCancelled && _seen.Add(message.Id) ? decide(message) : FailureDecision.Keep;
+            FailureDecision decision =
+                !IsCancelled && _seen.Add(message.FailureId) ? decide(message) : FailureDecision.Keep;
             _hasEnough = decision == FailureDecision.Stop;
             return decision;
         }

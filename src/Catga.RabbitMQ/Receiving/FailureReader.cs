@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
 using RabbitMQ.Client;
@@ -7,15 +8,20 @@ using RabbitMQ.Client;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Describes a failed message for operators.</summary>
-internal sealed class FailureReader(IMessageFormat format, IMessageReceiver receiver)
+internal sealed class FailureReader(
+    IMessageFormat format, IMessageReceiver receiver, QueueTopology queues, Lanes lanes)
 {
     internal FailedDelivery Read(BasicGetResult taken)
     {
         IReadOnlyBasicProperties properties = taken.BasicProperties;
         string? failedAt =
             properties.ReadText(HeaderNames.FailedAt) ?? properties.ReadText(HeaderNames.MassTransitFailedAt);
-        return new(ReadEnvelope(taken))
+        string queue = properties.FindFirstQueue() ?? queues.Queue;
+        MessageEnvelope envelope = ReadEnvelope(taken, queue);
+        return new(envelope)
         {
+            Queue = queue,
+            FailureId = queue == queues.Queue ? envelope.Id : IdOf(Encoding.UTF8.GetBytes($"{envelope.Id} {queue}")),
             Sender = properties.AppId,
             Attempts = properties.ReadNumber(HeaderNames.FailedAttempts),
             LastError = properties.ReadText(HeaderNames.Error)
@@ -28,7 +34,9 @@ internal sealed class FailureReader(IMessageFormat format, IMessageReceiver rece
         };
     }
 
-    private MessageEnvelope ReadEnvelope(BasicGetResult taken)
+    private static Guid IdOf(byte[] content) => new(SHA256.HashData(content).AsSpan(0, 16));
+
+    private MessageEnvelope ReadEnvelope(BasicGetResult taken, string queue)
     {
         byte[] content = taken.Body.ToArray();
         try
@@ -42,14 +50,15 @@ internal sealed class FailureReader(IMessageFormat format, IMessageReceiver rece
                     taken.RoutingKey,
                     taken.BasicProperties,
                     content),
-                receiver.Messages)[0];
+                receiver.Messages,
+                lanes.Find(queue)?.Messages ?? [])[0];
         }
         catch (FormatException)
         {
             // That is why it has failed. The operator sees it as it is.
             return new()
             {
-                Id = new(SHA256.HashData(content).AsSpan(0, 16)),
+                Id = IdOf(content),
                 Name = taken.BasicProperties.Type ?? taken.BasicProperties.FindRoutingKey(taken.RoutingKey),
                 Payload = content,
             };

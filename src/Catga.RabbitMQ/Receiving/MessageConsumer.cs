@@ -2,140 +2,173 @@ using System.Collections.Concurrent;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Logging;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>
-/// Takes messages from the queue, and acknowledges each of them when it is handled or stored elsewhere.
+/// Takes messages from the queues, and acknowledges each of them when it is handled or stored elsewhere.
 /// </summary>
 internal sealed class MessageConsumer(
     IMessageReceiver receiver,
     MessageHandling handling,
     MessageMoves moves,
     QueueTopology queues,
-    IOptions<RabbitMqOptions> options,
-    TimeProvider clock) : ISessionPart
+    Lanes lanes,
+    TimeProvider clock,
+    ILogger<MessageConsumer> logger) : ISessionPart
 {
-    // A quorum queue refuses more.
-    private const int MaxPrefetch = 2_000;
-
     // Deliveries must be taken one by one, or messages with the same key could change their order.
     private static readonly CreateChannelOptions InOrder = new(
         publisherConfirmationsEnabled: false,
         publisherConfirmationTrackingEnabled: false,
         consumerDispatchConcurrency: 1);
 
-    private readonly RabbitMqOptions _options = options.Value;
-    private readonly KeyOrder _order = new();
     private readonly ConcurrentDictionary<Task, bool> _moves = [];
-    private Subscription? _subscription;
+    private readonly ConcurrentDictionary<Lane, Subscription> _subscriptions = [];
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
     {
         if (receiver.Messages.Count == 0)
             return;
 
-        IChannel channel = await session.OpenChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
-        await queues.DeclareAsync(session, channel, receiver.Messages, cancellationToken).ConfigureAwait(false);
-        await channel.BasicQosAsync(prefetchSize: 0, Prefetch(), global: false, cancellationToken)
+        IConnection connection = await session.OpenForReceivingAsync(cancellationToken).ConfigureAwait(false);
+        await session.UseChannelAsync(
+            channel => queues.DeclareAsync(session, channel, receiver.Messages, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        Acknowledgements acknowledgements =
-            new(channel, batchSize: int.Min(2 * _options.MaxParallelMessages, Prefetch() / 2), session.End);
-        _subscription = new(
-            channel,
-            acknowledgements,
-            queues.FindQueues(receiver.Messages).ToDictionary(
-                queue => queue, queue => CreateConsumer(session, channel, acknowledgements, queue, cancellationToken)));
-        await _subscription.ConsumeAsync(cancellationToken).ConfigureAwait(false);
+        foreach (Lane lane in lanes.All)
+        {
+            IChannel channel = await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
+            Subscription first = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
+            _ = RenewAsync(session, connection, lane, first, cancellationToken);
+        }
     }
 
     public async Task FlushAsync()
     {
         await Task.WhenAll(_moves.Keys).ConfigureAwait(false);
-        await (_subscription?.FlushAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await Task.WhenAll(_subscriptions.Values.Select(each => each.FlushAsync())).ConfigureAwait(false);
     }
 
-    public Task CompleteAsync() => handling.CompleteAsync();
+    public Task CompleteAsync() => Task.WhenAll(lanes.All.Select(lane => lane.CompleteAsync()));
 
-    private AsyncEventingBasicConsumer CreateConsumer(
+    private async Task<Subscription> SubscribeAsync(
+        BrokerSession session, IChannel channel, Lane lane, CancellationToken cancellationToken)
+    {
+        Subscription subscription = _subscriptions[lane] = new(
+            session, channel, lane, (own, delivery) => Receive(session, own, lane, delivery, cancellationToken));
+        await subscription.ConsumeAsync(lane.Time.Prefetch, cancellationToken).ConfigureAwait(false);
+        return subscription;
+    }
+
+    /// <summary>Replaces each subscription that has retired, until the session ends.</summary>
+    private async Task RenewAsync(
         BrokerSession session,
-        IChannel channel,
-        Acknowledgements acknowledgements,
-        string queue,
+        IConnection connection,
+        Lane lane,
+        Subscription current,
         CancellationToken cancellationToken)
     {
-        AsyncEventingBasicConsumer consumer = new(channel);
-        consumer.ReceivedAsync += (_, delivery) =>
+        try
         {
-            // The content of the delivery is valid only until this method returns.
-            BasicDeliverEventArgs copy = new(
-                delivery.ConsumerTag,
-                delivery.DeliveryTag,
-                delivery.Redelivered,
-                delivery.Exchange,
-                delivery.RoutingKey,
-                delivery.BasicProperties,
-                delivery.Body.ToArray(),
-                cancellationToken);
-            Arrival arrival = new(
-                copy,
-                delivery.BasicProperties.FindFirstQueue() ?? queue,
-                KeyOf(delivery.BasicProperties),
-                clock.GetTimestamp(),
-                session.Ended);
-            acknowledgements.Expect(delivery.DeliveryTag);
-
-            // A connection ends only when this method has returned, so it must not wait for the handler.
-            _ = _order.RunAsync(arrival.Key, () => HandleAsync(session, acknowledgements, arrival, cancellationToken));
-            return Task.CompletedTask;
-        };
-        consumer.UnregisteredAsync += (_, _) =>
+            while (await Task.WhenAny(current.Retired, session.Ended).WaitAsync(cancellationToken)
+                .ConfigureAwait(false) == current.Retired)
+            {
+                RabbitMqLog.PrefetchChanged(logger, lane.Queue, lane.Time.Prefetch);
+                Task done = Task.WhenAny(current.Idle, session.Ended);
+                await done.WaitAsync(await current.Retired.ConfigureAwait(false), clock, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                cancellationToken.ThrowIfCancellationRequested();
+                IChannel channel = await current.CloseAsync().ConfigureAwait(false)
+                    ?? await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
+                current = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure)
         {
-            session.End(new IOException(
-                $"The broker has stopped the deliveries from the queue '{queue}'. Somebody may have deleted it."));
-            return Task.CompletedTask;
-        };
-        return consumer;
+            session.End(failure);
+        }
     }
 
-    private string? KeyOf(IReadOnlyBasicProperties properties) =>
-        _options.MaxParallelMessages == 1 ? "" : properties.ReadText(HeaderNames.Key);
-
-    // The messages that wait behind a failed one with the same key must leave room for the others.
-    private ushort Prefetch() =>
-        (ushort)int.Min(_options.MaxParallelMessages * (_options.KeepsOrder ? 16 : 4), MaxPrefetch);
+    // A connection ends only when this method has returned, so it must not wait for the handler.
+    private void Receive(
+        BrokerSession session,
+        Subscription subscription,
+        Lane lane,
+        BasicDeliverEventArgs delivery,
+        CancellationToken cancellationToken)
+    {
+        // The content of the delivery is valid only until this method returns.
+        BasicDeliverEventArgs copy = new(
+            delivery.ConsumerTag,
+            delivery.DeliveryTag,
+            delivery.Redelivered,
+            delivery.Exchange,
+            delivery.RoutingKey,
+            delivery.BasicProperties,
+            delivery.Body.ToArray(),
+            cancellationToken);
+        string queue =
+            (lane.Queue == queues.Queue ? delivery.BasicProperties.ReadText(HeaderNames.Queue) : null) ?? lane.Queue;
+        string? key = queue != lane.Queue ? null
+            : lane.Limit == 1 ? ""
+            : copy.BasicProperties.ReadText(HeaderNames.Key);
+        Arrival arrival = new(copy, lane, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
+        _ = lane.Order.RunAsync(key, () => HandleAsync(session, subscription, arrival, cancellationToken));
+    }
 
     private async Task HandleAsync(
-        BrokerSession session, Acknowledgements acknowledgements, Arrival arrival, CancellationToken cancellationToken)
+        BrokerSession session, Subscription subscription, Arrival arrival, CancellationToken cancellationToken)
     {
-        if (session.Ended.IsCompleted)
+        if (!subscription.TryBegin())
             return; // The broker delivers the message again.
+        DeliveryTime time = arrival.Lane.Time;
         TaskCompletionSource? move = null;
         try
         {
-            if (await handling.HandleAsync(arrival, cancellationToken).ConfigureAwait(false) is { } replacement)
+            Replacement? replacement = await handling
+                .HandleAsync(arrival with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
+            if (replacement is { Copy: null })
+                return;
+            if (replacement is { Copy: { } copy })
             {
                 // A stop waits for a move that has begun. Otherwise, the message would be in both queues.
                 move = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 _moves[move.Task] = true;
                 cancellationToken.ThrowIfCancellationRequested();
-                await moves.MoveAsync(session, replacement.Copy, cancellationToken).ConfigureAwait(false);
-                if (replacement.FinalError is { } error)
-                    await handling.ReportFailureAsync(session, arrival.Delivery, error).ConfigureAwait(false);
+                await moves.MoveAsync(session, copy, cancellationToken).ConfigureAwait(false);
+                await handling.ReportAsync(session, arrival, replacement).ConfigureAwait(false);
             }
 
-            acknowledgements.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);
+            subscription.Acknowledgements.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);
+            if (time.Complete(clock.GetElapsedTime(arrival.Time), arrival.Delivery.Redelivered))
+                subscription.Retire(time.LongestStay);
         }
         catch (Exception failure)
         {
             // The broker delivers the message again when the connection has ended.
-            session.End(failure);
+            subscription.Fail(failure);
+        }
+        finally
+        {
+            subscription.End();
+            if (move is not null && _moves.TryRemove(move.Task, out _))
+                move.SetResult();
         }
 
-        if (move is not null && _moves.TryRemove(move.Task, out _))
-            move.SetResult();
+        bool MayBegin()
+        {
+            TimeSpan age = clock.GetElapsedTime(arrival.Time);
+            if (time.IsLate(age))
+            {
+                subscription.Retire(
+                    TimeSpan.FromTicks(long.Max((time.LongestStay - age).Ticks, 0)),
+                    () => time.Reduce(arrival.Lane.Running));
+            }
+
+            return subscription.IsOpen;
+        }
     }
 }

@@ -11,16 +11,25 @@ internal static class MessageCopy
     private const int LongestError = 4_000;
 
     /// <summary>Creates the copy for the queue of a delay, or for the queue of failed messages.</summary>
-    internal static Publication Create(
-        Arrival arrival, string queue, int failedAttempts, string error, DateTimeOffset failedAt)
+    internal static Publication Create(Arrival arrival, string queue, FailureNote note)
+    {
+        Publication copy = CreateForOwnQueue(arrival);
+        IDictionary<string, object?> headers = copy.Properties.Headers!;
+        headers[HeaderNames.FailedAttempts] = note.FailedAttempts;
+        headers[HeaderNames.Error] = note.Error[..int.Min(note.Error.Length, LongestError)];
+        headers[HeaderNames.FailedAt] = $"{note.FailedAt:O}";
+        if (note.Succeeded.Count > 0)
+            headers[HeaderNames.Succeeded] = string.Join('\n', note.Succeeded);
+        return copy with { RoutingKey = queue };
+    }
+
+    /// <summary>Creates the copy for the queue in which the message has arrived first.</summary>
+    internal static Publication CreateForOwnQueue(Arrival arrival)
     {
         BasicDeliverEventArgs delivery = arrival.Delivery;
-        BasicProperties properties = Copy(delivery.BasicProperties, delivery.RoutingKey);
+        BasicProperties properties = Copy(delivery.BasicProperties, delivery.RoutingKey, delivery.Exchange);
         properties.Headers![HeaderNames.Queue] = arrival.Queue;
-        properties.Headers[HeaderNames.FailedAttempts] = failedAttempts;
-        properties.Headers[HeaderNames.Error] = error[..int.Min(error.Length, LongestError)];
-        properties.Headers[HeaderNames.FailedAt] = $"{failedAt:O}";
-        return new("", queue, properties, delivery.Body);
+        return new("", arrival.Queue, properties, delivery.Body);
     }
 
     /// <summary>
@@ -66,17 +75,17 @@ internal static class MessageCopy
 
     // The broker drops a message that seems to go round in circles, which it sees in its own headers. "CC" would send
     // the copy to other queues too, and the broker refuses the name of another user.
-    private static BasicProperties Copy(IReadOnlyBasicProperties original, string routingKey)
+    private static BasicProperties Copy(IReadOnlyBasicProperties original, string routingKey, string exchange = "")
     {
         BasicProperties copy = new(original)
         {
             DeliveryMode = DeliveryModes.Persistent,
             Headers = (original.Headers ?? new Dictionary<string, object?>())
-                .Where(header => !header.Key.StartsWith("x-", StringComparison.Ordinal)
-                    && header.Key is not ("CC" or HeaderNames.First))
+                .Where(header => !HeaderNames.IsOfBroker(header.Key) && header.Key != HeaderNames.First)
                 .ToDictionary(StringComparer.Ordinal),
         };
         copy.Headers[HeaderNames.RoutingKey] = original.FindRoutingKey(routingKey);
+        copy.Headers[HeaderNames.Exchange] = original.FindExchange(exchange);
         if (original.FindFirstQueue() is { } queue)
             copy.Headers[HeaderNames.Queue] = queue;
         copy.ClearExpiration();
@@ -84,3 +93,11 @@ internal static class MessageCopy
         return copy;
     }
 }
+
+/// <summary>What a copy remembers of the attempts so far.</summary>
+/// <param name="FailedAttempts">How many have failed.</param>
+/// <param name="Error">Why the last one has failed.</param>
+/// <param name="FailedAt">When it has failed.</param>
+/// <param name="Succeeded">The handlers that need not run again.</param>
+internal sealed record FailureNote(
+    int FailedAttempts, string Error, DateTimeOffset FailedAt, IReadOnlyCollection<string> Succeeded);

@@ -1,26 +1,24 @@
-using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
+using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Has a message handled, and decides what happens after a failure.</summary>
 internal sealed class MessageHandling(
-    IMessageReceiver receiver,
+    MessageAttempts attempts,
     IMessageFormat format,
     QueueTopology queues,
+    Lanes lanes,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock,
-    ILogger<MessageHandling> logger) : IDisposable
+    ILogger<MessageHandling> logger)
 {
-    // The broker waits for 30 minutes.
-    private static readonly TimeSpan LongestStay = TimeSpan.FromMinutes(28);
-
     private readonly RabbitMqOptions _options = options.Value;
-    private readonly SemaphoreSlim _places = new(options.Value.MaxParallelMessages);
 
     /// <summary>Makes attempts until the message is handled, or has to wait in another queue.</summary>
     /// <returns>What replaces the message; null when it is handled.</returns>
@@ -30,66 +28,45 @@ internal sealed class MessageHandling(
         if (delivery.BasicProperties.ReadText(HeaderNames.GivenUp) is not null)
             return new(MessageCopy.CreateFresh(delivery.BasicProperties, delivery.RoutingKey, delivery.Body, queues));
 
-        MessageEnvelope[] envelopes;
+        // All retries return to the queue of the service. There, they must not take the places of its own messages.
+        if (arrival.Queue != arrival.Lane.Queue && lanes.Find(arrival.Queue) is not null)
+            return new(MessageCopy.CreateForOwnQueue(arrival));
+
+        Reading[] readings;
         try
         {
-            envelopes = Read(arrival);
+            readings = attempts.Read(arrival);
         }
         catch (FormatException failure)
         {
-            RabbitMqLog.Unreadable(logger, queues.Queue, failure.Message);
-            return new(CreateCopy(queues.FailedQueue, failedAttempts: 0, failure.Message));
+            RabbitMqLog.Unreadable(logger, arrival.Queue, failure.Message);
+            FailureNote note = new(FailedAttempts: 0, failure.Message, clock.GetUtcNow(), Succeeded: []);
+            return new(MessageCopy.Create(arrival, queues.FailedQueue, note), FinalCauses: []);
         }
 
-        int failedAttempts = delivery.BasicProperties.ReadNumber(HeaderNames.FailedAttempts);
-        int forgiven = int.Min(delivery.BasicProperties.ReadNumber(HeaderNames.ForgivenAttempts), failedAttempts);
-        while (true)
-        {
-            Failure?[] outcomes = await Task.WhenAll(
-                envelopes.Select(each => TryAsync(each, delivery, failedAttempts, cancellationToken)))
-                .ConfigureAwait(false);
-
-            // The message gets another attempt if that can help one of its handlers.
-            if (outcomes.OfType<Failure>().MinBy(each => each.IsFinal) is not { } failure)
-                return null;
-
-            MessageEnvelope envelope = failure.Envelope;
-            failedAttempts++;
-            int retry = failedAttempts - forgiven - 1;
-            if (failure.IsFinal || retry >= _options.RetryDelays.Count)
-            {
-                RabbitMqLog.GivenUp(
-                    logger, failure.Exception, envelope.Name, envelope.Id, failure.Reason, queues.FailedQueue);
-                return new(CreateCopy(queues.FailedQueue, failedAttempts, failure.Reason), failure.Reason);
-            }
-
-            TimeSpan delay = _options.RetryDelays[retry];
-            RabbitMqLog.Failed(
-                logger, failure.Exception, envelope.Name, envelope.Id, failure.Reason, failedAttempts, delay);
-            bool hasTime = clock.GetElapsedTime(arrival.Time) + _options.HandlerTimeout < LongestStay;
-            if (delay == TimeSpan.Zero && hasTime)
-                continue;
-            if (!_options.KeepsOrder || arrival.Key is null)
-                return new(CreateCopy(queues.RetryQueue(delay), failedAttempts, failure.Reason));
-
-            // If the message waited in another queue, the later ones with its key would overtake it.
-            await Task.WhenAny(arrival.ConnectionEnd, Task.Delay(delay, clock, cancellationToken))
-                .ConfigureAwait(false);
-            if (arrival.ConnectionEnd.IsCompleted)
-                await arrival.ConnectionEnd.ConfigureAwait(false);
-        }
-
-        Publication CreateCopy(string queue, int failedAttempts, string error) =>
-            MessageCopy.Create(arrival, queue, failedAttempts, error, clock.GetUtcNow());
+        return await RepeatAsync(arrival, readings, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Tells others that a message has failed for good, if they expect that and can be reached.</summary>
-    internal async Task ReportFailureAsync(BrokerSession session, BasicDeliverEventArgs delivery, string error)
+    /// <summary>Counts a message that has failed for good, and tells those who expect that, if possible.</summary>
+    internal async Task ReportAsync(BrokerSession session, Arrival arrival, Replacement replacement)
     {
+        if (replacement.FinalCauses is not { } causes)
+            return;
+
+        CatgaInstruments.DeliveryGivenUp.Add(
+            1, new KeyValuePair<string, object?>(CatgaTelemetry.DeliveryOrigin, $"queue {arrival.Queue}"));
         try
         {
-            if (format.WriteFailure(delivery, error) is { } notice)
-                await session.PublishApartAsync(notice).ConfigureAwait(false);
+            if (causes.Count == 0 || format.WriteFailure(arrival.Delivery, causes) is not { } notice)
+                return;
+
+            // If the exchanges cannot be declared, some of them may still exist.
+            Task declaring = _options.DeclaresTopology && notice.PassesOnTo.Count > 0
+                ? session.UseChannelAsync(channel => DeclareAsync(channel, notice), CancellationToken.None)
+                : Task.CompletedTask;
+            await declaring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await session.PublishApartAsync(notice).ConfigureAwait(false);
+            await declaring.ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -98,78 +75,96 @@ internal sealed class MessageHandling(
         }
     }
 
-    /// <summary>Waits for the handlers that are running. No others begin.</summary>
-    internal async Task CompleteAsync()
+    private static async Task DeclareAsync(IChannel channel, Publication notice)
     {
-        for (int place = 0; place < _options.MaxParallelMessages; place++)
-            await _places.WaitAsync().ConfigureAwait(false);
+        await channel.ExchangeDeclareAsync(notice.Exchange, ExchangeType.Fanout, durable: true).ConfigureAwait(false);
+        foreach (string target in notice.PassesOnTo)
+        {
+            await channel.ExchangeDeclareAsync(target, ExchangeType.Fanout, durable: true).ConfigureAwait(false);
+            await channel.ExchangeBindAsync(target, notice.Exchange, routingKey: "").ConfigureAwait(false);
+        }
     }
 
-    public void Dispose() => _places.Dispose();
-
-    /// <summary>
-    /// Reads a message once for each of its types that has a handler. If these types have queues of their own, the
-    /// message arrives in each of them, and each queue serves its types.
-    /// </summary>
-    private MessageEnvelope[] Read(Arrival arrival)
+    private async Task<Replacement?> RepeatAsync(
+        Arrival arrival, Reading[] readings, CancellationToken cancellationToken)
     {
-        MessageEnvelope[] all = format.Read(arrival.Delivery, receiver.Messages);
-        if (all.Length == 1)
-            return all;
-
-        MessageEnvelope[] ofQueue = Array.FindAll(all, envelope => receiver.Messages.Any(
-            message => message.Name == envelope.Name && queues.QueueOf(message) == arrival.Queue));
-        return ofQueue.Length > 0 ? ofQueue : all;
-    }
-
-    private async Task<Failure?> TryAsync(
-        MessageEnvelope envelope,
-        BasicDeliverEventArgs delivery,
-        int failedAttempts,
-        CancellationToken cancellationToken)
-    {
-        MessageDelivery description = new()
+        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
+        Lane lane = arrival.Lane;
+        int failedAttempts = properties.ReadNumber(HeaderNames.FailedAttempts);
+        int forgiven = int.Min(properties.ReadNumber(HeaderNames.ForgivenAttempts), failedAttempts);
+        HashSet<string> succeeded = [.. properties.ReadText(HeaderNames.Succeeded)?.Split('\n') ?? []];
+        for (bool isFirst = true; ; isFirst = false)
         {
-            Origin = $"queue {queues.Queue}",
-            Sender = delivery.BasicProperties.AppId,
-            System = "rabbitmq",
-            IsFirst = !delivery.Redelivered && delivery.BasicProperties.ReadText(HeaderNames.First) is not null,
-            FailedAttempts = failedAttempts,
-            Timeout = _options.HandlerTimeout,
-        };
-        await _places.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            CatgaResult<Unit> result = await receiver.ReceiveAsync(envelope, description, cancellationToken)
-                .ConfigureAwait(false);
-            return result.Error switch
+            List<Failure> failures;
+            await lane.EnterAsync(cancellationToken).ConfigureAwait(false);
+            try
             {
-                null => null,
-                { Code: CatgaErrorCodes.HandlerFailed } thrown => new(envelope, thrown.Message, Exception: null),
-                { } error => new(envelope, error.ToString(), Exception: null),
-            };
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            return new(envelope, Failures.Describe(failure), failure)
+                if (isFirst && !arrival.MayBegin())
+                    return new(Copy: null);
+                failures = await attempts.TryAsync(arrival, readings, failedAttempts, succeeded, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            finally
             {
-                IsFinal = failure is UndeliverableMessageException,
-            };
-        }
-        finally
-        {
-            _ = _places.Release();
+                lane.Leave();
+            }
+
+            // The message gets another attempt if that can help one of its handlers.
+            if (failures.MinBy(each => each.IsFinal) is not { } failure)
+                return null;
+
+            TimeSpan? delay = Decide(failure, ++failedAttempts, lane.RetryDelays.Skip(failedAttempts - forgiven - 1));
+            FailureNote note = new(failedAttempts, failure.Reason, clock.GetUtcNow(), succeeded);
+            if (delay is not { } pause)
+            {
+                Exception[] causes = [.. failures.SelectMany(each => each.Causes)];
+                return new(MessageCopy.Create(arrival, queues.FailedQueue, note), causes);
+            }
+
+            if (!await WaitHereAsync(arrival, failure, pause, cancellationToken).ConfigureAwait(false))
+                return new(MessageCopy.Create(arrival, queues.RetryQueue(pause), note));
+            if (arrival.ChannelEnd.IsCompleted)
+                return new(Copy: null);
         }
     }
 
-    private sealed record Failure(MessageEnvelope Envelope, string Reason, Exception? Exception)
+    /// <summary>Logs a failure, and decides what follows.</summary>
+    /// <returns>The pause before the next attempt; null if none follows.</returns>
+    private TimeSpan? Decide(Failure failure, int failedAttempts, IEnumerable<TimeSpan> delays)
     {
-        /// <summary>Whether another attempt cannot help.</summary>
-        internal bool IsFinal { get; init; }
+        (string name, Guid id) = (failure.Envelope.Name, failure.Envelope.Id);
+        Exception? thrown = failure.WasThrown ? failure.Cause : null;
+        if (failure.IsFinal || !delays.Any())
+        {
+            RabbitMqLog.GivenUp(logger, thrown, name, id, failure.Reason, queues.FailedQueue);
+            return null;
+        }
+
+        RabbitMqLog.Failed(logger, thrown, name, id, failure.Reason, failedAttempts, delays.First());
+        return delays.First();
+    }
+
+    /// <summary>Waits in this process, if the message can or must do that.</summary>
+    /// <returns>False if the message has to wait in another queue.</returns>
+    private async Task<bool> WaitHereAsync(
+        Arrival arrival, Failure failure, TimeSpan pause, CancellationToken cancellationToken)
+    {
+        if (pause == TimeSpan.Zero && !failure.IsUnknown
+            && clock.GetElapsedTime(arrival.Time) < arrival.Lane.Time.LongestWait)
+        {
+            return true;
+        }
+
+        // If the message waited in another queue, the later ones with its key would overtake it.
+        if (!_options.KeepsOrder || arrival.Key is null)
+            return false;
+
+        await Task.WhenAny(arrival.ChannelEnd, Task.Delay(pause, clock, cancellationToken)).ConfigureAwait(false);
+        return true;
     }
 }
 
 /// <summary>What replaces a message that could not be handled.</summary>
-/// <param name="Copy">The copy for another queue of the service.</param>
-/// <param name="FinalError">Why the last attempt has failed; null if another one follows, or none was made.</param>
-internal sealed record Replacement(Publication Copy, string? FinalError = null);
+/// <param name="Copy">The copy for another queue of the service; null if the broker gets the message back.</param>
+/// <param name="FinalCauses">What the handlers have thrown; null unless the message is given up.</param>
+internal sealed record Replacement(Publication? Copy, IReadOnlyList<Exception>? FinalCauses = null);

@@ -57,7 +57,11 @@ internal sealed class QueueTopology(
                 .ConfigureAwait(false);
         }
 
-        foreach (TimeSpan delay in _options.RetryDelays.Where(delay => delay > TimeSpan.Zero).Distinct())
+        if (_options.DeclaresTopology)
+            await UnbindMovedAsync(channel, messages, cancellationToken).ConfigureAwait(false);
+
+        IEnumerable<TimeSpan> delays = _options.Queues.Values.SelectMany(queue => queue.RetryDelays ?? []);
+        foreach (TimeSpan delay in delays.Union(_options.RetryDelays).Where(delay => delay > TimeSpan.Zero))
         {
             await DeclareAsync(
                 session,
@@ -68,6 +72,20 @@ internal sealed class QueueTopology(
                     [Headers.XMessageTTL] = (long)delay.TotalMilliseconds, [Headers.XDeadLetterRoutingKey] = Queue,
                 },
                 cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    // If all handlers of a message have moved to other queues, the queue of the service would get it too.
+    private async Task UnbindMovedAsync(
+        IChannel channel, IReadOnlyCollection<IncomingMessage> messages, CancellationToken cancellationToken)
+    {
+        IncomingMessage[] own = [.. messages.Where(message => QueueOf(message) == Queue)];
+        IncomingMessage[] moved = [.. messages.ExceptBy(own.Select(message => message.Name), message => message.Name)];
+        foreach (IncomingMessage message in moved)
+        {
+            // Several types can share a binding if the application chooses their exchanges or their keys.
+            if (_options.FindWay(message.Type) is not ({ Exchange: not null } or { BindingKeys: not null }))
+                await format.UnbindAsync(channel, Queue, message, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,23 +1,113 @@
+using Catga.RabbitMQ.Connecting;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
 namespace Catga.RabbitMQ.Receiving;
 
-/// <summary>The channel on which the queues of the service deliver their messages.</summary>
-/// <param name="channel">The channel.</param>
-/// <param name="acknowledgements">The acknowledgements of that channel.</param>
-/// <param name="consumers">The consumer for each queue.</param>
-internal sealed class Subscription(
-    IChannel channel, Acknowledgements acknowledgements, Dictionary<string, AsyncEventingBasicConsumer> consumers)
+/// <summary>The channel on which one queue delivers its messages.</summary>
+/// <remarks>
+/// A consumer cannot change how many messages it gets in advance. So the subscription retires, and another one follows.
+/// </remarks>
+internal sealed class Subscription
 {
-    /// <summary>Asks each queue for deliveries, and waits until it has agreed.</summary>
-    internal async Task ConsumeAsync(CancellationToken cancellationToken)
+    private readonly BrokerSession _session;
+    private readonly IChannel _channel;
+    private readonly Lane _lane;
+    private readonly AsyncEventingBasicConsumer _consumer;
+    private readonly Lock _lock = new();
+    private readonly TaskCompletionSource<TimeSpan> _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _running;
+    private string _tag = "";
+
+    /// <summary>Prepares a new channel.</summary>
+    /// <param name="session">Ends if the broker ends the channel.</param>
+    /// <param name="channel">The channel.</param>
+    /// <param name="lane">The queue.</param>
+    /// <param name="receive">Gets each message. It must not wait for the handler.</param>
+    internal Subscription(
+        BrokerSession session, IChannel channel, Lane lane, Action<Subscription, BasicDeliverEventArgs> receive)
     {
-        foreach ((string queue, AsyncEventingBasicConsumer consumer) in consumers)
-            await channel.BasicConsumeAsync(queue, autoAck: false, consumer, cancellationToken).ConfigureAwait(false);
+        (_session, _channel, _lane) = (session, channel, lane);
+        Ended = Task.WhenAny(session.Ended, _closed.Task);
+        Acknowledgements = new(channel, batchSize: int.Min(2 * lane.Limit, lane.Time.Prefetch / 2), Fail);
+        channel.ChannelShutdownAsync += ExplainAsync;
+        _consumer = new(channel);
+        _consumer.ReceivedAsync += (_, delivery) =>
+        {
+            Acknowledgements.Expect(delivery.DeliveryTag);
+            receive(this, delivery);
+            return Task.CompletedTask;
+        };
+        _consumer.UnregisteredAsync += (_, _) =>
+        {
+            Fail(new IOException(
+                $"The broker has stopped the deliveries from the queue '{lane.Queue}'. Somebody may have deleted it."));
+            return Task.CompletedTask;
+        };
     }
 
-    /// <summary>Waits until the queues have all acknowledgements, so that the connection can be closed.</summary>
+    internal Acknowledgements Acknowledgements { get; }
+
+    /// <summary>Completes when no message can be acknowledged any more.</summary>
+    internal Task Ended { get; }
+
+    /// <summary>Completes when no further message begins. It says how long the running ones are waited for.</summary>
+    internal Task<TimeSpan> Retired => _retired.Task;
+
+    /// <summary>Completes when the subscription has retired, and its running messages are done.</summary>
+    internal Task Idle => _idle.Task;
+
+    internal bool IsOpen => !Retired.IsCompleted && !_session.Ended.IsCompleted;
+
+    /// <summary>Asks the queue for deliveries, and waits until it has agreed.</summary>
+    internal async Task ConsumeAsync(int prefetch, CancellationToken cancellationToken)
+    {
+        await _channel.BasicQosAsync(prefetchSize: 0, (ushort)prefetch, global: false, cancellationToken)
+            .ConfigureAwait(false);
+        _tag = await _channel.BasicConsumeAsync(_lane.Queue, autoAck: false, _consumer, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Counts a message as running, unless the subscription has retired or ended.</summary>
+    internal bool TryBegin()
+    {
+        lock (_lock)
+        {
+            bool isOpen = IsOpen;
+            _running += isOpen ? 1 : 0;
+            return isOpen;
+        }
+    }
+
+    internal void End()
+    {
+        lock (_lock)
+        {
+            if (--_running == 0 && Retired.IsCompleted)
+                _idle.TrySetResult();
+        }
+    }
+
+    /// <summary>Lets no further message begin.</summary>
+    /// <param name="patience">How long the running ones are waited for.</param>
+    /// <param name="first">Is called if the subscription has not retired before.</param>
+    internal void Retire(TimeSpan patience, Action? first = null)
+    {
+        lock (_lock)
+        {
+            if (Retired.IsCompleted)
+                return;
+
+            first?.Invoke();
+            _retired.SetResult(patience);
+            if (_running == 0)
+                _idle.TrySetResult();
+        }
+    }
+
+    /// <summary>Waits until the queue has all acknowledgements, so that the channel can be closed.</summary>
     /// <remarks>
     /// While a quorum queue has 32 acknowledgements to store, the broker holds further ones back, and it drops them if
     /// the channel closes. The queue accepts a new consumer only after it has stored what came before. Cancelling the
@@ -25,8 +115,50 @@ internal sealed class Subscription(
     /// </remarks>
     internal async Task FlushAsync()
     {
-        await acknowledgements.Sent.ConfigureAwait(false);
-        await channel.BasicQosAsync(prefetchSize: 0, prefetchCount: 1, global: false).ConfigureAwait(false);
-        await ConsumeAsync(CancellationToken.None).ConfigureAwait(false);
+        await Acknowledgements.Sent.ConfigureAwait(false);
+        await ConsumeAsync(prefetch: 1, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Gives the messages back that are not done, so that they come before all later ones.</summary>
+    /// <returns>The channel, if the next subscription has to use it.</returns>
+    internal async Task<IChannel?> CloseAsync()
+    {
+        bool isIdle = Idle.IsCompleted;
+        await Acknowledgements.Sent.ConfigureAwait(false);
+        _closed.TrySetResult();
+
+        // A consumer on another channel could get later messages before the queue notices the end of this one. That
+        // cannot happen to one that waits for its turn. And a running handler must not acknowledge what has returned.
+        if (isIdle && !_lane.HasOneConsumer)
+        {
+            _channel.ChannelShutdownAsync -= ExplainAsync;
+            await _channel.BasicCancelAsync(_tag).ConfigureAwait(false);
+
+            // A quorum queue of RabbitMQ 3.10 shuffles the messages if more than 32 return together.
+            foreach (ulong[] some in Acknowledgements.FindOpen().Chunk(32))
+                await _channel.BasicNackAsync(some[^1], multiple: true, requeue: true).ConfigureAwait(false);
+            await _channel.BasicNackAsync(deliveryTag: 0, multiple: true, requeue: true).ConfigureAwait(false);
+            return _channel;
+        }
+
+        await FlushAsync().ConfigureAwait(false);
+        await _channel.CloseAsync().ConfigureAwait(false);
+        await _channel.DisposeAsync().ConfigureAwait(false);
+        return null;
+    }
+
+    /// <summary>Ends the session, unless this channel was closed on purpose.</summary>
+    internal void Fail(Exception reason)
+    {
+        if (!_closed.Task.IsCompleted)
+            _session.End(reason);
+    }
+
+    private Task ExplainAsync(object sender, ShutdownEventArgs reason)
+    {
+        if (BrokerErrors.FindTimeout(reason) is { } timeout)
+            _lane.Time.Learn(timeout);
+        Fail(new IOException(BrokerErrors.Describe(reason)));
+        return Task.CompletedTask;
     }
 }

@@ -9,7 +9,8 @@ namespace Catga.RabbitMQ.Sending;
 
 /// <summary>Publishes messages to the broker. A message counts as published when the broker has confirmed it.</summary>
 internal sealed class RabbitMqBus(
-    BrokerConnection connection, IMessageFormat format, IOptions<RabbitMqOptions> options) : IMessageBus
+    BrokerConnection connection, IMessageFormat format, IMessageRegistry registry, IOptions<RabbitMqOptions> options)
+    : IMessageBus
 {
     private readonly RabbitMqOptions _options = options.Value;
     private volatile int _maxMessageBytes = options.Value.MaxMessageBytes;
@@ -21,10 +22,12 @@ internal sealed class RabbitMqBus(
         if (envelope is OutboxMessage { IsFirst: true })
             publication.Properties.Headers![HeaderNames.First] = "true";
         CheckSize(envelope, publication);
+        _ = registry.TryGetType(envelope.Name, out Type? type);
+        bool requiresQueue = _options.FindWay(type)?.RequiresQueue ?? _options.RequiresQueue;
         BrokerSession session = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            await session.PublishAsync(publication, _options.RequiresQueue, cancellationToken).ConfigureAwait(false);
+            await session.PublishAsync(publication, requiresQueue, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException cancelled) when (connection.Problem is { } problem)
         {
@@ -36,7 +39,7 @@ internal sealed class RabbitMqBus(
                 $"No queue receives the message '{envelope.Name}' from the exchange '{publication.Exchange}' with the "
                 + $"routing key '{publication.RoutingKey}'. Start its receiver once, so that there is a queue. If a "
                 + "handler of this service should get it, add [FromBus] to its type. If nobody has to receive it, set "
-                + "RabbitMqOptions.RequiresQueue to false.",
+                + $"RabbitMqOptions.RequiresQueue to false, or only that of ForMessage<{type?.Name}>().",
                 refusal);
         }
         catch (OperationInterruptedException closed)

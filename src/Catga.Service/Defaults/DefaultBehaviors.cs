@@ -15,6 +15,8 @@ internal static class DefaultBehaviors
     {
         Add(services, typeof(ValidationBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
+        Add(services, typeof(OneAtATimeBehavior<,>), BehaviorOrder.OneAtATime, ServiceLifetime.Singleton,
+            static (_, handler) => Has<OneAtATimeAttribute>(handler));
         Add(services, typeof(TransactionalBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,
             static (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler));
         Add(services, typeof(InboxBehavior<,>), BehaviorOrder.Inbox, ServiceLifetime.Scoped,

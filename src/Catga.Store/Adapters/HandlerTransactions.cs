@@ -97,7 +97,7 @@ internal sealed class HandlerTransactions(
 
         CatgaResult<TResponse> answer = await handler(state, cancellationToken).ConfigureAwait(false);
         if (IsFinal(answer.Error, recording.MayHaveRun))
-            transaction.RecordCommand(Write(recording, key, answer), isRequired: recording.MayHaveRun);
+            transaction.RecordCommand(Write(recording, key, answer), recording.MayHaveRun || recording.IsOfEvent);
         return answer;
     }
 

@@ -94,8 +94,11 @@ internal sealed class StoreInbox(
 }
 
 /// <summary>Adds the caller and a digest of the content to the key of a message.</summary>
-internal sealed class StoreInboxKeys(IStoreSerializer serializer, CommandCaller caller) : IInboxKeys
+internal sealed class StoreInboxKeys(IStoreSerializer serializer, CommandCaller caller)
+    : IInboxKeys, IKnowsDelivery
 {
+    public bool IsDelivery => caller.IsDelivery;
+
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request) => key with
     {
         Caller = caller.Name,

@@ -9,4 +9,6 @@ internal sealed class CommandCaller(CommandScope commands, IInboxCaller? own = n
 {
     // For a forwarded command, the application on this node would see the other node and not the real caller.
     internal string? Name => commands.Running is { } running ? running.Context.Caller : own?.Name;
+
+    internal bool IsDelivery => commands.Context.IsDelivery;
 }

@@ -5,6 +5,9 @@ namespace Catga.Cluster;
 /// <summary>Describes a command on its way to the leader.</summary>
 public sealed record CommandContext
 {
+    /// <summary>The <see cref="Origin"/> of the events that this service delivers to itself.</summary>
+    internal const string OutboxOrigin = "outbox";
+
     /// <summary>The id of the command. It is the same on every attempt.</summary>
     /// <value>The <see cref="IIdentified.MessageId"/> of the command, or else a new id.</value>
     public required Guid CommandId { get; init; }
@@ -30,6 +33,12 @@ public sealed record CommandContext
 
     /// <summary>The message in which a bus has delivered the command; null for other origins.</summary>
     internal MessageEnvelope? Envelope { get; init; }
+
+    /// <summary>Which attempt to handle <see cref="Envelope"/> this is.</summary>
+    internal int Attempt { get; init; } = 1;
+
+    /// <summary>The headers that travel with the command; null for those of the code that sends it.</summary>
+    internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>Describes a request that no behavior has described yet.</summary>
     internal static CommandContext Of(

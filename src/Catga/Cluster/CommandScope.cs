@@ -13,6 +13,12 @@ public sealed class CommandScope
     /// </summary>
     public CommandContext? Current => Context.Command?.Context;
 
+    /// <summary>
+    /// The headers that travel with the running code to the commands and messages that it sends, with the ids of
+    /// <see cref="Messaging.MessageHeaders"/>. Their names ignore case.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Headers => Context.Headers ?? Messaging.MessageHeaders.None;
+
     /// <summary>What surrounds the handler. Once set, it applies until the caller's async method returns.</summary>
     internal HandlerContext Context
     {

@@ -1,7 +1,11 @@
 using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
+using Catga.Delivering;
+using Catga.Dispatch;
 using Catga.Messaging;
+using Catga.Messaging.Foreign;
 using Catga.Starting;
+using Catga.Turns;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -22,19 +26,27 @@ public static class MessageReceiverRegistrationExtensions
         if (!services.Any(service => service.ServiceType == typeof(IdentifiedReader)))
             ProcessPart.AddTo(services, PartKind.Queues, static _ => "those of a bus of the application");
 
+        services.TryAddSingleton<ForeignReader>();
         services.TryAddSingleton<IdentifiedReader>();
         services.TryAddSingleton<ICommandReceiver, LocalCommandReceiver>();
         services.TryAddSingleton<IMessageReceiver, MessageReceiver>();
         return services;
     }
 
-    /// <summary>Registers what every origin of commands needs.</summary>
+    /// <summary>Registers what every origin of commands and of events needs.</summary>
     internal static void AddCommandExecutor(this IServiceCollection services)
     {
         services.AddMessaging();
-        services.TryAddSingleton<CommandScope>();
         services.TryAddSingleton<CommandCaller>();
         services.TryAddSingleton<CommandTargets>();
         services.TryAddSingleton<CommandExecutor>();
+        services.TryAddSingleton<KeyTurns>();
+        services.TryAddSingleton<EventTargets>();
+        services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargets>());
+        services.TryAddSingleton<EventDeliveries>();
+        services.TryAddSingleton<HandlerRecords>();
+        services.TryAddScoped<HandlerSteps>();
+        services.TryAddScoped<IHandlerTurns, HandlerSteps>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, DeliveryCheck>());
     }
 }

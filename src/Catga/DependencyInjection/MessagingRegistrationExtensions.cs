@@ -1,3 +1,5 @@
+using Catga.Cluster;
+using Catga.Delivering;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Settings;
@@ -22,7 +24,9 @@ public static class MessagingRegistrationExtensions
         services.TryAddSingleton<IMessageRegistry, MessageRegistry>();
         services.TryAddSingleton<IRequestRegistry, RequestRegistry>();
         services.TryAddSingleton<MessageSerializer>();
-        services.TryAddSingleton<MessageWriter>();
+        services.TryAddSingleton<CommandScope>();
+        services.TryAddSingleton<ContextHeaders>();
+        services.TryAddSingleton(CreateWriter);
         services.TryAddSingleton<MessageReader>();
         services.TryAddScoped<ReceivedMessage>();
         services.TryAddEnumerable(
@@ -57,8 +61,20 @@ public static class MessagingRegistrationExtensions
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddInProcessMessageBus(this IServiceCollection services)
     {
-        services.AddMessaging();
+        services.AddCommandExecutor();
         services.TryAddSingleton<IMessageBus, InProcessMessageBus>();
         return services;
+    }
+
+    private static MessageWriter CreateWriter(IServiceProvider provider)
+    {
+        CommandScope commands = provider.GetRequiredService<CommandScope>();
+        return new(
+            provider.GetRequiredService<IMessageRegistry>(),
+            provider.GetRequiredService<MessageSerializer>(),
+            provider.GetRequiredService<TimeProvider>())
+        {
+            FindHeaders = () => commands.Headers,
+        };
     }
 }

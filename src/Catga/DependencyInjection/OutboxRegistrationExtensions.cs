@@ -26,9 +26,8 @@ public static class OutboxRegistrationExtensions
     public static IServiceCollection AddOutbox(this IServiceCollection services)
     {
         services.AddMessaging();
-        services.TryAddSingleton<CommandScope>();
         services.TryAddScoped(static provider => new OutboxBuffer(
-            provider.GetRequiredService<MessageWriter>(), provider.GetRequiredService<CommandScope>()));
+            provider.GetRequiredService<MessageWriter>(), provider.GetRequiredService<CommandScope>(), provider));
         services.TryAddScoped<IOutbox>(static provider => provider.GetRequiredService<OutboxBuffer>());
 
         // With a factory, an application that publishes nothing needs no message bus.

@@ -40,6 +40,10 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// </summary>
     internal IReadOnlyList<NotificationSubscription> Subscriptions { get; init; } = [];
 
+    /// <summary>The route with all handlers, if <see cref="Subscriptions"/> has only some of them.</summary>
+    internal BoundRoute? Whole { get; init; }
+
     /// <summary>True when the class is one of the handlers of the notification.</summary>
-    internal bool HasHandler(Type type) => Subscriptions.Any(subscription => subscription.Handler?.Type == type);
+    internal bool HasHandler(Type type) =>
+        (Whole ?? this).Subscriptions.Any(subscription => subscription.Handler?.Type == type);
 }

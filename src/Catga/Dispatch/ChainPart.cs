@@ -23,4 +23,8 @@ public class ChainPart(
     internal IEnumerable<Type> Needs => Type.GetConstructors() is [{ } only]
         ? only.GetParameters().Where(parameter => !parameter.IsOptional).Select(parameter => parameter.ParameterType)
         : [];
+
+    /// <summary>Returns an attribute of the class; null if it has none.</summary>
+    internal TAttribute? Find<TAttribute>()
+        where TAttribute : Attribute => Attributes.Find<TAttribute>(Type);
 }

@@ -89,8 +89,8 @@ internal sealed class HandlerCheck(
         string[] messages =
         [
             .. catalog.Routes
-                .Where(route => route.MessageType.IsDefined(typeof(FromBusAttribute), inherit: false))
-                .Where(route => catalog.HandlersOf(route).Any())
+                .Where(route => catalog.HandlersOf(route).Any(handler => handler.Find<FromBusAttribute>() is not null
+                    || route.MessageType.IsDefined(typeof(FromBusAttribute), inherit: false)))
                 .Where(route => !catalog.EnqueuedMessages.Contains(route.MessageType))
                 .Select(route => route.MessageType.Name),
         ];

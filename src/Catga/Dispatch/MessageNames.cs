@@ -10,7 +10,7 @@ internal static class MessageNames
     internal static string Of(Type messageType) =>
         messageType.GetCustomAttribute<MessageNameAttribute>()?.Name ?? FullName(messageType);
 
-    private static string FullName(Type type)
+    internal static string FullName(Type type)
     {
         if (!type.IsConstructedGenericType)
             return type.FullName ?? type.Name;

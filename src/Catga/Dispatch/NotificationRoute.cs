@@ -101,8 +101,11 @@ public class NotificationRoute<TNotification> : NotificationRoute
                 if (subscription.Handler is null && bound.HasHandler(instance.GetType()))
                     continue;
 
-                instances.Add(instance);
-                handlers.Add(instance as INotificationHandler<TNotification>
+                object called = subscription.TakesTurns
+                    ? new TurnTakingHandler<TNotification>(services.GetService<IHandlerTurns>(), subscription, instance)
+                    : instance;
+                instances.Add(called);
+                handlers.Add(called as INotificationHandler<TNotification>
                     ?? new BaseTypeHandler<TNotification>(subscription, instance));
             }
         }

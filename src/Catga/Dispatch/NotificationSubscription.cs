@@ -7,6 +7,8 @@ namespace Catga.Dispatch;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class NotificationSubscription
 {
+    private bool? _takesTurns;
+
     private protected NotificationSubscription(Type notificationType, ChainPart? handler, int order)
     {
         NotificationType = notificationType;
@@ -30,6 +32,9 @@ public abstract class NotificationSubscription
     /// The position of the registration among all registrations. Handlers that only the container knows come last.
     /// </summary>
     internal int Sequence { get; set; } = int.MaxValue;
+
+    /// <summary>Whether the handler has <see cref="OneAtATimeAttribute"/>.</summary>
+    internal bool TakesTurns => _takesTurns ??= Handler?.Find<OneAtATimeAttribute>() is not null;
 
     /// <summary>The service type under which the application can register its own handlers.</summary>
     internal abstract Type HandlerService { get; }

@@ -66,7 +66,12 @@ internal sealed class RouteBinder
         NotificationSubscription[] subscriptions = [.. SubscriptionsTo(route)];
         ServiceLifetime lifetime = ServiceLifetime.Singleton;
         foreach (NotificationSubscription subscription in subscriptions)
+        {
             lifetime = Shorter(lifetime, LifetimeOf(subscription.Handler?.Type ?? subscription.HandlerService));
+            if (subscription.TakesTurns)
+                lifetime = Shorter(lifetime, ServiceLifetime.Scoped); // Its transaction belongs to a scope.
+        }
+
         return new BoundRoute(route.MessageType, route, lifetime) { Subscriptions = subscriptions };
     }
 

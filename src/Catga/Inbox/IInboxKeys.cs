@@ -10,3 +10,10 @@ public interface IInboxKeys
     /// <returns>The same key with <see cref="InboxKey.Caller"/> and <see cref="InboxKey.Digest"/>.</returns>
     InboxKey Complete<TRequest>(InboxKey key, TRequest request);
 }
+
+/// <summary>Lets the keys of a store tell the inbox where the running request comes from.</summary>
+internal interface IKnowsDelivery
+{
+    /// <summary>Whether a message of the outbox or of a bus has caused the request.</summary>
+    bool IsDelivery { get; }
+}

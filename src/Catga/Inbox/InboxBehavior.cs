@@ -14,7 +14,8 @@ namespace Catga.Inbox;
 /// <see cref="CatgaErrorCodes.Unavailable"/>, <see cref="CatgaErrorCodes.TimedOut"/>,
 /// <see cref="CatgaErrorCodes.Unauthorized"/>, <see cref="CatgaErrorCodes.Forbidden"/> and
 /// <see cref="CatgaErrorCodes.Uninitialized"/>, because these say nothing about the message itself. The same applies
-/// to a missing leader and to an unknown outcome in a cluster.
+/// to a missing leader and to an unknown outcome in a cluster, and to each refusal during the delivery of a message
+/// from the outbox or a bus, whose retries must reach the handler.
 /// </para>
 /// <para>
 /// Two messages with the same type and the same id count as the same message. Their contents and their callers are
@@ -65,7 +66,8 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         try
         {
             CatgaResult<TResponse> reply = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-            if (FinalReplies.Contains(reply.Error))
+            if (reply.IsSuccess
+                || (FinalReplies.Contains(reply.Error) && keys is not IKnowsDelivery { IsDelivery: true }))
             {
                 await store.RecordAsync(key, reply, cancellationToken).ConfigureAwait(false);
                 isRecorded = true;

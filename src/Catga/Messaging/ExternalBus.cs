@@ -3,3 +3,6 @@ namespace Catga.Messaging;
 /// <summary>Is registered if the messages of the outbox leave the service, and pass its own handlers by.</summary>
 /// <param name="Name">The name of the broker.</param>
 internal sealed record ExternalBus(string Name);
+
+/// <summary>Marks the bus that gives messages to the handlers of this process.</summary>
+internal interface IDeliversInProcess;

@@ -9,9 +9,17 @@ public sealed record FailedDelivery : MessageEnvelope
     /// <param name="envelope">The message, as it was received.</param>
     [SetsRequiredMembers]
     public FailedDelivery(MessageEnvelope envelope)
-        : base(envelope)
-    {
-    }
+        : base(envelope) => FailureId = Id;
+
+    /// <summary>
+    /// Tells this failure from those of the same message in other queues. Use it to send it again or to discard it.
+    /// </summary>
+    /// <value>Default: the id of the message.</value>
+    public Guid FailureId { get; init; }
+
+    /// <summary>The queue whose handlers have failed.</summary>
+    /// <value>Null when it is not known. Default: null.</value>
+    public string? Queue { get; init; }
 
     /// <summary>The service that has sent the message.</summary>
     /// <value>Null when the sender is not known. Default: null.</value>

@@ -8,14 +8,14 @@ public interface IMessageReceiver
     /// The messages that come from outside and have a handler here, in the order of their names. A bus connects its
     /// queue to them, and to no others.
     /// </summary>
-    /// <value>The messages with <see cref="FromBusAttribute"/>.</value>
+    /// <value>The messages with <see cref="FromBusAttribute"/>, once for each queue that their handlers name.</value>
     IReadOnlyCollection<IncomingMessage> Messages { get; }
 
-    /// <summary>Has a message handled. A command takes effect once, however often it arrives.</summary>
+    /// <summary>Has a message handled. It takes effect once for each handler, however often it arrives.</summary>
     /// <remarks>
-    /// For a command, this needs a handler with <see cref="TransactionalAttribute"/>, or with
-    /// <see cref="Inbox.HandledOnceAttribute"/> if the command has an id. A notification is delivered again to all of
-    /// its handlers, which find its id in <see cref="ReceivedMessage"/>.
+    /// This needs a handler with <see cref="TransactionalAttribute"/>, or with <see cref="Inbox.HandledOnceAttribute"/>
+    /// for a command that has an id. If one handler of an event fails, those that have succeeded are left out of the
+    /// deliveries whose <see cref="MessageDelivery.FailedAttempts"/> is above zero.
     /// </remarks>
     /// <param name="envelope">The message. Its name must be one of <see cref="Messages"/>.</param>
     /// <param name="delivery">Where the message comes from.</param>

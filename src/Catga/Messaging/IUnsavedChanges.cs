@@ -3,6 +3,9 @@ namespace Catga.Messaging;
 /// <summary>Knows whether the handlers of a scope have changed entities without saving them.</summary>
 internal interface IUnsavedChanges
 {
+    /// <summary>Whether there are such changes.</summary>
+    bool Exist { get; }
+
     /// <summary>Reports the changes that the handlers of an event have left, because its scope ends now.</summary>
     /// <exception cref="InvalidOperationException">There are such changes, and the service refuses that.</exception>
     void CheckEvent(Type eventType);

@@ -24,6 +24,16 @@ public sealed record MessageDelivery
     /// <value>Default: false.</value>
     public bool IsFirst { get; init; }
 
+    /// <summary>
+    /// The item of <see cref="IMessageReceiver.Messages"/> for which the message has arrived. Only the handlers of its
+    /// queue get the message.
+    /// </summary>
+    /// <value>Default: null, which means the handlers of all queues.</value>
+    public IncomingMessage? Entry { get; init; }
+
+    /// <summary>The handlers that have succeeded, if the bus keeps them with the message. Attempts add to it.</summary>
+    internal HashSet<string>? Succeeded { get; init; }
+
     /// <summary>How many attempts to handle the message have failed.</summary>
     /// <value>Default: 0.</value>
     public int FailedAttempts { get; init; }

@@ -8,6 +8,8 @@ namespace Catga.Messaging;
 /// <summary>Options for the serialization of messages.</summary>
 public sealed class MessageSerializerOptions
 {
+    private int? _maxPayloadBytes;
+
     /// <summary>
     /// The JSON options. If your program is trimmed or compiled ahead of time, add your source-generated contexts here.
     /// </summary>
@@ -22,8 +24,22 @@ public sealed class MessageSerializerOptions
     };
 
     /// <summary>The maximum size of a serialized message in bytes, for sending and for receiving.</summary>
-    /// <value>1 to 1,073,741,824. Default: 1,048,576 (1 MiB).</value>
-    public int MaxPayloadBytes { get; set; } = 1024 * 1024;
+    /// <value>1 to 1,073,741,824. Default: 1,048,576 (1 MiB), or the higher limit of the broker.</value>
+    public int MaxPayloadBytes
+    {
+        get => _maxPayloadBytes ?? int.Clamp(BusLimit, 1024 * 1024, 1024 * 1024 * 1024);
+        set => _maxPayloadBytes = value;
+    }
+
+    /// <summary>
+    /// Whether a message of a bus is refused if it lacks a member that has no default value, if it has null for a
+    /// member that is not nullable, or if it has a number that its enum does not have.
+    /// </summary>
+    /// <value>Default: false, which means a warning. <c>UseDatabase</c> and <c>UseReplicatedStore</c> set it.</value>
+    public bool RefusesIncompleteMessages { get; set; }
+
+    /// <summary>The size of the largest message that the bus carries; zero if it does not say.</summary>
+    internal int BusLimit { get; set; }
 
     /// <summary>
     /// Whether published messages have the member names of their types, such as <c>OrderId</c>, instead of

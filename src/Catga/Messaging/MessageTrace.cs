@@ -6,13 +6,13 @@ namespace Catga.Messaging;
 /// <summary>Continues the trace of a message in the process that handles it.</summary>
 internal static class MessageTrace
 {
-    /// <summary>Starts the activity for a delivery; null when nobody listens.</summary>
+    /// <summary>Starts the activity for a delivery; null when nobody listens and the message has no trace.</summary>
     /// <param name="envelope">The message.</param>
     /// <param name="system">The kind of the bus.</param>
     internal static Activity? Start(MessageEnvelope envelope, string system)
     {
         if (!CatgaInstruments.Source.HasListeners())
-            return null;
+            return PassOn(envelope.TraceParent, envelope.TraceState);
 
         _ = ActivityContext.TryParse(
             envelope.TraceParent, envelope.TraceState, isRemote: true, out ActivityContext cause);
@@ -28,6 +28,12 @@ internal static class MessageTrace
                 KeyValuePair.Create<string, object?>(CatgaTelemetry.MessageId, envelope.Id),
             ]);
     }
+
+    /// <summary>Keeps a trace whole in a process that records none, for the services that come after it.</summary>
+    internal static Activity? PassOn(string? traceParent, string? traceState) =>
+        ActivityContext.TryParse(traceParent, traceState, out _)
+            ? new Activity("Catga.PassOn") { TraceStateString = traceState }.SetParentId(traceParent!).Start()
+            : null;
 
     /// <summary>Notes why a delivery has failed.</summary>
     internal static void Fail(Activity? activity, Exception failure)

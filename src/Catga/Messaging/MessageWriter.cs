@@ -10,6 +10,9 @@ namespace Catga.Messaging;
 /// <param name="clock">Provides the time that is part of each id.</param>
 public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer serializer, TimeProvider clock)
 {
+    /// <summary>Returns the headers that travel with the running code.</summary>
+    internal Func<IReadOnlyDictionary<string, string>>? FindHeaders { get; init; }
+
     /// <summary>Creates the envelope of a message. Later changes to the message do not change the envelope.</summary>
     /// <param name="message">The message.</param>
     /// <param name="key">Messages with the same key keep their order; null when the order does not matter.</param>
@@ -29,6 +32,7 @@ public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer s
             Key = key,
             TraceParent = cause?.Id,
             TraceState = cause?.TraceStateString,
+            Headers = FindHeaders?.Invoke() ?? MessageHeaders.None,
         };
     }
 }

@@ -9,4 +9,16 @@ internal static partial class MessagingLog
         EventId = 1100, Level = LogLevel.Debug,
         Message = "Delivered {Name} {MessageId} to the handlers of this process")]
     internal static partial void Delivered(ILogger logger, string name, Guid messageId);
+
+    [LoggerMessage(
+        EventId = 1101, Level = LogLevel.Warning,
+        Message = "The inbox has not stored which handlers have succeeded with {Name} {MessageId}. Those without a "
+            + "transaction run again")]
+    internal static partial void NotRemembered(ILogger logger, Exception failure, string name, Guid messageId);
+
+    [LoggerMessage(
+        EventId = 1102, Level = LogLevel.Warning,
+        Message = "{Name} {MessageId} is handled although its content does not fit: {Problem} This is logged once. To "
+            + "refuse such messages, set Catga:Messages:RefusesIncompleteMessages")]
+    internal static partial void Incomplete(ILogger logger, string name, Guid messageId, string problem);
 }

@@ -22,4 +22,7 @@ public sealed class UndeliverableMessageException : InvalidOperationException
 
     /// <summary>The id of the message.</summary>
     public Guid MessageId { get; }
+
+    /// <summary>Whether this process does not know the name. During an update, another replica may know it.</summary>
+    internal bool IsUnknown { get; init; }
 }

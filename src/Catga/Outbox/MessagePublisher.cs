@@ -43,7 +43,8 @@ internal sealed class MessagePublisher(
     private OutboxFailure CreateFailure(OutboxMessage message, Exception thrown)
     {
         int attempts = message.Attempts + 1;
-        bool isKept = attempts < options.MaxAttempts || thrown is BusUnavailableException;
+        bool isKept =
+            (attempts < options.MaxAttempts && !Failures.IsPermanent(thrown)) || thrown is BusUnavailableException;
         TimeSpan? retryAfter = isKept ? Pauses.After(attempts, options.FirstRetryDelay, options.MaxRetryDelay) : null;
         if (logger is not null && retryAfter is { } delay)
             OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);

@@ -15,12 +15,14 @@ public sealed class OutboxBuffer : IOutbox
 {
     private readonly MessageWriter _writer;
     private readonly CommandScope _commands;
+    private readonly IServiceProvider? _scope;
 
     /// <summary>Creates the outbox of a scope.</summary>
     /// <param name="writer">Creates the envelopes of the messages.</param>
     public OutboxBuffer(MessageWriter writer) => (_writer, _commands) = (writer, new());
 
-    internal OutboxBuffer(MessageWriter writer, CommandScope commands) => (_writer, _commands) = (writer, commands);
+    internal OutboxBuffer(MessageWriter writer, CommandScope commands, IServiceProvider scope) =>
+        (_writer, _commands, _scope) = (writer, commands, scope);
 
     // Every running handler has its own session, even if handlers run in parallel or one sends a request to another. No
     // handler can store or discard the messages of another.
@@ -32,9 +34,11 @@ public sealed class OutboxBuffer : IOutbox
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         OutboxSession session = Session ?? throw new InvalidOperationException(
             "No outbox stores this message. Put [UsesOutbox] on the handler or on its assembly, "
-            + "and call Enqueue only while the handler runs. An endpoint or the handler of an event must send a "
-            + "command for that.");
+            + "and call Enqueue only while the handler runs. An endpoint must send a command for that.");
         MessageEnvelope envelope = _writer.Write(notification, key);
+        if (_scope is not null && !session.IsClosed)
+            envelope = envelope with { Headers = ContextHeaders.Collect(envelope.Headers, _scope) };
+
         session.Add(new EnqueuedMessage(envelope, delay) { HasNewId = true });
         return envelope.Id;
     }

@@ -11,7 +11,8 @@ internal sealed class OutboxCheck(
 {
     private bool DeliversInProcess =>
         catalog.Services.LastOrDefault(service => service is { IsKeyedService: false }
-            && service.ServiceType == typeof(IMessageBus))?.ImplementationType == typeof(InProcessMessageBus);
+            && service.ServiceType == typeof(IMessageBus))
+            ?.ImplementationType?.IsAssignableTo(typeof(IDeliversInProcess)) == true;
 
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
@@ -90,7 +91,8 @@ internal sealed class OutboxCheck(
         [
             .. from type in catalog.EnqueuedMessages
                where !type.IsAbstract && !type.IsDefined(typeof(FromBusAttribute), inherit: false)
-               where mediator.FindNotification(type).Subscriptions.Count > 0
+               where mediator.FindNotification(type).Subscriptions
+                   .Any(subscription => subscription.Handler?.Find<FromBusAttribute>() is null)
                select type.Name,
         ];
         if (events.Length > 0)

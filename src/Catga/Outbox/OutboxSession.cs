@@ -9,6 +9,8 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer)
     private List<EnqueuedMessage> _messages = [];
     private bool _isClosed;
 
+    internal bool IsClosed => Volatile.Read(ref _isClosed);
+
     internal bool HasMessages
     {
         get

@@ -30,7 +30,7 @@ internal sealed class SettingsReader
     public static bool CanRead(Type type) =>
         type.IsEnum || type == typeof(string) || type == typeof(bool) || type == typeof(int) || type == typeof(long)
         || type == typeof(TimeSpan) || type == typeof(Uri) || type == typeof(IReadOnlyList<TimeSpan>)
-        || type == typeof(IDictionary<string, int>);
+        || type == typeof(IReadOnlyList<string>) || type == typeof(IDictionary<string, int>);
 
     /// <summary>Leaves some names to other readers.</summary>
     public void Leave(params string[] names) => _names.UnionWith(names);
@@ -43,6 +43,7 @@ internal sealed class SettingsReader
         _names.Add(name);
         object? value = !setting.Exists() ? null
             : type == typeof(IReadOnlyList<TimeSpan>) ? Times(name)
+            : type == typeof(IReadOnlyList<string>) ? List(name)
             : type == typeof(IDictionary<string, int>) ? Numbers(name)
             : Single(name, type);
         return Mistakes.Count == known ? value : null;

@@ -31,6 +31,13 @@ internal static class CatgaInstruments
     internal static readonly Counter<long> OutboxDead = Meter.CreateCounter<long>(
         CatgaTelemetry.OutboxDead, "{message}", "Messages in the outbox that were given up.");
 
+    internal static readonly Histogram<double> DeliveryDuration = Meter.CreateHistogram<double>(
+        CatgaTelemetry.DeliveryDuration, "s", "How long handlers took for messages.", tags: null,
+        new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10, 60, 300] });
+
+    internal static readonly Counter<long> DeliveryGivenUp = Meter.CreateCounter<long>(
+        CatgaTelemetry.DeliveryGivenUp, "{message}", "Received messages that were put aside as failed.");
+
     /// <summary>Tells listeners in this process about each <see cref="RequestFailure"/>.</summary>
     internal static readonly DiagnosticListener Failures = new(CatgaTelemetry.MeterName);
 

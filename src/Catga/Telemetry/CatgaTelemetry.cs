@@ -28,6 +28,22 @@ public static class CatgaTelemetry
     /// <summary>Counter: messages that became dead letters, by <see cref="MessageName"/>.</summary>
     public const string OutboxDead = "catga.outbox.dead";
 
+    /// <summary>
+    /// Histogram: the duration of each attempt of a handler with a message of the outbox or of a bus, in seconds, by
+    /// <see cref="MessageName"/>, <see cref="HandlerName"/>, <see cref="DeliveryOrigin"/>, <see cref="Outcome"/> and
+    /// <see cref="ErrorType"/>.
+    /// </summary>
+    public const string DeliveryDuration = "catga.delivery.duration";
+
+    /// <summary>Counter: received messages that were put aside as failed, by <see cref="DeliveryOrigin"/>.</summary>
+    public const string DeliveryGivenUp = "catga.delivery.given_up";
+
+    /// <summary>Tag: the class of a handler.</summary>
+    public const string HandlerName = "catga.handler.name";
+
+    /// <summary>Tag: where a message comes from, such as <c>outbox</c> or <c>queue billing</c>.</summary>
+    public const string DeliveryOrigin = "catga.delivery.origin";
+
     /// <summary>Gauge: for how many seconds work has been due without moving, by <see cref="WorkName"/>.</summary>
     public const string WorkStandstill = "catga.work.standstill";
 

@@ -18,6 +18,11 @@ namespace Catga.Migration.Tests.Billing;
 [Collection("Billing")]
 public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
 {
+    private protected static readonly string[] Queues =
+    [
+        "order-placed", "confirm-order", "book-revenue", "pay-invoice", "billing", "order-event", "ship-order", "payment-failed",
+    ];
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("catga-billing-");
     private readonly List<IHost> _replicas = [];
     private ShopService? _shop;
@@ -28,13 +33,13 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
 
     private protected FailingBank Bank { get; } = new();
 
-    private string Database => $"Data Source={_folder.FullName}/billing.db";
+    private protected string Database => $"Data Source={_folder.FullName}/billing.db";
 
     /// <summary>Creates the queues of the service and its database, as they are before the move.</summary>
     public async ValueTask InitializeAsync()
     {
         // The services of the test before may have stopped between an effect and its acknowledgement.
-        await DeleteQueuesAsync("order-placed", "pay-invoice", "billing", "order-event", "ship-order", "payment-failed");
+        await DeleteQueuesAsync(Queues);
         _shop = await ShopService.StartAsync(broker.Address);
         await StopAsync(await StartOldAsync());
     }
@@ -108,6 +113,17 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
             await channel.QueueDeleteAsync(queue, cancellationToken: Cancelled);
     }
 
+    /// <summary>Counts the messages that wait in some queues.</summary>
+    private protected async Task<long> CountAsync(params string[] queues)
+    {
+        await using IConnection connection = await broker.ConnectAsync();
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        long count = 0;
+        foreach (string queue in queues)
+            count += await channel.MessageCountAsync(queue, Cancelled);
+        return count;
+    }
+
     private async Task<IHost> StartAsync(IHost replica)
     {
         _replicas.Add(replica);
@@ -115,7 +131,7 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
         return replica;
     }
 
-    private async Task StopAsync(IHost replica)
+    private protected async Task StopAsync(IHost replica)
     {
         _replicas.Remove(replica);
         await replica.StopAsync(CancellationToken.None);
@@ -131,17 +147,32 @@ public sealed class BillingWithMassTransit(TestBroker broker) : BillingContract(
 public sealed class BillingAfterMassTransit(TestBroker broker) : BillingContract(broker)
 {
     [Fact]
-    public async Task Old_and_new_replicas_share_the_orders()
+    public async Task Old_and_new_replicas_share_the_orders_and_each_of_the_three_consumers_takes_effect_once()
     {
-        await StartOldAsync();
+        IHost old = await StartOldAsync();
         await StartNewAsync();
-        Guid[] orders = [.. Enumerable.Range(0, 50).Select(_ => Guid.NewGuid())];
+        Guid[] orders = [.. Enumerable.Range(0, Rounds.Of(brief: 50, extended: 1_000)).Select(_ => Guid.NewGuid())];
+        await using NewContext billing = new(new DbContextOptionsBuilder<NewContext>().UseSqlite(Database).Options);
 
-        await Parallel.ForEachAsync(orders, Cancelled, async (order, _) => await Shop.PlaceAsync(order, 19.99m));
-        foreach (Guid order in orders)
-            await WaitForAsync($"invoice {order}");
+        await PlaceAsync(orders[..^10]);
+        await StopAsync(old);
+        await PlaceAsync(orders[^10..]);
 
         Assert.Equal(orders.Length, Shop.Received.Count);
+        Assert.Equal(orders.Order(), billing.Invoices.Select(invoice => invoice.OrderId).AsEnumerable().Order());
+        Assert.All(
+            billing.Entries.AsEnumerable().GroupBy(entry => entry.OrderId),
+            entries => Assert.Equal(["confirmation", "revenue"], entries.Select(entry => entry.Kind).Order(StringComparer.Ordinal)));
+        Assert.Equal(0, await CountAsync([.. Queues, "billing.retry.1s"]));
+
+        async Task PlaceAsync(Guid[] some)
+        {
+            int expected = 2 * (await billing.Invoices.CountAsync(Cancelled) + some.Length);
+            await Parallel.ForEachAsync(some, Cancelled, async (order, _) => await Shop.PlaceAsync(order, 19.99m));
+            foreach (Guid order in some)
+                await WaitForAsync($"invoice {order}");
+            await Poll.UntilAsync("All entries exist.", async () => await billing.Entries.CountAsync(Cancelled) >= expected);
+        }
     }
 
     [Fact]

@@ -49,9 +49,8 @@ public sealed class OrderPlacedTests : IDisposable
 
         await host.StartAsync();
         RecordingMessageBus messages = host.Services.GetRequiredService<RecordingMessageBus>();
-        IMediator mediator = host.Services.GetRequiredService<IMediator>();
 
-        _ = await mediator.SendAsync(new MigratedBilling.OrderPlaced(Guid.NewGuid(), 20));
+        await messages.DeliverAsync(new MigratedBilling.OrderPlaced(Guid.NewGuid(), 20));
         await messages.WaitUntilIdleAsync();
 
         Assert.Single(messages.Read<MigratedBilling.InvoiceCreated>());

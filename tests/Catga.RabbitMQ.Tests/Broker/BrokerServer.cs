@@ -100,13 +100,15 @@ internal sealed class BrokerServer(string folder) : IAsyncDisposable
     }
 
     /// <summary>Gives a user all rights.</summary>
-    internal async Task AllowAllAsync(string user)
+    internal Task AllowAllAsync(string user) => ControlAsync("set_permissions", user, ".*", ".*", ".*");
+
+    /// <summary>Runs a command of an operator.</summary>
+    internal async Task ControlAsync(params string[] arguments)
     {
-        using Process command = Run(
-            Path.Combine(Path.GetDirectoryName(Program)!, "rabbitmqctl"), "set_permissions", user, ".*", ".*", ".*");
+        using Process command = Run(Path.Combine(Path.GetDirectoryName(Program)!, "rabbitmqctl"), arguments);
         await command.WaitForExitAsync();
         if (command.ExitCode != 0)
-            throw new InvalidOperationException($"The rights of {user} were not changed.");
+            throw new InvalidOperationException($"The command {arguments[0]} has failed.");
     }
 
     /// <summary>

@@ -7,7 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Catga.RabbitMQ.Tests.Broker;
 
-/// <summary>Accepts one connection with TLS, and passes its content on to the broker.</summary>
+/// <summary>Accepts the two connections of a service with TLS, and passes their content on to the broker.</summary>
 internal sealed class TlsEntrance : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -23,7 +23,7 @@ internal sealed class TlsEntrance : IAsyncDisposable
         _listener.Start();
         int port = ((IPEndPoint)_listener.LocalEndpoint).Port;
         Address = new UriBuilder(broker) { Scheme = "amqps", Host = "localhost", Port = port }.Uri;
-        _serving = ServeAsync(broker, name);
+        _serving = Task.WhenAll(ServeAsync(broker, name), ServeAsync(broker, name));
     }
 
     /// <summary>The address, with the host <c>localhost</c>.</summary>
@@ -50,7 +50,7 @@ internal sealed class TlsEntrance : IAsyncDisposable
             await outside.AuthenticateAsServerAsync(new() { ServerCertificate = certificate }, _stop.Token);
             byte[] first = new byte[1];
             await outside.ReadExactlyAsync(first, _stop.Token);
-            _isUsed.SetResult(true);
+            _isUsed.TrySetResult(true);
 
             using TcpClient server = new();
             await server.ConnectAsync(broker.Host, broker.Port, _stop.Token);

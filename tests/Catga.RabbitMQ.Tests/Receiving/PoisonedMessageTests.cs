@@ -38,7 +38,7 @@ public sealed class PoisonedMessageTests(TestBroker broker)
 
         FailedDelivery failed = await SendUntilFailedAsync(
             bus => bus.UsesMassTransit = true,
-            $$"""{"messageId":"{{Id}}","messageType":{{types}},"faultAddress":{{address}},"message":{} }""");
+            $$"""{"messageId":"{{Id}}","messageType":{{types}},"faultAddress":{{address}},"message":{"orderId":7} }""");
 
         Assert.Contains(reason, failed.LastError);
     }
@@ -47,7 +47,7 @@ public sealed class PoisonedMessageTests(TestBroker broker)
     public async Task A_message_for_which_the_function_that_finds_ids_throws_is_put_aside_with_its_reason()
     {
         FailedDelivery failed = await SendUntilFailedAsync(
-            bus => bus.MessageId = content => Guid.Parse(content.GetProperty("Id").GetString()!), """{"Id":null}""");
+            bus => bus.MessageId = content => Guid.Parse(content.GetProperty("Id").GetString()!), """{"Id":null}""", id: null);
 
         Assert.StartsWith("RabbitMqOptions.MessageId finds no id", failed.LastError);
     }
@@ -64,7 +64,7 @@ public sealed class PoisonedMessageTests(TestBroker broker)
     }
 
     private async Task<FailedDelivery> SendUntilFailedAsync(
-        Action<RabbitMqOptions> configure, string content, Dictionary<string, object?>? headers = null)
+        Action<RabbitMqOptions> configure, string content, Dictionary<string, object?>? headers = null, string? id = Id)
     {
         await using TestService shop = await TestService.StartAsync(
             broker, configure, services => services.AddSingleton(new Bank { Failures = int.MaxValue }));
@@ -77,7 +77,7 @@ public sealed class PoisonedMessageTests(TestBroker broker)
             exchange: "",
             shop.Name,
             mandatory: true,
-            new BasicProperties { MessageId = Id, Type = "bank.paid", Headers = headers },
+            new BasicProperties { MessageId = id, Type = "bank.paid", Headers = headers },
             Encoding.UTF8.GetBytes(content),
             Cancelled);
 

@@ -130,11 +130,12 @@ public sealed class ReceivingTests(TestBroker broker)
         BasicDeliverEventArgs delivery =
             new("", 1, false, shop.Name, "bank.paid", properties, """{"orderId":7}"""u8.ToArray(), Cancelled);
         long longAgo = Stopwatch.GetTimestamp() - (10 * 60 * Stopwatch.Frequency);
-        Arrival arrival = new(delivery, shop.Name, Key: null, longAgo, ConnectionEnd: new TaskCompletionSource().Task);
+        Arrival arrival = new(
+            delivery, shop.Get<Lanes>().Find(shop.Name)!, Key: null, longAgo, ChannelEnd: new TaskCompletionSource().Task);
 
         Replacement? replacement = await shop.Get<MessageHandling>().HandleAsync(arrival, Cancelled);
 
-        Assert.Equal(shop.Name, replacement?.Copy.RoutingKey);
+        Assert.Equal(shop.Name, replacement?.Copy?.RoutingKey);
     }
 
     [Fact]

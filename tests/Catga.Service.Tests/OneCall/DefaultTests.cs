@@ -127,7 +127,7 @@ public sealed class DefaultTests(Databases databases)
     }
 
     [Fact]
-    public async Task An_event_whose_handler_does_not_save_its_changes_becomes_a_dead_letter()
+    public async Task An_event_whose_handler_has_no_transaction_and_does_not_save_its_changes_becomes_a_dead_letter()
     {
         await using TestService service = await With(
             static services => services.AddWork().AddNotificationHandler<OrderPlaced, ForgetfulHandler>(),
@@ -181,6 +181,7 @@ public sealed class DefaultTests(Databases databases)
     [NotTransactional]
     private sealed class OwnWorkHandler(IServiceProvider services) : WorkHandler(services);
 
+    [NotTransactional]
     private sealed class ForgetfulHandler(ShopContext shop) : INotificationHandler<OrderPlaced>
     {
         public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken)

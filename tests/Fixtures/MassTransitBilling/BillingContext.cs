@@ -6,4 +6,6 @@ namespace MassTransitBilling;
 public sealed class BillingContext(DbContextOptions<BillingContext> options) : DbContext(options)
 {
     public DbSet<Invoice> Invoices => Set<Invoice>();
+
+    public DbSet<Entry> Entries => Set<Entry>();
 }

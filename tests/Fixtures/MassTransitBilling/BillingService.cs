@@ -20,6 +20,8 @@ public static class BillingService
         {
             bus.SetKebabCaseEndpointNameFormatter();
             bus.AddConsumer<OrderPlacedConsumer>();
+            bus.AddConsumer<ConfirmOrderConsumer>();
+            bus.AddConsumer<BookRevenueConsumer>();
             bus.AddConsumer<PayInvoiceConsumer>();
             bus.UsingRabbitMq((context, rabbit) =>
             {

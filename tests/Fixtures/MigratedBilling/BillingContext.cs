@@ -8,5 +8,7 @@ public sealed class BillingContext(DbContextOptions<BillingContext> options) : D
 {
     public DbSet<Invoice> Invoices => Set<Invoice>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+    public DbSet<Entry> Entries => Set<Entry>();
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel();
 }

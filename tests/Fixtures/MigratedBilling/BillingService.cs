@@ -1,6 +1,5 @@
 using Catga;
-using Catga.EntityFrameworkCore;
-using Catga.RabbitMQ;
+using Catga.Service;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,9 +14,7 @@ public static class BillingService
     public static HostApplicationBuilder AddBilling(this HostApplicationBuilder builder, string database)
     {
         builder.Services.AddDbContext<BillingContext>(options => options.UseSqlite(database));
-        builder.Services.AddCatga();
-        builder.Services.AddCatgaEntityFramework<BillingContext>();
-        builder.Services.AddOutboxRelay();
+        builder.Services.AddCatga().UseDatabase<BillingContext>();
         return builder;
     }
 
@@ -26,14 +23,13 @@ public static class BillingService
         HostApplicationBuilder builder = Host.CreateApplicationBuilder().AddBilling(database);
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(bank);
-        builder.Services.AddRabbitMq(bus =>
+        builder.Services.UseRabbitMq(bus =>
         {
             bus.Broker = broker;
             bus.UsesMassTransit = true;
             bus.Queue = "billing";
             bus.RetryDelays = [TimeSpan.Zero, TimeSpan.FromSeconds(1)];
         });
-        builder.Services.AddHealthChecks().AddRabbitMqHealthCheck();
         return builder.Build();
     }
 }

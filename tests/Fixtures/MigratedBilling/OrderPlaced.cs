@@ -4,21 +4,19 @@ using Shop.Contracts;
 
 namespace MigratedBilling;
 
-[FromBus(Queue = "order-placed")]
 [MessageName("Shop.Contracts:OrderPlaced")]
-public sealed record OrderPlaced(Guid OrderId, decimal Total) : ICommand;
+public sealed record OrderPlaced(Guid OrderId, decimal Total) : INotification;
 
 [MessageName("Shop.Contracts:InvoiceCreated")]
 public sealed record InvoiceCreated(Guid OrderId, decimal Total) : INotification, IOrderEvent;
 
-[Transactional]
-[UsesOutbox]
-internal sealed class OrderPlacedHandler(BillingContext billing, IOutbox outbox) : IRequestHandler<OrderPlaced>
+[FromBus(Queue = "order-placed")]
+internal sealed class OrderPlacedHandler(BillingContext billing, IOutbox outbox) : INotificationHandler<OrderPlaced>
 {
-    public ValueTask<CatgaResult<Unit>> HandleAsync(OrderPlaced request, CancellationToken cancellationToken)
+    public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken)
     {
-        billing.Invoices.Add(new() { OrderId = request.OrderId, Total = request.Total });
-        outbox.Enqueue(new InvoiceCreated(request.OrderId, request.Total));
-        return new(Unit.Value);
+        billing.Invoices.Add(new() { OrderId = notification.OrderId, Total = notification.Total });
+        outbox.Enqueue(new InvoiceCreated(notification.OrderId, notification.Total));
+        return default;
     }
 }

@@ -12,8 +12,6 @@ public sealed record PayInvoice(Guid OrderId, string Card) : ICommand;
 [MessageName("Shop.Contracts:ShipOrder")]
 public sealed record ShipOrder(Guid OrderId) : INotification;
 
-[Transactional]
-[UsesOutbox]
 internal sealed class PayInvoiceHandler(BillingContext billing, IBank bank, IOutbox outbox)
     : IRequestHandler<PayInvoice>
 {

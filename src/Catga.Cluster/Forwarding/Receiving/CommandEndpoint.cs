@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
+using Catga.Messaging;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Catga.Cluster.Forwarding.Receiving;
@@ -19,6 +20,7 @@ internal sealed class CommandEndpoint(
     PeerProof proof,
     FailedCallers failedCallers,
     IOptions<RaftClusterConfiguration> cluster,
+    IOptions<MessageSerializerOptions> messages,
     ILogger<CommandEndpoint> logger)
     : IStartupFilter
 {
@@ -27,7 +29,8 @@ internal sealed class CommandEndpoint(
     private static readonly TimeSpan ShortTime = TimeSpan.FromMilliseconds(20);
 
     // Several commands share a request, and ids, users and traces travel beside their bodies.
-    private readonly long _maxRequestBytes = cluster.Value.Forwarding.MaxRequestBytes + (4L * 1024 * 1024);
+    private readonly long _maxRequestBytes =
+        int.Max(cluster.Value.Forwarding.MaxRequestBytes, messages.Value.MaxPayloadBytes) + (4L * 1024 * 1024);
 
     /// <summary>Answers before any middleware of the application, authentication above all.</summary>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>

@@ -10,7 +10,7 @@ internal sealed class CommandReceiver(
     CommandTargets targets,
     CommandSender leader,
     ForwardedCommandRunner runner)
-    : ICommandReceiver
+    : ICommandReceiver, ILeaderDoor
 {
     public async ValueTask<CatgaResult<TResponse>> ReceiveAsync<TResponse>(
         IRequest<TResponse> command, CommandContext context, CancellationToken cancellationToken = default)
@@ -26,5 +26,16 @@ internal sealed class CommandReceiver(
                 .ConfigureAwait(false)
             : await leader.SendAsync(written, leader: null, cancellationToken).ConfigureAwait(false);
         return serializer.Read<TResponse>(written, answer);
+    }
+
+    public async ValueTask<CatgaResult<Unit>> SendAsync(
+        CommandTarget handler, INotification message, CommandContext context, CancellationToken cancellationToken)
+    {
+        if (serializer.Write(message, typeof(Unit), context, out ForwardedCommand? written) is { } refusal)
+            return refusal;
+
+        ForwardedCommand command = written! with { Message = handler.Name, HasNoMessageId = true };
+        return serializer.Read<Unit>(
+            command, await leader.SendAsync(command, leader: null, cancellationToken).ConfigureAwait(false));
     }
 }

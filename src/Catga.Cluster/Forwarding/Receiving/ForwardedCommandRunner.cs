@@ -35,6 +35,8 @@ internal sealed class ForwardedCommandRunner(
             command.TraceParent, command.TraceState, isRemote: true, out ActivityContext cause);
         Activity.Current = null; // The HTTP request belongs to the trace of one command, and carries many.
         using Activity? activity = ForwardTrace.Start(command.Message, ActivityKind.Server, cause);
+        using Activity? unrecorded =
+            activity is null ? MessageTrace.PassOn(command.TraceParent, command.TraceState) : null;
         ForwardedAnswer? answer = null;
         try
         {
@@ -56,7 +58,9 @@ internal sealed class ForwardedCommandRunner(
 
     /// <summary>Demands that the leader records the answer, if the handler of the command can do that.</summary>
     public ForwardedCommand DemandRecord(ForwardedCommand command, ClusterStatus status) =>
-        RecordsAnswers(targets.Find(command.Message)) ? command with { RecordedSince = status.CommitIndex } : command;
+        RecordsAnswers(targets.FindForwarded(command.Message))
+            ? command with { RecordedSince = status.CommitIndex }
+            : command;
 
     private bool RecordsAnswers(CommandTarget? target) => target?.IsTransactional == true && transactions is not null;
 
@@ -87,9 +91,10 @@ internal sealed class ForwardedCommandRunner(
     private async ValueTask<ForwardedAnswer> FindOrRunAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        if (targets.Find(command.Message) is not { } target)
+        if (targets.FindForwarded(command.Message) is not { } target)
             return ForwardedAnswer.NotExecuted(ClusterErrors.UnknownMessage(command.Message));
-        if (command.Body.Length > _options.MaxRequestBytes && !target.Type.IsAssignableTo(typeof(ICarriesMessage)))
+        if (command.Body.Length > _options.MaxRequestBytes
+            && command.Delivery is null && !target.Type.IsAssignableTo(typeof(ICarriesMessage)))
         {
             return ForwardedAnswer.NotExecuted(ClusterErrors.TooLarge(
                 command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes"));
@@ -197,8 +202,8 @@ internal sealed class ForwardedCommandRunner(
         };
         try
         {
-            CatgaResult<object?> result = await target
-                .SendAsync(services.GetRequiredService<ISender>(), message, cancellationToken).ConfigureAwait(false);
+            CatgaResult<object?> result =
+                await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
 
             // A response can still need the services of its scope while it is written.
             return result.IsSuccess

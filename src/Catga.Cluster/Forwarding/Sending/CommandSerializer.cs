@@ -12,6 +12,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 internal sealed class CommandSerializer(
     IHttpContextAccessor http,
     IMessageRegistry registry,
+    CommandScope commands,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptions exceptions,
@@ -56,11 +57,17 @@ internal sealed class CommandSerializer(
             Timeout = context.Timeout,
             Caller = context.Caller,
             Origin = context.Origin,
-            User = _options.SendsUser ? ForwardedUser.Of(FindUser(), _options.UserClaims) : null,
+            User = _options.SendsUser && context.Envelope is null
+                ? ForwardedUser.Of(FindUser(), _options.UserClaims)
+                : null,
+            Headers = (context.Headers ?? commands.Headers) is { Count: > 0 } headers ? headers : null,
+            Delivery = context.Envelope is { } message
+                ? new(message.Id, message.Name, message.Key, context.Attempt, message.Headers)
+                : null,
             TraceParent = cause?.Id,
             TraceState = cause?.TraceStateString,
         };
-        if (FindTooLarge(written, request is ICarriesMessage) is { } tooLarge)
+        if (FindTooLarge(written, request is ICarriesMessage || written.Delivery is not null) is { } tooLarge)
             return tooLarge;
         command = written;
         return null;

@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Commands;
@@ -15,19 +16,34 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
         Func<IServiceProvider, CancellationToken, ValueTask<CatgaResult<T>>> send,
         CancellationToken cancellationToken)
     {
+        CommandContext context = received.Context;
         CommandRecording? recording = received.RecordedSince is { } since
-            ? new(received.Key, since, received.MayHaveRun, received.Context.IsFirst)
+            ? new(received.Key, since, received.MayHaveRun, context.IsFirst) { IsOfEvent = received.Target.IsEvent }
             : null;
-        RunningCommand command = new(received.Context, received.Target.Type, received.Leadership, recording);
+        RunningCommand command = new(context, received.Target.Type, received.Leadership, recording);
 
         // The command does not belong to the transaction of the code that has handed it in.
-        commands.Context = HandlerContext.Empty;
-        using TimeLimit limit = new(received.Context.Timeout, clock, cancellationToken);
+        commands.Context = new()
+        {
+            Headers = context.Headers ?? commands.Context.Headers,
+            IsDelivery = context.Envelope is not null,
+            ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
+        };
+        using TimeLimit limit =
+            new(received.HasOwnLimit ? context.Timeout : Timeout.InfiniteTimeSpan, clock, cancellationToken);
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
+            {
+                if (context.Envelope is { } envelope)
+                    scope.ServiceProvider.GetRequiredService<ReceivedMessage>().Set(envelope, context.Attempt);
+
+                if (!received.Target.IsInternal)
+                    ContextHeaders.Restore(scope.ServiceProvider, commands.Headers, context.Envelope);
+
                 return await RunAsync(command, send, scope.ServiceProvider, limit.Token).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException) when (limit.HasPassed)
         {
@@ -36,8 +52,7 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
         catch (Exception failure)
             when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            CatgaError error = new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure));
-            return new(CommandEnd.Threw, error, command.HasCertainAnswer, failure);
+            return new(CommandEnd.Threw, Describe(failure, context), command.HasCertainAnswer, failure);
         }
     }
 
@@ -93,6 +108,20 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
             command.End();
         }
     }
+
+    // The bus that has delivered the message can be on another node, and learns of the exception only by this error.
+    private static CatgaError Describe(Exception failure, CommandContext context) =>
+        context.Envelope is null
+            ? new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure))
+            : failure is CatgaException { Error.Code: CatgaErrorCodes.Permanent } permanent
+                ? permanent.Error
+                : new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure))
+                {
+                    Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
+                    {
+                        [Failures.ExceptionType] = [$"{failure.GetType()}"],
+                    },
+                };
 
     // While leadership is handed over, no new command is admitted. But a command that a running handler sends belongs
     // to that handler, which has to finish.

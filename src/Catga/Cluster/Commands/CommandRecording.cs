@@ -14,9 +14,16 @@ namespace Catga.Cluster.Commands;
 /// <param name="IsFirst">
 /// Whether no command before had this id. The record can then be written together with the changes.
 /// </param>
-internal sealed record CommandRecording(InboxKey Key, long Since, bool MayHaveRun, bool IsFirst = false);
+internal sealed record CommandRecording(InboxKey Key, long Since, bool MayHaveRun, bool IsFirst = false)
+{
+    /// <summary>Whether an event is handled. Its success is recorded even if it has changed nothing.</summary>
+    internal bool IsOfEvent { get; init; }
+}
 
 /// <summary>
 /// A service with this interface means that <c>[Transactional]</c> handlers follow a <see cref="CommandRecording"/>.
 /// </summary>
 internal interface IRecordsAnswers;
+
+/// <summary>Is registered if only the leader can commit a transaction.</summary>
+internal sealed class OnlyLeaderWrites;

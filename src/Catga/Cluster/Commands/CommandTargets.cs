@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Catga.Messaging;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Commands;
 
@@ -8,9 +9,11 @@ internal sealed class CommandTargets
 {
     private readonly FrozenDictionary<string, CommandTarget> _byName;
     private readonly FrozenDictionary<Type, CommandTarget> _byType;
+    private readonly IEventTargets? _events;
 
-    public CommandTargets(IRequestRegistry requests)
+    public CommandTargets(IRequestRegistry requests, IEventTargets? events = null)
     {
+        _events = events;
         Collector collector = new();
         requests.Accept(collector);
         _byName = collector.Targets.ToFrozenDictionary(StringComparer.Ordinal);
@@ -20,6 +23,9 @@ internal sealed class CommandTargets
     internal IEnumerable<CommandTarget> All => _byName.Values;
 
     internal CommandTarget? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>Finds a request, or one handler of an event.</summary>
+    internal CommandTarget? FindForwarded(string name) => Find(name) ?? _events?.Find(name);
 
     internal CommandTarget? Find(Type type) => _byType.GetValueOrDefault(type);
 
@@ -46,9 +52,9 @@ internal sealed class CommandTargets
         where TRequest : IRequest<TResponse>
     {
         internal override async ValueTask<CatgaResult<object?>> SendAsync(
-            ISender sender, object command, CancellationToken cancellationToken) =>
-            Box(await sender.SendAsync<TRequest, TResponse>((TRequest)command, cancellationToken)
-                .ConfigureAwait(false));
+            IServiceProvider scope, object command, CancellationToken cancellationToken) =>
+            Box(await scope.GetRequiredService<ISender>()
+                .SendAsync<TRequest, TResponse>((TRequest)command, cancellationToken).ConfigureAwait(false));
 
         internal override async ValueTask<CatgaResult<object?>> HandInAsync(
             ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken) =>
@@ -69,11 +75,18 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
 
     internal bool IsTransactional { get; init; }
 
+    /// <summary>Whether the target is one handler of an event.</summary>
+    internal virtual bool IsEvent => false;
+
+    /// <summary>Whether the request is one of Catga itself.</summary>
+    internal bool IsInternal => Name.StartsWith("catga.", StringComparison.Ordinal);
+
     /// <summary>Sends the command through its behaviors to its handler.</summary>
     internal abstract ValueTask<CatgaResult<object?>> SendAsync(
-        ISender sender, object command, CancellationToken cancellationToken);
+        IServiceProvider scope, object command, CancellationToken cancellationToken);
 
     /// <summary>Gives the command to a receiver, which decides where it runs.</summary>
-    internal abstract ValueTask<CatgaResult<object?>> HandInAsync(
-        ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken);
+    internal virtual ValueTask<CatgaResult<object?>> HandInAsync(
+        ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{Name} is no request.");
 }

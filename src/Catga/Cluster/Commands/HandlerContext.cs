@@ -20,6 +20,15 @@ internal sealed record HandlerContext
     /// <summary>Whether a message of the outbox has caused the work in this process.</summary>
     internal bool ServesOutbox { get; init; }
 
+    /// <summary>Whether a message has caused the work, which the outbox or a bus repeats after a failure.</summary>
+    internal bool IsDelivery { get; init; }
+
+    /// <summary>The headers that travel on; null if there are none.</summary>
+    internal IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>The key that the handler has for itself, even if it has ended.</summary>
+    internal KeyTurn? Turn { get; init; }
+
     /// <summary>Learns which node handles a request.</summary>
     internal HandlingTrace? Trace { get; init; }
 }

@@ -22,6 +22,9 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
     /// <summary>The value of <see cref="CommandRecording.Since"/>; null if the answer need not be recorded.</summary>
     internal long? RecordedSince { get; init; }
 
+    /// <summary>Whether the executor watches the time. Otherwise, the origin cancels the command in time.</summary>
+    internal bool HasOwnLimit { get; init; } = true;
+
     /// <summary>Whether an earlier attempt may have run, here or on another node.</summary>
     internal bool MayHaveRun { get; init; }
 }

@@ -3,15 +3,18 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
+using Catga.Messaging.Foreign;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Cluster.Receiving;
 
 /// <summary>Reads messages, and gives the id of the envelope to those that have no id in their content.</summary>
-internal sealed class IdentifiedReader(MessageReader reader, IOptions<MessageSerializerOptions> options)
+internal sealed class IdentifiedReader(
+    MessageReader reader, ForeignReader foreign, IOptions<MessageSerializerOptions> options)
 {
     internal object Read(MessageEnvelope envelope)
     {
+        envelope = foreign.Adapt(envelope);
         object message = reader.Read(envelope);
         return message is IIdentified { MessageId: var id } && id == Guid.Empty
             && FindId(options.Value.Json.GetTypeInfo(message.GetType())) is { } member

@@ -1,0 +1,66 @@
+using Catga.Cluster;
+using Catga.Messaging;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.AspNetCore;
+
+/// <summary>Lets headers of HTTP requests travel to everything that the requests cause.</summary>
+public static class ContextHeaderExtensions
+{
+    private const string CorrelationId = "X-Correlation-ID";
+
+    /// <summary>
+    /// Takes the headers that <c>AddContextHeaders</c> names, and <c>X-Correlation-ID</c>, from each request. It begins
+    /// a conversation, and gives the headers to each <see cref="IContextHook"/>.
+    /// </summary>
+    /// <remarks>
+    /// A client can choose these headers. If it must not choose its tenant, leave this call out, and let a hook write
+    /// the tenant of the authenticated user. A request whose headers are too large, or that has one of them twice,
+    /// gets the status 400.
+    /// </remarks>
+    /// <param name="application">The application, before the middleware that needs the restored values.</param>
+    /// <returns>The same application.</returns>
+    /// <exception cref="InvalidOperationException">The application has not called <c>AddContextHeaders</c>.</exception>
+    public static IApplicationBuilder UseContextHeaders(this IApplicationBuilder application)
+    {
+        ArgumentNullException.ThrowIfNull(application);
+        ContextHeaders named = application.ApplicationServices.GetService<ContextHeaders>()
+            ?? throw new InvalidOperationException("Call AddContextHeaders() where you register the services.");
+        CommandScope commands = application.ApplicationServices.GetRequiredService<CommandScope>();
+        return application.Use(async (context, next) =>
+        {
+            Dictionary<string, string> headers = new(StringComparer.OrdinalIgnoreCase);
+            if (Read(context.Request, named, headers) is { } problem)
+            {
+                await Results.Problem(problem, statusCode: StatusCodes.Status400BadRequest).ExecuteAsync(context)
+                    .ConfigureAwait(false);
+                return;
+            }
+
+            commands.Context = commands.Context with { Headers = headers };
+            ContextHeaders.Restore(context.RequestServices, headers);
+            await next(context).ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>Copies the headers of a request.</summary>
+    /// <returns>Why the headers cannot travel; null if they can.</returns>
+    private static string? Read(HttpRequest request, ContextHeaders named, Dictionary<string, string> headers)
+    {
+        foreach (string name in named.Names)
+        {
+            if (request.Headers[name].Count > 1)
+                return $"The request has the header '{name}' more than once.";
+
+            if (request.Headers[name] is [{ } value])
+                headers[name] = value;
+        }
+
+        if (request.Headers[CorrelationId] is [{ Length: > 0 } id, ..])
+            headers[MessageHeaders.CorrelationId] = id;
+
+        headers[MessageHeaders.ConversationId] = Guid.CreateVersion7().ToString();
+        return ContextHeaders.CheckSize(headers);
+    }
+}

@@ -1,0 +1,30 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Catga.Cluster;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Lets the transactions of handlers with <c>[OneAtATime]</c> wait for each other on all replicas.</summary>
+/// <remarks>
+/// A transaction changes a row of the fences, and the database holds it until that transaction ends. Unlike an advisory
+/// lock, this works on each database, and refuses a transaction whose snapshot is older than that of the one before.
+/// </remarks>
+internal static class KeyLock
+{
+    // Keys share rows, so that the table does not grow. All releases must choose the same row for a key.
+    private const int Rows = 16_384;
+
+    /// <summary>Waits for the key of the running handler, if it has one.</summary>
+    internal static Task TakeAsync(
+        DbContext context, CommandScope commands, Type messageType, CancellationToken cancellationToken)
+    {
+        if (commands.Context.Turn?.KeyToLock(messageType) is not { } key)
+            return Task.CompletedTask;
+
+        uint row = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))) % Rows;
+        return FenceTable.EnterAsync(context, $"catga/key/{row}", new FencingToken(1), cancellationToken);
+    }
+}

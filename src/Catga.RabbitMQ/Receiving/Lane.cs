@@ -1,0 +1,83 @@
+using Catga.Messaging;
+
+namespace Catga.RabbitMQ.Receiving;
+
+/// <summary>The limits of one queue in this process. They stay when the connection changes.</summary>
+internal sealed class Lane : IDisposable
+{
+    // A quorum queue refuses more.
+    private const int MaxPrefetch = 2_000;
+
+    private readonly SemaphoreSlim _places;
+    private readonly SemaphoreSlim? _sharedPlaces;
+    private readonly int _limit;
+
+    /// <summary>Applies the options of a queue.</summary>
+    /// <param name="queue">The name of the queue.</param>
+    /// <param name="options">The options of the service.</param>
+    /// <param name="sharedPlaces">The places of all queues that have no limit of their own.</param>
+    internal Lane(string queue, RabbitMqOptions options, SemaphoreSlim sharedPlaces)
+    {
+        RabbitMqQueueOptions? own = options.Queues.GetValueOrDefault(queue);
+        (Queue, HasOneConsumer) = (queue, options.KeepsOrder);
+        RetryDelays = own?.RetryDelays ?? options.RetryDelays;
+        _limit = own?.MaxParallelMessages ?? options.MaxParallelMessages;
+        _places = new(_limit);
+        _sharedPlaces = own?.MaxParallelMessages is null ? sharedPlaces : null;
+
+        // The messages that wait behind a failed one with the same key must leave room for the others.
+        Time = new(
+            options.AcknowledgementTimeout,
+            own?.HandlerTimeout ?? options.HandlerTimeout,
+            mostFetched: int.Min(_limit * (options.KeepsOrder ? 16 : 4), MaxPrefetch));
+    }
+
+    internal string Queue { get; }
+
+    /// <summary>Whether the broker delivers to one consumer only, while all others wait.</summary>
+    internal bool HasOneConsumer { get; }
+
+    /// <summary>The messages that are bound to the queue.</summary>
+    internal required IReadOnlyCollection<IncomingMessage> Messages { get; init; }
+
+    internal required KeyOrder Order { get; init; }
+
+    internal IReadOnlyList<TimeSpan> RetryDelays { get; }
+
+    internal DeliveryTime Time { get; }
+
+    internal int Limit => _limit;
+
+    /// <summary>How many messages have a place.</summary>
+    internal int Running => _limit - _places.CurrentCount;
+
+    /// <summary>Waits for a place. With two steps, a long line in one queue does not hold up others.</summary>
+    internal async Task EnterAsync(CancellationToken cancellationToken)
+    {
+        await _places.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await (_sharedPlaces?.WaitAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch
+        {
+            _ = _places.Release();
+            throw;
+        }
+    }
+
+    internal void Leave()
+    {
+        _ = _sharedPlaces?.Release();
+        _ = _places.Release();
+    }
+
+    /// <summary>Waits for the handlers that are running. No others begin.</summary>
+    internal async Task CompleteAsync()
+    {
+        for (int place = 0; place < _limit; place++)
+            await _places.WaitAsync().ConfigureAwait(false);
+    }
+
+    public void Dispose() => _places.Dispose();
+}

@@ -1,0 +1,131 @@
+using Catga.Messaging;
+using Catga.RabbitMQ.Formats;
+using Microsoft.Extensions.Options;
+using RabbitMQ.Client;
+
+namespace Catga.RabbitMQ.Receiving;
+
+/// <summary>Gives a message to the handlers of its queue, once.</summary>
+internal sealed class MessageAttempts(
+    IMessageReceiver receiver,
+    IMessageFormat format,
+    Lanes lanes,
+    IOptions<RabbitMqOptions> options,
+    TimeProvider clock)
+{
+    /// <summary>Reads a message once for each of its types that has handlers in its queue.</summary>
+    /// <exception cref="FormatException">The message cannot be read.</exception>
+    internal Reading[] Read(Arrival arrival)
+    {
+        IReadOnlyCollection<IncomingMessage> ofQueue = lanes.Find(arrival.Queue)?.Messages ?? [];
+        MessageEnvelope[] all = format.Read(arrival.Delivery, receiver.Messages, ofQueue);
+        Reading[] found =
+            [.. from each in all from entry in ofQueue where entry.Name == each.Name select new Reading(each, entry)];
+
+        // The handlers of a base class get a derived event anyway.
+        if (found.Length > 0)
+            return Array.FindAll(found, each => !Array.Exists(found, other => IsDerived(other.Entry!, each.Entry!)));
+
+        // A fanout exchange gives each queue a copy. Otherwise, the message has waited here since before its handlers
+        // got other queues.
+        bool isCopy = options.Value is { UsesMassTransit: false, ExchangeType: ExchangeType.Fanout }
+            && arrival.Delivery.Exchange == options.Value.Exchange
+            && receiver.Messages.Any(message => message.Name == all[0].Name);
+        return isCopy ? [] : [.. all.Select(each => new Reading(each, Entry: null))];
+    }
+
+    /// <summary>Makes one attempt, for which the caller has a place.</summary>
+    /// <param name="arrival">The message.</param>
+    /// <param name="readings">What <see cref="Read"/> has returned.</param>
+    /// <param name="failedAttempts">How many attempts have failed.</param>
+    /// <param name="succeeded">The handlers that have succeeded. The attempt adds to them.</param>
+    /// <param name="cancellationToken">Cancelled when the service stops.</param>
+    /// <returns>The failures; none if the message is handled.</returns>
+    internal async Task<List<Failure>> TryAsync(
+        Arrival arrival,
+        Reading[] readings,
+        int failedAttempts,
+        HashSet<string> succeeded,
+        CancellationToken cancellationToken)
+    {
+        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
+        List<Failure> failures = [];
+        foreach ((MessageEnvelope envelope, IncomingMessage? entry) in readings)
+        {
+            MessageDelivery delivery = new()
+            {
+                Origin = $"queue {arrival.Queue}",
+                Entry = entry,
+                Succeeded = succeeded,
+                Sender = properties.AppId,
+                System = "rabbitmq",
+                IsFirst = entry is not null && !arrival.Delivery.Redelivered
+                    && properties.ReadText(HeaderNames.First) is not null,
+                FailedAttempts = failedAttempts,
+                Timeout = arrival.Lane.Time.TimeoutAfter(clock.GetElapsedTime(arrival.Time)),
+            };
+            try
+            {
+                RequireQueue(arrival, envelope);
+                if ((await receiver.ReceiveAsync(envelope, delivery, cancellationToken).ConfigureAwait(false)).Error
+                    is { } error)
+                {
+                    failures.Add(new(envelope, new CatgaException(error), WasThrown: false));
+                }
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                failures.Add(new(envelope, failure, WasThrown: true));
+            }
+        }
+
+        return failures;
+    }
+
+    private static bool IsDerived(IncomingMessage message, IncomingMessage from) =>
+        message.Type != from.Type && message.Type.IsAssignableTo(from.Type)
+        && from.Type.IsAssignableTo(typeof(INotification));
+
+    // An operator who sends the message again means the handlers that exist now.
+    private void RequireQueue(Arrival arrival, MessageEnvelope envelope)
+    {
+        if (lanes.Find(arrival.Queue) is null
+            && arrival.Delivery.BasicProperties.ReadText(HeaderNames.ForgivenAttempts) is null)
+        {
+            throw new UndeliverableMessageException(
+                envelope,
+                $"It comes from the queue '{arrival.Queue}', which this replica does not read. If you send it again, "
+                + "it goes to all handlers of its type.")
+            {
+                IsUnknown = true,
+            };
+        }
+    }
+}
+
+/// <summary>A message as one of its types.</summary>
+/// <param name="Envelope">The message.</param>
+/// <param name="Entry">The type and the queue; null for the handlers of all queues.</param>
+internal sealed record Reading(MessageEnvelope Envelope, IncomingMessage? Entry);
+
+/// <summary>Why an attempt has failed.</summary>
+/// <param name="Envelope">The message.</param>
+/// <param name="Cause">The exception, or one that contains the error.</param>
+/// <param name="WasThrown">Whether there was an exception in this process.</param>
+internal sealed record Failure(MessageEnvelope Envelope, Exception Cause, bool WasThrown)
+{
+    /// <summary>Whether only another replica can help, which may have a newer version.</summary>
+    internal bool IsUnknown => Cause is UndeliverableMessageException { IsUnknown: true };
+
+    /// <summary>Whether another attempt cannot help.</summary>
+    internal bool IsFinal => Cause is UndeliverableMessageException { IsUnknown: false } || Failures.IsPermanent(Cause);
+
+    internal string Reason => Cause is CatgaException { Error: { Code: not CatgaErrorCodes.HandlerFailed } error }
+        && !WasThrown
+            ? error.ToString()
+            : Failures.Describe(Cause);
+
+    /// <summary>What each handler has thrown.</summary>
+    internal IEnumerable<Exception> Causes =>
+        Cause is AggregateException several ? several.Flatten().InnerExceptions : [Cause];
+}

@@ -1,0 +1,16 @@
+using Catga.Messaging;
+
+namespace Catga.Cluster.Commands;
+
+/// <summary>Asks the hooks of the sender's scope for their headers, which the forwarder cannot reach itself.</summary>
+internal sealed class ContextBehavior<TRequest, TResponse>(CommandScope commands, IServiceProvider scope)
+    : IPipelineBehavior<TRequest, TResponse>
+{
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        commands.Context = commands.Context with { Headers = ContextHeaders.Collect(commands.Headers, scope) };
+        return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,38 @@
+using Catga.Cluster;
+using Catga.Messaging;
+
+namespace Catga.Delivering;
+
+/// <summary>A message that is about to be handled.</summary>
+/// <param name="Envelope">The message as it has arrived.</param>
+/// <param name="Delivery">Where it comes from.</param>
+/// <param name="Headers">The headers that travel on.</param>
+internal record ArrivedMessage(
+    MessageEnvelope Envelope, MessageDelivery Delivery, IReadOnlyDictionary<string, string> Headers)
+{
+    internal CommandContext Describe(Guid commandId) => new()
+    {
+        CommandId = commandId,
+        Timeout = Delivery.Timeout,
+        Caller = Delivery.Sender,
+        Origin = Delivery.Origin,
+        IsFirst = Delivery is { IsFirst: true, FailedAttempts: 0 },
+        Envelope = Envelope,
+        Attempt = Delivery.FailedAttempts + 1,
+        Headers = Headers,
+    };
+}
+
+/// <summary>An event that is about to be handled.</summary>
+internal sealed record ArrivedEvent(
+    MessageEnvelope Envelope,
+    MessageDelivery Delivery,
+    IReadOnlyDictionary<string, string> Headers,
+    INotification Event) : ArrivedMessage(Envelope, Delivery, Headers)
+{
+    /// <summary>Whether some handlers can have succeeded with it before.</summary>
+    internal required bool MayBeRepeat { get; init; }
+
+    /// <summary>Whether the next attempt can be made by another process.</summary>
+    internal required bool OutlivesProcess { get; init; }
+}

@@ -1,0 +1,104 @@
+using Catga.Cluster;
+using Catga.Dispatch;
+using Catga.Messaging;
+using Catga.Outbox;
+using Catga.Starting;
+using Catga.Turns;
+
+namespace Catga.Delivering;
+
+/// <summary>Finds attributes of handlers that would not do what they say.</summary>
+internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, IMessageRegistry registry) : IStartCheck
+{
+    private static readonly Type[] ForEvents =
+    [
+        typeof(TransactionalAttribute), typeof(OneAtATimeAttribute), typeof(UsesOutboxAttribute),
+        typeof(ForwardToLeaderAttribute), typeof(LeaderOnlyAttribute),
+    ];
+
+    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    {
+        foreach (Route route in catalog.Routes)
+        {
+            foreach (ChainPart handler in catalog.HandlersOf(route))
+            {
+                if (handler.Find<OneAtATimeAttribute>() is not null)
+                    CheckTurns(report, route, handler);
+            }
+        }
+
+        CheckNames(report);
+        try
+        {
+            CheckAttributes(report);
+        }
+        catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
+        {
+            // The check of the handlers has reported the missing assembly.
+        }
+
+        return default;
+    }
+
+    private void CheckTurns(StartReport report, Route route, ChainPart handler)
+    {
+        if (!events.HasTransactions || handler.Find<NotTransactionalAttribute>() is not null)
+        {
+            report.Refuse($"{handler.Type.Name} has [OneAtATime], which holds the key in a transaction. "
+                + (events.HasTransactions ? "Remove [NotTransactional]." : $"Call {NeedsCallAttribute.AnyStore}."));
+        }
+        else if (route is HandlerRoute request && !(catalog.Has(request, typeof(OneAtATimeBehavior<,>))
+            && catalog.Has(request, typeof(TransactionalBehavior<,>))))
+        {
+            report.Refuse($"{handler.Type.Name} has [OneAtATime], but was registered by hand. Add "
+                + "OneAtATimeBehavior and TransactionalBehavior to it, with their orders in BehaviorOrder.");
+        }
+
+        try
+        {
+            _ = TurnKey.Of(handler, route.MessageType);
+        }
+        catch (InvalidOperationException missing)
+        {
+            report.Refuse(missing.Message);
+        }
+    }
+
+    private void CheckNames(StartReport report)
+    {
+        foreach (string name in registry.Names)
+        {
+            if (!registry.TryGetType(name, out Type? type) || !type.IsAssignableTo(typeof(INotification)))
+                continue;
+
+            foreach (EventTarget[] same in events.Of(type).GroupBy(target => target.Name, StringComparer.Ordinal)
+                .Select(group => group.ToArray()).Where(group => group.Length > 1))
+            {
+                report.Refuse($"Several handlers of {type.Name} have the same name, so only one of them would run: "
+                    + $"{StartReport.List(same.Select(target => $"{target.HandlerType}"))}. Give each its own "
+                    + "[HandlerName].");
+            }
+        }
+    }
+
+    private void CheckAttributes(StartReport report)
+    {
+        HashSet<Type> ofRequests =
+            [.. catalog.Routes.OfType<HandlerRoute>().SelectMany(catalog.HandlersOf).Select(each => each.Type)];
+        string[] unused =
+        [
+            .. from handler in catalog.Routes.OfType<NotificationRoute>().SelectMany(catalog.HandlersOf)
+               where !ofRequests.Contains(handler.Type)
+               from attribute in handler.Type.GetCustomAttributesData().Select(each => each.AttributeType)
+               where attribute.IsDefined(typeof(PipelineBehaviorAttribute), inherit: false)
+               where !ForEvents.Contains(attribute)
+                   || (attribute == typeof(TransactionalAttribute) && !events.HasTransactions)
+               select $"{attribute.Name} on {handler.Type.Name}",
+        ];
+        if (unused.Length > 0)
+        {
+            report.Warn($"These attributes have no effect on the handlers of events: {StartReport.List(unused)}. A "
+                + "failed delivery is repeated anyway, and takes effect once with a store and [Transactional].");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Cluster.Commands;
+using Catga.Messaging;
+using Catga.Outbox;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Delivering;
+
+/// <summary>Delivers an event of the outbox or of a bus to each handler that has not succeeded with it yet.</summary>
+internal sealed class EventDeliveries(
+    CommandExecutor executor,
+    CommandScope commands,
+    HandlerRecords records,
+    IServiceProvider services,
+    IOptions<OutboxRelayOptions> relay,
+    TimeProvider clock)
+{
+    /// <summary>Calls the handlers one after the other. One that fails does not keep the others from running.</summary>
+    /// <returns>A success, or the error that says that the time is over.</returns>
+    /// <exception cref="AggregateException">Some handlers have failed.</exception>
+    internal async ValueTask<CatgaResult<Unit>> DeliverAsync(
+        ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken)
+    {
+        MessageDelivery delivery = arrived.Delivery;
+        bool usesRecords = delivery.Succeeded is null && targets.Length > 1;
+        HashSet<string> succeeded = delivery.Succeeded
+            ?? (usesRecords ? await records.FindAsync(arrived, targets, cancellationToken).ConfigureAwait(false) : []);
+        using TimeLimit limit = new(delivery.Timeout, clock, cancellationToken);
+        bool isComplete = false;
+        try
+        {
+            await RunAllAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
+            isComplete = true;
+            return Unit.Value;
+        }
+        catch (OperationCanceledException) when (limit.HasPassed)
+        {
+            return limit.Error;
+        }
+        finally
+        {
+            if (usesRecords && !isComplete)
+                await records.RememberAsync(arrived, succeeded).ConfigureAwait(false);
+        }
+    }
+
+    // Each attempt begins with another handler, so that one which uses up the time cannot keep the others from running.
+    private static EventTarget[] Arrange(EventTarget[] targets, int failedAttempts)
+    {
+        bool isFree = Array.TrueForAll(
+            targets, each => each.IsSeparate && each.Subscriptions[0].Order == targets[0].Subscriptions[0].Order);
+        int first = isFree && targets.Length > 0 ? failedAttempts % targets.Length : 0;
+        return first == 0 ? targets : [.. targets[first..], .. targets[..first]];
+    }
+
+    private async Task RunAllAsync(
+        ArrivedEvent arrived, EventTarget[] targets, HashSet<string> succeeded, CancellationToken cancellationToken)
+    {
+        List<Exception> failures = [];
+        SharedScope shared = new(services, commands, arrived, succeeded);
+        await using (shared.ConfigureAwait(false))
+        {
+            foreach (EventTarget target in Arrange(targets, arrived.Delivery.FailedAttempts))
+            {
+                // A handler that has succeeded may be the one that saves the changes of those before it.
+                if (succeeded.Contains(target.Name) && (target.IsSeparate || !shared.HasUnsavedChanges))
+                    continue;
+
+                if (await TryAsync(arrived, target, shared, cancellationToken).ConfigureAwait(false) is not { } failure)
+                {
+                    if (target.IsSeparate)
+                        succeeded.Add(target.Name);
+
+                    continue;
+                }
+
+                bool isCancelled = failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
+                if ((isCancelled && failures.Count == 0) || (target.UsesPublisher && targets.Length == 1))
+                    ExceptionDispatchInfo.Throw(failure);
+
+                failures.Add(target.Route.Subscriptions.Count > 1 ? Failures.Of(target.HandlerType, failure) : failure);
+                if (isCancelled)
+                    break;
+            }
+
+            if (failures.Count > 0)
+                throw new AggregateException(failures);
+
+            shared.Complete();
+        }
+    }
+
+    private async ValueTask<Exception?> TryAsync(
+        ArrivedEvent arrived, EventTarget target, SharedScope shared, CancellationToken cancellationToken)
+    {
+        long start = Stopwatch.GetTimestamp();
+        Exception? failure;
+        try
+        {
+            if (!target.IsSeparate)
+                await shared.CallAsync(target, cancellationToken).ConfigureAwait(false);
+
+            failure = target.IsSeparate
+                ? await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false)
+                : null;
+        }
+        catch (Exception thrown)
+        {
+            failure = thrown;
+        }
+
+        DeliveryMetrics.Record(arrived.Envelope, arrived.Delivery, target, start, failure);
+        return failure;
+    }
+
+    private async ValueTask<Exception?> SendAsync(
+        ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
+    {
+        // Without a transaction, the leader would remember a failure as the answer to the id.
+        CommandContext context = arrived.Describe(
+            target.IsTransactional ? arrived.Envelope.Id : Guid.CreateVersion7(clock.GetUtcNow()));
+        if (target.NeedsLeader)
+        {
+            TimeSpan timeout = context.Timeout == Timeout.InfiniteTimeSpan ? relay.Value.Timeout : context.Timeout;
+            CatgaResult<Unit> answer = await services.GetRequiredService<ILeaderDoor>()
+                .SendAsync(target, arrived.Event, context with { Timeout = timeout }, cancellationToken)
+                .ConfigureAwait(false);
+            return answer.Error is { } refusal ? new CatgaException(refusal) : null;
+        }
+
+        // The limit of the delivery covers all handlers.
+        CommandOutcome<object?> outcome = await executor.ExecuteAsync(
+            new(target, context, arrived.Envelope.Payload.Span) { RecordedSince = 0, HasOwnLimit = false },
+            (scope, token) => target.SendAsync(scope, arrived.Event, token),
+            cancellationToken).ConfigureAwait(false);
+        return outcome.Exception ?? (outcome.Result.Error is { } error ? new CatgaException(error) : null);
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Catga.Cluster;
+using Catga.Cluster.Commands;
+using Catga.Dispatch;
+using Catga.Messaging;
+using Catga.Outbox;
+using Catga.Starting;
+
+namespace Catga.Delivering;
+
+/// <summary>Decides for each handler of an event how it is delivered, by its attributes and by the set-up.</summary>
+internal sealed class EventTargets(
+    RouteCatalog catalog,
+    MediatorRoot mediator,
+    IMessageRegistry registry,
+    ServiceSetup? setup = null,
+    OnlyLeaderWrites? leader = null) : IEventTargets
+{
+    private readonly ConcurrentDictionary<(Type, bool), EventTarget[]> _known = new();
+
+    internal bool HasTransactions { get; } =
+        catalog.Services.Any(static service => service.ServiceType == typeof(ITransactionRunner));
+
+    private bool HasCluster => catalog.Services.Any(static service => service.ServiceType == typeof(ILeaderDoor));
+
+    private bool HasOwnPublisher => catalog.Services
+        .Last(static service => service is { IsKeyedService: false }
+            && service.ServiceType == typeof(INotificationPublisher))
+        .ImplementationType != typeof(SequentialPublisher);
+
+    public CommandTarget? Find(string name)
+    {
+        int end = name.LastIndexOf(EventTarget.Separator);
+        return end > 0 && registry.TryGetType(name[..end], out Type? type) && type.IsAssignableTo(typeof(INotification))
+            ? Array.Find(Of(type), target => target.IsSeparate && target.Name == name)
+            : null;
+    }
+
+    /// <summary>Lists the handlers of an event, in their order.</summary>
+    /// <param name="eventType">The event.</param>
+    /// <param name="isForEachNode">
+    /// Whether each node gets the event. A transaction, which takes effect once, is then never the default.
+    /// </param>
+    internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
+        (eventType, setup is not null && !isForEachNode), static (key, self) => self.Plan(key.Item1, key.Item2), this);
+
+    private static string NameOf(NotificationSubscription subscription) =>
+        subscription.Handler is { } handler
+            ? handler.Find<HandlerNameAttribute>()?.Name.Replace(EventTarget.Separator, '_')
+                ?? MessageNames.FullName(handler.Type)
+            : $"handlers of {MessageNames.FullName(subscription.NotificationType)}";
+
+    private static bool Has<TAttribute>(NotificationSubscription subscription)
+        where TAttribute : Attribute => subscription.Handler?.Find<TAttribute>() is not null;
+
+    private EventTarget[] Plan(Type eventType, bool hasDefaults)
+    {
+        BoundRoute route = mediator.FindNotification(eventType);
+        string name = MessageNames.Of(eventType) + EventTarget.Separator;
+        FromBusAttribute? fromBus = eventType.GetCustomAttribute<FromBusAttribute>(inherit: false);
+        List<EventTarget> targets = [.. route.Subscriptions.Select(each => Describe(name, route, each, hasDefaults))
+            .Select(target => target with { FromBus = FromBusWays.Choose(target.FromBus, fromBus) })];
+
+        // An order, or a publisher of the application, can mean that one handler completes the work of another one.
+        NotificationSubscription[] plain =
+            [.. targets.Where(target => !target.IsSeparate).Select(target => target.Subscriptions[0])];
+        if (plain.Length > 0 && (HasOwnPublisher || Array.Exists(plain, each => each.Order != plain[0].Order)))
+        {
+            int first = targets.FindIndex(target => !target.IsSeparate);
+            targets.RemoveAll(target => !target.IsSeparate);
+            targets.Insert(first, new(name + "handlers", route, plain) { UsesPublisher = true, FromBus = fromBus });
+        }
+
+        return [.. targets];
+    }
+
+    private EventTarget Describe(string name, BoundRoute route, NotificationSubscription handler, bool hasDefaults)
+    {
+        bool isTransactional = handler.TakesTurns || (HasTransactions
+            && (Has<TransactionalAttribute>(handler) || (hasDefaults && !Has<NotTransactionalAttribute>(handler))));
+        bool isSeparate =
+            hasDefaults || isTransactional || Has<FromBusAttribute>(handler) || Has<UsesOutboxAttribute>(handler);
+        bool writes = isTransactional || handler.Handler?.Needs.Contains(typeof(IOutbox)) == true;
+        bool asksForLeader = Has<ForwardToLeaderAttribute>(handler) || Has<LeaderOnlyAttribute>(handler);
+        return new(name + NameOf(handler), route, [handler])
+        {
+            IsSeparate = isSeparate,
+            IsTransactional = isTransactional,
+            NeedsLeader = isSeparate && ((leader is not null && writes)
+                || (asksForLeader && (isTransactional || hasDefaults) && HasCluster)),
+            FromBus = handler.Handler?.Find<FromBusAttribute>(),
+        };
+    }
+}

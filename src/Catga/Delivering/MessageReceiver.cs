@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using System.Reflection;
+using Catga.Cluster;
+using Catga.Cluster.Commands;
+using Catga.Cluster.Receiving;
+using Catga.Messaging;
+
+namespace Catga.Delivering;
+
+/// <summary>Hands the commands of a bus in with <see cref="ICommandReceiver"/>, and delivers its events.</summary>
+internal sealed class MessageReceiver(
+    IMessageRegistry registry,
+    CommandTargets commands,
+    EventTargets events,
+    EventDeliveries deliveries,
+    IdentifiedReader reader,
+    ContextHeaders headers,
+    ICommandReceiver receiver)
+    : IMessageReceiver
+{
+    public IReadOnlyCollection<IncomingMessage> Messages =>
+        field ??= [.. registry.Names.Order(StringComparer.Ordinal).SelectMany(Describe)];
+
+    private HashSet<string> Names => field ??= [.. Messages.Select(message => message.Name)];
+
+    public async ValueTask<CatgaResult<Unit>> ReceiveAsync(
+        MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(envelope);
+        ArgumentNullException.ThrowIfNull(delivery);
+        using Activity? activity = MessageTrace.Start(envelope, delivery.System);
+        try
+        {
+            CatgaResult<Unit> result = await HandleAsync(envelope, delivery, cancellationToken).ConfigureAwait(false);
+            if (result.Error is { } error)
+                activity?.SetStatus(ActivityStatusCode.Error, error.ToString());
+            return result;
+        }
+        catch (Exception failure)
+        {
+            MessageTrace.Fail(activity, failure);
+            throw;
+        }
+    }
+
+    private IEnumerable<IncomingMessage> Describe(string name)
+    {
+        if (!registry.TryGetType(name, out Type? type))
+            return [];
+
+        IEnumerable<FromBusAttribute?> ways =
+            commands.Find(type) is { } command ? [FindWay(command)]
+            : type.IsAssignableTo(typeof(INotification)) ? events.Of(type).Select(target => target.FromBus)
+            : [];
+        return ways.OfType<FromBusAttribute>()
+            .Select(way => new IncomingMessage(name, type) { Queue = way.Queue }).Distinct();
+    }
+
+    private static FromBusAttribute? FindWay(CommandTarget command) => FromBusWays.Choose(
+        Attributes.Find<FromBusAttribute>(command.HandlerType),
+        command.Type.GetCustomAttribute<FromBusAttribute>(inherit: false));
+
+    private async ValueTask<CatgaResult<Unit>> HandleAsync(
+        MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken)
+    {
+        if (!Names.Contains(envelope.Name))
+        {
+            throw new UndeliverableMessageException(
+                envelope,
+                "This service does not receive messages with this name. Add a handler for the message, and [FromBus] "
+                + "to its type.")
+            {
+                IsUnknown = true,
+            };
+        }
+
+        object message = reader.Read(envelope);
+        if (commands.Find(envelope.Name) is { } command)
+        {
+            ArrivedMessage received = new(envelope, delivery, headers.Choose(envelope));
+            return await HandInAsync(command, message, received, cancellationToken).ConfigureAwait(false);
+        }
+
+        EventTarget[] targets = Array.FindAll(
+            events.Of(message.GetType()),
+            target => target.FromBus is { } way && (delivery.Entry is null || delivery.Entry.Queue == way.Queue));
+        ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
+        {
+            MayBeRepeat = delivery.FailedAttempts > 0, OutlivesProcess = true,
+        };
+        return await deliveries.DeliverAsync(arrived, targets, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<CatgaResult<Unit>> HandInAsync(
+        CommandTarget command, object message, ArrivedMessage arrived, CancellationToken cancellationToken)
+    {
+        (MessageEnvelope envelope, MessageDelivery delivery, _) = arrived;
+        if (delivery.Succeeded?.Contains(command.Name) == true)
+            return Unit.Value;
+
+        // A transaction records only successes, so that the next attempt runs. Without one, a node of a cluster also
+        // remembers the failure as the answer to this id.
+        Guid id = command.IsTransactional || delivery.FailedAttempts == 0
+            ? envelope.Id
+            : AttemptIds.Of(envelope.Id, delivery.FailedAttempts);
+        long start = Stopwatch.GetTimestamp();
+        CatgaError? error;
+        try
+        {
+            error = (await command.HandInAsync(receiver, message, arrived.Describe(id), cancellationToken)
+                .ConfigureAwait(false)).Error;
+        }
+        catch (Exception failure)
+        {
+            DeliveryMetrics.Record(envelope, delivery, command, start, failure);
+            throw;
+        }
+
+        DeliveryMetrics.Record(envelope, delivery, command, start, error is null ? null : new CatgaException(error));
+        if (error is not null)
+            return error;
+
+        delivery.Succeeded?.Add(command.Name);
+        return Unit.Value;
+    }
+}
+
+/// <summary>Combines the attributes of a handler and of its message.</summary>
+internal static class FromBusWays
+{
+    /// <summary>Returns the attribute that decides; null if the handler does not get the message from a bus.</summary>
+    internal static FromBusAttribute? Choose(FromBusAttribute? ofHandler, FromBusAttribute? ofMessage) =>
+        ofHandler?.Queue is null ? ofMessage ?? ofHandler : ofHandler;
+}

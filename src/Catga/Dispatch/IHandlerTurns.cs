@@ -1,0 +1,22 @@
+namespace Catga.Dispatch;
+
+/// <summary>Runs a handler with <see cref="OneAtATimeAttribute"/> for an event that is published directly.</summary>
+internal interface IHandlerTurns
+{
+    ValueTask RunAsync(
+        NotificationSubscription subscription,
+        object handler,
+        INotification notification,
+        CancellationToken cancellationToken);
+}
+
+/// <summary>Stands in a chain for a handler that must wait for its turn.</summary>
+internal sealed class TurnTakingHandler<TNotification>(
+    IHandlerTurns? turns, NotificationSubscription subscription, object handler) : INotificationHandler<TNotification>
+    where TNotification : INotification
+{
+    public ValueTask HandleAsync(TNotification notification, CancellationToken cancellationToken) =>
+        turns?.RunAsync(subscription, handler, notification, cancellationToken) ?? throw new InvalidOperationException(
+            $"{handler.GetType().Name} has [OneAtATime], which needs transactions. Call "
+            + $"{NeedsCallAttribute.AnyStore}.");
+}

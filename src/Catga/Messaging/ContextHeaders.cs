@@ -1,0 +1,115 @@
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Messaging;
+
+/// <summary>Decides which headers travel on, and calls the hooks of a scope.</summary>
+/// <param name="named">The headers that the application has named.</param>
+internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
+{
+    internal const int MaxCount = 32;
+    internal const int MaxBytes = 8 * 1024;
+    internal const int LongestName = 128;
+
+    private static readonly string[] Ids = [MessageHeaders.CorrelationId, MessageHeaders.ConversationId];
+
+    // Brokers and tracing give these names a meaning of their own.
+    private static readonly string[] ReservedPrefixes = ["catga-", "MT-", "x-first-death", "x-last-death"];
+    private static readonly string[] ReservedNames =
+        ["CC", "BCC", "traceparent", "tracestate", "x-death", "x-delivery-count"];
+
+    internal IReadOnlyList<string> Names { get; } =
+        [.. named.Select(each => each.Name).Distinct(StringComparer.OrdinalIgnoreCase)];
+
+    /// <summary>Says why the application cannot use a name; null if it can.</summary>
+    internal static string? CheckName(string name) =>
+        name.Length is 0 or > LongestName || name.Any(letter => letter is <= ' ' or > '~')
+            ? $"The name of a header must have 1 to {LongestName} ASCII characters without spaces, but is '{name}'."
+            : IsReserved(name) ? $"The header '{name}' is reserved for Catga, for tracing or for the broker." : null;
+
+    /// <summary>Says why headers cannot travel; null if they can.</summary>
+    internal static string? CheckSize(IReadOnlyDictionary<string, string> headers)
+    {
+        if (headers.Count > MaxCount)
+            return $"At most {MaxCount} headers can travel, but there are {headers.Count}.";
+
+        int bytes = headers.Sum(SizeOf);
+        return bytes <= MaxBytes
+            ? null
+            : $"The headers that travel can have {MaxBytes} bytes together, but have {bytes}. The largest is "
+                + $"'{headers.MaxBy(SizeOf).Key}'.";
+    }
+
+    /// <summary>Copies headers, so that their names ignore case. Later ones replace earlier ones.</summary>
+    internal static Dictionary<string, string> Join(params ReadOnlySpan<IReadOnlyDictionary<string, string>?> parts)
+    {
+        Dictionary<string, string> all = new(StringComparer.OrdinalIgnoreCase);
+        foreach (IReadOnlyDictionary<string, string>? part in parts)
+        {
+            foreach ((string name, string value) in part ?? MessageHeaders.None)
+                all[name] = value;
+        }
+
+        return all;
+    }
+
+    /// <summary>Adds what the hooks of a scope write.</summary>
+    /// <exception cref="InvalidOperationException">The headers cannot travel.</exception>
+    internal static IReadOnlyDictionary<string, string> Collect(
+        IReadOnlyDictionary<string, string> headers, IServiceProvider scope)
+    {
+        Dictionary<string, string>? all = null;
+        foreach (IContextHook hook in scope.GetServices<IContextHook>())
+            hook.Write(all ??= Join(headers));
+
+        if (all is null)
+            return headers;
+
+        foreach (string name in all.Where(header => header.Value is null).Select(header => header.Key).ToArray())
+            all.Remove(name);
+
+        string? problem = all.Keys.Select(CheckName).FirstOrDefault(each => each is not null) ?? CheckSize(all);
+        return problem is null ? all : throw new InvalidOperationException($"{problem} Change the IContextHook.");
+    }
+
+    /// <summary>Calls the hooks of a new scope. What they make ambient applies to the caller.</summary>
+    internal static void Restore(
+        IServiceProvider scope, IReadOnlyDictionary<string, string> headers, MessageEnvelope? envelope = null)
+    {
+        Dictionary<string, string>? all = null;
+        foreach (IContextHook hook in scope.GetServices<IContextHook>())
+            hook.Restore(all ??= Join(envelope?.Headers, headers));
+    }
+
+    /// <summary>Chooses the headers that travel from a message to all that its handlers cause.</summary>
+    /// <exception cref="UndeliverableMessageException">They are too large.</exception>
+    internal Dictionary<string, string> Choose(MessageEnvelope envelope)
+    {
+        Dictionary<string, string> chosen = new(StringComparer.OrdinalIgnoreCase);
+        foreach ((string name, string value) in envelope.Headers)
+        {
+            if (Ids.Concat(Names).FirstOrDefault(each => name.Equals(each, StringComparison.OrdinalIgnoreCase))
+                is { } known)
+            {
+                chosen[known] = value;
+            }
+        }
+
+        if (CheckSize(chosen) is { } problem)
+            throw new UndeliverableMessageException(envelope, problem);
+
+        chosen.TryAdd(MessageHeaders.ConversationId, envelope.Id.ToString());
+        return chosen;
+    }
+
+    private static int SizeOf(KeyValuePair<string, string> header) =>
+        header.Key.Length + Encoding.UTF8.GetByteCount(header.Value);
+
+    private static bool IsReserved(string name) =>
+        !Ids.Contains(name, StringComparer.Ordinal)
+        && (ReservedNames.Contains(name, StringComparer.OrdinalIgnoreCase)
+            || Array.Exists(ReservedPrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)));
+}
+
+/// <summary>A header that the application has named with <c>AddContextHeaders</c>.</summary>
+internal sealed record ContextHeaderName(string Name);

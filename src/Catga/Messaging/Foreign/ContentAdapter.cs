@@ -1,0 +1,162 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Catga.Messaging.Foreign;
+
+/// <summary>Rewrites the JSON of another sender as the serializer expects it, and notes what it lacks.</summary>
+/// <remarks>What it does not understand stays as it is, so that the serializer refuses it by its name.</remarks>
+/// <param name="json">The options of the serializer.</param>
+/// <param name="findMembers">Returns the members of a type.</param>
+/// <param name="prefersUtc">Whether each <see cref="DateTime"/> with an offset becomes one in UTC.</param>
+internal sealed class ContentAdapter(
+    JsonSerializerOptions json, Func<JsonTypeInfo, ContentMembers> findMembers, bool prefersUtc)
+{
+    private const int MostProblems = 10;
+
+    private static readonly JsonWriterOptions Unescaped =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
+
+    /// <summary>Sentences about members that would get a value which the sender has not meant.</summary>
+    internal List<string> Problems { get; } = [];
+
+    /// <summary>Why the content is not such a message at all; null if it can be one.</summary>
+    internal string? Refusal { get; private set; }
+
+    internal ReadOnlyMemory<byte> Adapt(ReadOnlyMemory<byte> content, JsonTypeInfo contract)
+    {
+        content = ForeignValues.WithoutByteOrderMark(content);
+        if (json.ReferenceHandler is not null)
+            return content;
+
+        try
+        {
+            using var document = JsonDocument.Parse(content, new()
+            {
+                AllowTrailingCommas = json.AllowTrailingCommas,
+                CommentHandling = json.ReadCommentHandling,
+                MaxDepth = json.MaxDepth,
+            });
+            if (IsPlainObject(document.RootElement, contract))
+                Refusal = FindRefusal(document.RootElement, contract);
+
+            ArrayBufferWriter<byte> buffer = new(content.Length + 1);
+            using (Utf8JsonWriter writer = new(buffer, Unescaped))
+                Write(writer, document.RootElement, contract.Type, "$");
+
+            return buffer.WrittenMemory;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return content;
+        }
+    }
+
+    private static bool IsPlainObject(JsonElement value, JsonTypeInfo contract) =>
+        value.ValueKind == JsonValueKind.Object
+        && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
+
+    private static void Copy(Utf8JsonWriter writer, JsonElement value) =>
+        writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
+
+    private string? FindRefusal(JsonElement content, JsonTypeInfo contract)
+    {
+        ContentMembers members = findMembers(contract);
+        if (members.TakesAnything || Fits(content))
+            return null;
+
+        string? wrapper = content.EnumerateObject().Where(each => Fits(each.Value)).Select(each => each.Name)
+            .FirstOrDefault();
+        string expected = string.Join(", ", contract.Properties.Select(member => member.Name).Take(MostProblems));
+        return wrapper is null && members.Needed.Length == 0
+            ? null
+            : $"Its content has none of the members of {contract.Type.Name}: {expected}."
+                + (wrapper is null ? "" : $" They are inside of '{wrapper}', so declare a member with that name.");
+
+        bool Fits(JsonElement value) => value.ValueKind == JsonValueKind.Object
+            && value.EnumerateObject().Any(each => members.Has(each.Name));
+    }
+
+    private void Write(Utf8JsonWriter writer, JsonElement value, Type type, string path)
+    {
+        if (!json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out JsonTypeInfo? contract))
+        {
+            Copy(writer, value);
+        }
+        else if (IsPlainObject(value, contract))
+        {
+            WriteObject(writer, value, findMembers(contract), path);
+        }
+        else if (value.ValueKind == JsonValueKind.Array && contract.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            string pathOfItems = $"{path}[]";
+            writer.WriteStartArray();
+            foreach (JsonElement item in value.EnumerateArray())
+                Write(writer, item, contract.ElementType!, pathOfItems);
+
+            writer.WriteEndArray();
+        }
+        else if (value.ValueKind == JsonValueKind.Object && contract.Kind == JsonTypeInfoKind.Dictionary)
+        {
+            WriteEntries(writer, value, contract.ElementType!, $"{path}[]");
+        }
+        else if (!ForeignValues.TryWrite(writer, value, contract, prefersUtc))
+        {
+            if (ForeignValues.IsUnknownChoice(value, contract))
+                Note($"{path} has a number that {contract.Type.Name} does not have.");
+
+            Copy(writer, value);
+        }
+    }
+
+    private void WriteEntries(Utf8JsonWriter writer, JsonElement value, Type itemType, string path)
+    {
+        writer.WriteStartObject();
+        foreach (JsonProperty entry in value.EnumerateObject())
+        {
+            writer.WritePropertyName(entry.Name);
+            Write(writer, entry.Value, itemType, path);
+        }
+
+        writer.WriteEndObject();
+    }
+
+    private void WriteObject(Utf8JsonWriter writer, JsonElement value, ContentMembers members, string path)
+    {
+        HashSet<JsonPropertyInfo?> given = [.. value.EnumerateObject().Select(each => members.Find(each.Name))];
+        writer.WriteStartObject();
+        foreach (JsonProperty property in value.EnumerateObject())
+        {
+            string name = property.Name;
+            JsonPropertyInfo? member = members.Find(name)
+                ?? (members.FindSimilar(name) is { } similar && given.Add(similar) ? similar : null);
+            writer.WritePropertyName(member?.Name ?? name);
+            if (member is not { CustomConverter: null })
+                Copy(writer, property.Value);
+            else if (property.Value.ValueKind != JsonValueKind.Null)
+                Write(writer, property.Value, member.PropertyType, $"{path}.{member.Name}");
+            else
+                WriteNull(writer, member, path);
+        }
+
+        writer.WriteEndObject();
+        foreach (JsonPropertyInfo missing in members.Needed.Where(member => !given.Contains(member)))
+            Note($"{path}.{missing.Name} is missing.");
+    }
+
+    private void WriteNull(Utf8JsonWriter writer, JsonPropertyInfo member, string path)
+    {
+        if (!ContentMembers.CanBeNull(member) && !member.PropertyType.IsValueType)
+            Note($"{path}.{member.Name} is null.");
+
+        writer.WriteNullValue();
+    }
+
+    private void Note(string problem)
+    {
+        if (Problems.Count < MostProblems && !Problems.Contains(problem, StringComparer.Ordinal))
+            Problems.Add(problem);
+    }
+}

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Starting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Messaging.Foreign;
+
+/// <summary>Prepares the messages of other services, so that they arrive as they are meant or are refused.</summary>
+internal sealed class ForeignReader(
+    IMessageRegistry registry,
+    IOptions<MessageSerializerOptions> options,
+    ServiceSetup? setup = null,
+    ILogger<ForeignReader>? logger = null)
+{
+    private readonly MessageSerializerOptions _options = options.Value;
+    private readonly ConcurrentDictionary<JsonTypeInfo, ContentMembers> _members = new();
+    private readonly ConcurrentDictionary<(string, string), bool> _reported = new();
+
+    /// <summary>Returns the message with content that the serializer understands.</summary>
+    /// <exception cref="UndeliverableMessageException">The content does not fit the type of the message.</exception>
+    internal MessageEnvelope Adapt(MessageEnvelope envelope)
+    {
+        // The reader explains each of these failures.
+        if (envelope.Payload.Length > _options.MaxPayloadBytes
+            || !registry.TryGetType(envelope.Name, out Type? type)
+            || !_options.Json.TryGetTypeInfo(type, out JsonTypeInfo? contract))
+        {
+            return envelope;
+        }
+
+        ContentAdapter adapter = new(
+            _options.Json, each => _members.GetOrAdd(each, static known => new(known)), prefersUtc: setup is not null);
+        ReadOnlyMemory<byte> content = adapter.Adapt(envelope.Payload, contract);
+        if (adapter.Refusal is { } refusal)
+            throw new UndeliverableMessageException(envelope, refusal);
+
+        if (adapter.Problems.Count > 0 && _options.RefusesIncompleteMessages)
+        {
+            throw new UndeliverableMessageException(
+                envelope,
+                $"Its content does not fit {type.Name}: {string.Join(' ', adapter.Problems)} If a sender may leave a "
+                + "member out, make it nullable, or give it a default value.");
+        }
+
+        foreach (string problem in adapter.Problems)
+        {
+            if (logger is not null && _reported.TryAdd((envelope.Name, problem), true))
+                MessagingLog.Incomplete(logger, envelope.Name, envelope.Id, problem);
+        }
+
+        return envelope with { Payload = content };
+    }
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using Catga.Cluster;
+using Catga.Cluster.Commands;
+using Catga.Dispatch;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Turns;
+
+/// <summary>Lets the handlers of this process take turns for a key.</summary>
+/// <remarks>
+/// That is enough for the replicated store, in which only the leader writes. A transaction in a database finds the
+/// <see cref="KeyTurn"/> in its context, and locks a row for the other replicas. To wait here first saves connections.
+/// </remarks>
+internal sealed class KeyTurns(CommandScope commands)
+{
+    private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
+
+    internal static KeyTurns Of(IServiceProvider services) =>
+        services.GetService<KeyTurns>() ?? throw new InvalidOperationException(
+            $"A handler has [OneAtATime], which needs transactions. Call {NeedsCallAttribute.AnyStore}.");
+
+    /// <summary>Does work when no other work has the key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="messageType">The type of the message, whose transaction has to lock the key.</param>
+    /// <param name="work">Runs the transaction.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    internal async ValueTask<CatgaResult<T>> RunAsync<T>(
+        string key,
+        Type messageType,
+        Func<CancellationToken, ValueTask<CatgaResult<T>>> work,
+        CancellationToken cancellationToken)
+    {
+        HandlerContext around = commands.Context;
+        KeyTurn? outer = around.Turn is { HasEnded: false } running ? running : null;
+
+        // Two handlers that hold something could wait for each other for ever. A database notices that, and the
+        // replicated store repeats one of their transactions.
+        TaskCompletionSource? own = outer is null && around.Transaction is null
+            ? new(TaskCreationOptions.RunContinuationsAsynchronously)
+            : null;
+        while (own is not null && _running.GetOrAdd(key, own.Task) is var other && other != own.Task)
+            await other.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        KeyTurn turn = new(key, messageType, outer);
+        commands.Context = around with { Turn = turn };
+        try
+        {
+            return await work(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.HasEnded = true;
+            if (own is not null && _running.TryRemove(key, out _))
+                own.SetResult();
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Reflection;
+using Catga.Dispatch;
+
+namespace Catga.Turns;
+
+/// <summary>Reads the key that <see cref="OneAtATimeAttribute"/> names.</summary>
+internal sealed class TurnKey(PropertyInfo member)
+{
+    internal static TurnKey OfRequest(RouteCatalog catalog, Type request) =>
+        Of(catalog.HandlersOf(catalog.Find(request)!).First(), request);
+
+    /// <summary>Finds the key of a handler for one of its messages.</summary>
+    /// <exception cref="InvalidOperationException">The handler names no key, or the message lacks it.</exception>
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A missing property stops the start.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A missing property stops the start.")]
+    internal static TurnKey Of(ChainPart handler, Type message)
+    {
+        string name = handler.Find<OneAtATimeAttribute>()?.Member ?? throw new InvalidOperationException(
+            $"{handler.Type.Name} names no key. Put [OneAtATime] on it.");
+        foreach (Type type in (Type[])[message, .. message.GetInterfaces()])
+        {
+            if (Array.Find(type.GetProperties(), each => each.Name == name && each.CanRead) is { } found)
+                return new(found);
+        }
+
+        throw new InvalidOperationException(
+            $"{handler.Type.Name} has [OneAtATime(\"{name}\")], but its message {message.Name} has no public property "
+            + "with this name.");
+    }
+
+    // Many databases ignore case in their keys. To let too many handlers wait is harmless, unlike the opposite.
+    internal string Read(object message) =>
+        Convert.ToString(member.GetValue(message), CultureInfo.InvariantCulture)?.ToUpperInvariant() ?? "";
+}

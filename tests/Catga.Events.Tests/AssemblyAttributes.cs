@@ -1,0 +1,3 @@
+// The tests start a database server and a broker.
+[assembly: Trait("Kind", "Slow")]
+[assembly: AssemblyFixture(typeof(Databases))]

@@ -1,0 +1,41 @@
+using Catga.Cluster;
+using Catga.Messaging;
+
+namespace Catga.Events.Tests.Content;
+
+/// <summary>Messages of other senders in a service that one call has set up.</summary>
+public sealed class StrictContentTests(Databases databases)
+{
+    [Fact]
+    public async Task An_incomplete_message_is_refused_with_the_names_of_its_members()
+    {
+        await using App shop = await StartAsync();
+
+        UndeliverableMessageException refusal = await Assert.ThrowsAsync<UndeliverableMessageException>(
+            () => shop.ReceiveAsync(Shipped.Name, """{"customerName":null,"state":1}"""));
+
+        Assert.Contains("$.customerName is null. $.orderId is missing.", refusal.Message);
+        Assert.Empty(shop.Journal);
+    }
+
+    [Fact]
+    public async Task A_setting_lets_it_pass_and_a_time_with_an_offset_arrives_in_UTC()
+    {
+        await using App shop = await StartAsync("Catga:Messages:RefusesIncompleteMessages=false");
+
+        _ = await shop.ReceiveAsync(Shipped.Name, """{"sent_at":"2026-03-01T13:30:00+01:00[Europe/Paris]"}""");
+
+        Assert.Equal(["First", "2026-03-01T12:30:00.0000000Z"], shop.Journal);
+    }
+
+    private Task<App> StartAsync(params string[] settings) => new App
+    {
+        Settings = settings,
+        Script = call =>
+        {
+            call.Get<App>().Journal.Enqueue($"{((Shipped)call.Message).SentAt:O}");
+            return Task.CompletedTask;
+        },
+    }.StartAsync(services =>
+        services.AddNotificationHandler<Shipped, First<Shipped>>().UseShop(databases.Create()).AddMessageReceiver());
+}

@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Catga.Raft.Processes.Tests.Harness;
+
+namespace Catga.Events.Tests.Faults;
+
+/// <summary>An event has three handlers, of which one fails twice, while the three replicas are killed in turns.</summary>
+public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
+{
+    private const int Kills = 9;
+    private const int OrdersBetweenKills = 30;
+
+    private readonly ConcurrentQueue<Guid> _orders = [];
+
+    [Theory(Explicit = true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task Each_handler_takes_effect_once(bool hasDatabase, bool hasBroker)
+    {
+        Replica[] replicas = Describe(hasDatabase, hasBroker);
+        try
+        {
+            await replicas[0].StartAsync("CreatesTables=true");
+            await Task.WhenAll(replicas.Skip(1).Select(replica => replica.StartAsync()));
+            for (int kill = 0; kill < Kills; kill++)
+            {
+                Task[] placing = [.. Enumerable.Range(0, OrdersBetweenKills).Select(place => PlaceAsync(replicas, place))];
+                await Task.WhenAll(placing.Take(OrdersBetweenKills / 2));
+                await replicas[kill % replicas.Length].KillAsync();
+                await Task.WhenAll([.. placing, replicas[kill % replicas.Length].StartAsync()]);
+            }
+
+            string[] expected = [.. _orders.SelectMany(id => (string[])[$"billed {id}", $"packed {id}", $"thanked {id}"]).Order(StringComparer.Ordinal)];
+            string[] effects = await Poll.UntilAsync("all effects", async () =>
+                await replicas[0].TryAsync(HttpMethod.Get, "/effects") is { } json
+                && JsonSerializer.Deserialize<string[]>(json) is { } all && !expected.Except(all, StringComparer.Ordinal).Any()
+                    ? all
+                    : null);
+
+            Assert.Equal(expected, effects.Order(StringComparer.Ordinal));
+        }
+        finally
+        {
+            await Task.WhenAll(replicas.Select(replica => replica.DisposeAsync().AsTask()));
+        }
+    }
+
+    private Task<string> PlaceAsync(Replica[] replicas, int next)
+    {
+        var id = Guid.NewGuid();
+        _orders.Enqueue(id);
+        return Poll.UntilAsync($"order {id}", () => replicas[next++ % replicas.Length].TryAsync(HttpMethod.Post, $"/orders/{id}"));
+    }
+
+    private Replica[] Describe(bool hasDatabase, bool hasBroker)
+    {
+        string name = $"events-{Guid.NewGuid():N}";
+        Uri[] members = [.. FreePorts.Choose(3).Select(port => new Uri($"http://localhost:{port}"))];
+        List<string> settings = ["Logging:LogLevel:Default=Error"];
+        if (hasBroker)
+        {
+            settings.AddRange(
+                $"ConnectionStrings:RabbitMq={broker.Address}", $"Catga:RabbitMq:Queue={name}", $"Catga:RabbitMq:Exchange={name}");
+            settings.AddRange(Enumerable.Range(0, 30).Select(retry => $"Catga:RabbitMq:RetryDelays:{retry}=00:00:01"));
+        }
+
+        if (hasDatabase)
+            settings.Add($"ConnectionStrings:Effects={databases.CreateOnPostgres()};Maximum Pool Size=25");
+        else
+            settings.AddRange([$"Cluster:PersistentStatePath={Path.Combine(databases.Folder, name)}", .. members.Select((member, place) => $"Cluster:Members:{place}={member}")]);
+
+        return
+        [
+            .. members.Select(address => new Replica(
+                address,
+                Path.Combine(databases.Folder, $"{name}-{address.Port}.log"),
+                hasDatabase ? [.. settings] : [.. settings, $"Cluster:LocalNodeEndpoint={address}"])),
+        ];
+    }
+}
