@@ -1,7 +1,5 @@
 using Catga.Cluster;
 using Catga.Messaging;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.AspNetCore;
 
@@ -38,8 +36,7 @@ public static class ContextHeaderExtensions
                 return;
             }
 
-            commands.Context = commands.Context with { Headers = headers };
-            ContextHeaders.Restore(context.RequestServices, headers);
+            commands.Headers = ContextHeaders.Restore(context.RequestServices, headers);
             await next(context).ConfigureAwait(false);
         });
     }

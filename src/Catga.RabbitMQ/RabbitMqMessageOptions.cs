@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Catga.RabbitMQ;
 
 /// <summary>The way of one type of message through the broker.</summary>
@@ -42,5 +44,10 @@ public sealed class RabbitMqMessageOptions<TMessage> : RabbitMqMessageOptions
     /// <value>Default: null, which means the name of the message, or the empty key with MassTransit.</value>
     public Func<TMessage, string>? RoutingKey { get; set; }
 
-    internal override string? FindRoutingKey(Func<object> read) => RoutingKey?.Invoke((TMessage)read());
+    internal override string? FindRoutingKey(Func<object> read) => RoutingKey is null
+        ? null
+        : RoutingKey((TMessage)read()) is { } key && Encoding.UTF8.GetByteCount(key) <= byte.MaxValue
+            ? key
+            : throw new CatgaException(CatgaError.Permanent(
+                $"The RoutingKey of ForMessage<{typeof(TMessage).Name}>() must return a text of at most 255 bytes."));
 }

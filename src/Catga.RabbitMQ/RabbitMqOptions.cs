@@ -115,6 +115,10 @@ public sealed class RabbitMqOptions
     /// <value>1 s to 7 days. Default: 30 min.</value>
     public TimeSpan AcknowledgementTimeout { get; set; } = TimeSpan.FromMinutes(30);
 
+    /// <summary>How long running handlers can go on when the service stops, before they are cancelled.</summary>
+    /// <value>Zero to 1 day. The host's own timeout for stopping applies too. Default: 10 s.</value>
+    public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
     internal Dictionary<string, RabbitMqQueueOptions> Queues { get; } = new(StringComparer.Ordinal);
 
     internal Dictionary<Type, RabbitMqMessageOptions> Messages { get; } = [];

@@ -21,6 +21,8 @@ internal sealed class RabbitMqOptionsValidator : IValidateOptions<RabbitMqOption
             result.AddError("RabbitMqOptions.MaxMessageBytes must be at least 1.");
         if (options.AcknowledgementTimeout < TimeSpan.FromSeconds(1) || options.AcknowledgementTimeout.TotalDays > 7)
             result.AddError("RabbitMqOptions.AcknowledgementTimeout must be 1 second to 7 days.");
+        if (options.StopTimeout < TimeSpan.Zero || options.StopTimeout.TotalDays > 1)
+            result.AddError("RabbitMqOptions.StopTimeout must be zero to 1 day.");
 
         Check(result, "RabbitMqOptions", new RabbitMqQueueOptions(), options);
         foreach ((string queue, RabbitMqQueueOptions own) in options.Queues)

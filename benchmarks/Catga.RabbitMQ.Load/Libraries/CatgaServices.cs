@@ -91,14 +91,14 @@ internal sealed class PlaceOrderHandler(CatgaContext context, IOutbox outbox) : 
 
 /// <summary>The same message, as the other service declares it.</summary>
 [FromBus]
-internal sealed record SendParcel(long Number, string Text) : ICommand;
+internal sealed record OrderReceived(long Number, string Text) : INotification;
 
 [Transactional]
-internal sealed class SendParcelHandler(CatgaContext context) : IRequestHandler<SendParcel>
+internal sealed class SendParcelHandler(CatgaContext context) : INotificationHandler<OrderReceived>
 {
-    public ValueTask<CatgaResult<Unit>> HandleAsync(SendParcel request, CancellationToken cancellationToken)
+    public ValueTask HandleAsync(OrderReceived notification, CancellationToken cancellationToken)
     {
-        context.AddParcel(request.Number);
-        return new(CatgaResult.Success());
+        context.AddParcel(notification.Number);
+        return default;
     }
 }

@@ -19,7 +19,9 @@ internal sealed class ReceivingLoad(ShopTables tables)
     {
         long orders = await tables.CountAsync("orders");
         long parcels = await tables.CountAsync("parcels");
-        long before = await WaitForAsync(parcels + (long)((orders - parcels) * FirstMeasured));
+        await WaitForAsync(parcels + (long)((orders - parcels) * FirstMeasured));
+        long heap = GC.GetTotalMemory(forceFullCollection: true);
+        long before = await tables.CountAsync("parcels");
         long start = Stopwatch.GetTimestamp();
         TimeSpan processor = Environment.CpuUsage.TotalTime;
         long count = await WaitForAsync(parcels + (long)((orders - parcels) * LastMeasured)) - before;
@@ -27,6 +29,8 @@ internal sealed class ReceivingLoad(ShopTables tables)
         {
             Rate = count / Stopwatch.GetElapsedTime(start).TotalSeconds,
             ProcessorTime = (Environment.CpuUsage.TotalTime - processor).TotalMicroseconds / long.Max(count, 1),
+            Backlog = orders - parcels,
+            Heap = heap / 1e6,
             Missing = long.Max(orders - await WaitForAsync(orders), 0),
             Repeated = await tables.CountRepeatedAsync(),
         };

@@ -7,8 +7,8 @@ internal static class LoadTable
 {
     public static void Write(TextWriter writer, IReadOnlyList<Measurement> all)
     {
-        writer.WriteLine("| load | library | messages/s | of the loop | committed/s | backlog | processor |");
-        writer.WriteLine("|---|---|---:|---:|---:|---:|---:|");
+        writer.WriteLine("| load | library | messages/s | of the loop | committed/s | backlog | processor | heap |");
+        writer.WriteLine("|---|---|---:|---:|---:|---:|---:|---:|");
         var loads = all
             .GroupBy(each => (each.Writers, each.Library))
             .OrderBy(load => load.Key.Writers == 0 ? int.MaxValue : load.Key.Writers);
@@ -21,7 +21,8 @@ internal static class LoadTable
                 $"| {name} | {load.Key.Library} | {Median(rounds, each => each.Rate):N0} "
                 + $"| {CompareWithLoop(rounds, all)} "
                 + $"| {Median(rounds, each => each.Committed):N0} | {Median(rounds, each => each.Backlog):N0} "
-                + $"| {Median(rounds, each => each.ProcessorTime):N0} µs |"));
+                + $"| {Median(rounds, each => each.ProcessorTime):N0} µs "
+                + $"| {(load.Key.Writers == 0 ? $"{Median(rounds, each => each.Heap):N0} MB" : "")} |"));
         }
 
         writer.WriteLine();

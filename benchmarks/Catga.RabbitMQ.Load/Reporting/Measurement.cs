@@ -18,8 +18,11 @@ internal sealed record Measurement
     /// </summary>
     public double Rate { get; init; }
 
-    /// <summary>How many messages the broker did not have when the writers stopped.</summary>
+    /// <summary>The messages that the broker did not have when the writers stopped, or had for the receiver.</summary>
     public long Backlog { get; init; }
+
+    /// <summary>The megabytes of objects that the receiver keeps, while most of the backlog still waits.</summary>
+    public double Heap { get; init; }
 
     /// <summary>The processor time of the process for each message in microseconds, without the servers.</summary>
     public double ProcessorTime { get; init; }

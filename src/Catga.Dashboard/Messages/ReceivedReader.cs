@@ -35,7 +35,7 @@ internal sealed class ReceivedReader(
         deliveries is null
             ? null
             : (await deliveries.GetFailedAsync(MostMessages, cancellationToken).ConfigureAwait(false))
-                .FirstOrDefault(message => message.FailureId == id);
+                .FirstOrDefault(message => message.FailureId == id || message.Id == id);
 
     private static async Task<ReceivedState> ReadAsync(
         IFailedDeliveries deliveries, CancellationToken cancellationToken)
@@ -45,17 +45,20 @@ internal sealed class ReceivedReader(
         int count = oldest.Count < MostMessages
             ? oldest.Count
             : await deliveries.CountAsync(cancellationToken).ConfigureAwait(false);
+
+        // After a failure of the broker, a message can be there twice.
         return new(
             count,
             [
-                // After a failure of the broker, a message can be there twice.
-                .. oldest.DistinctBy(message => message.FailureId).Select(message => new FailedMessage(
-                    message.FailureId,
-                    message.FailureId == message.Id ? message.Name : $"{message.Name} in {message.Queue}",
+                .. from message in oldest.DistinctBy(each => each.FailureId)
+                let isShared = oldest.Any(other => other.Id == message.Id && other.FailureId != message.FailureId)
+                select new FailedMessage(
+                    isShared ? message.FailureId : message.Id,
+                    isShared ? $"{message.Name} in {message.Queue}" : message.Name,
                     message.Sender,
                     message.Attempts,
                     message.LastError,
-                    message.FailedAt)),
+                    message.FailedAt),
             ]);
     }
 }

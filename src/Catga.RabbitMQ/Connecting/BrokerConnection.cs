@@ -49,6 +49,15 @@ internal sealed class BrokerConnection(
         }
     }
 
+    // The time is real, because a test that has stopped the clock must end too.
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(parts.Select(part => part.DrainAsync()))
+            .WaitAsync(options.Value.StopTimeout, TimeProvider.System, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         try

@@ -8,6 +8,9 @@ internal interface ISessionPart
     /// <param name="cancellationToken">Cancelled when the service stops.</param>
     Task StartAsync(BrokerSession session, CancellationToken cancellationToken);
 
+    /// <summary>Begins no further work, and waits for that which runs. The service is about to stop.</summary>
+    Task DrainAsync();
+
     /// <summary>Sends what the broker should know before the connection is closed.</summary>
     Task FlushAsync();
 

@@ -24,6 +24,12 @@ internal static class HeaderNames
     /// <summary>The handlers that have succeeded with the message, one in each line.</summary>
     internal const string Succeeded = "catga-succeeded";
 
+    /// <summary>The handlers that have not succeeded with the message yet, one in each line.</summary>
+    internal const string Owed = "catga-owed";
+
+    /// <summary>How many of the largest headers a copy lacks, because they have left no room.</summary>
+    internal const string RemovedHeaders = "catga-removed-headers";
+
     /// <summary>How many attempts to handle the message have failed.</summary>
     internal const string FailedAttempts = "catga-failed-attempts";
 

@@ -37,25 +37,31 @@ internal static class HeaderReader
         return headers;
     }
 
-    /// <summary>Finds the routing key with which the message was published first.</summary>
-    internal static string FindRoutingKey(this IReadOnlyBasicProperties properties, string current) =>
+    /// <summary>Finds the routing key with which the message came to this service.</summary>
+    /// <remarks>The queues of the service pass a message on without an exchange, and under another key.</remarks>
+    internal static string FindRoutingKey(
+        this IReadOnlyBasicProperties properties, string current, string exchange = "") =>
         properties.ReadText(HeaderNames.RoutingKey)
-        ?? (FindDeath(properties, ^1, "routing-keys") is IList<object?> { Count: > 0 } keys ? ToText(keys[0]) : null)
+        ?? (exchange.Length == 0 && FindDeath(properties, "routing-keys") is IList<object?> { Count: > 0 } keys
+            ? ToText(keys[0])
+            : null)
         ?? current;
 
-    /// <summary>Finds the exchange to which the message was published first.</summary>
+    /// <summary>Finds the exchange through which the message came to this service.</summary>
     internal static string FindExchange(this IReadOnlyBasicProperties properties, string current) =>
-        properties.ReadText(HeaderNames.Exchange) ?? ToText(FindDeath(properties, ^1, "exchange")) ?? current;
+        properties.ReadText(HeaderNames.Exchange)
+        ?? (current.Length == 0 ? ToText(FindDeath(properties, "exchange")) : null)
+        ?? current;
 
     /// <summary>Finds the queue from which a failed message comes; null if that is not known.</summary>
     internal static string? FindFirstQueue(this IReadOnlyBasicProperties failed) =>
-        failed.ReadText(HeaderNames.Queue) ?? ToText(FindDeath(failed, 0, "queue"));
+        failed.ReadText(HeaderNames.Queue) ?? ToText(FindDeath(failed, "queue"));
 
     // The broker adds a table for each queue that has given the message up, with the newest first.
-    private static object? FindDeath(IReadOnlyBasicProperties properties, Index which, string name) =>
+    private static object? FindDeath(IReadOnlyBasicProperties properties, string name) =>
         properties.Headers?.TryGetValue("x-death", out object? value) == true
         && value is IList<object?> { Count: > 0 } deaths
-        && deaths[which] is IDictionary<string, object?> death
+        && deaths[0] is IDictionary<string, object?> death
         && death.TryGetValue(name, out object? found)
             ? found
             : null;

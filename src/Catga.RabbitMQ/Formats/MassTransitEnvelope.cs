@@ -68,7 +68,10 @@ internal sealed record MassTransitEnvelope(
 
     internal BasicProperties CreateProperties(string? key = null)
     {
-        var headers = SentHeaders.ToDictionary(header => header.Key, object? (header) => header.Value);
+        // MassTransit reads the other headers from the envelope, where they can be larger than a frame.
+        Dictionary<string, object?> headers = new(StringComparer.Ordinal);
+        if (TraceParent is { Length: <= byte.MaxValue })
+            headers[ActivityId] = TraceParent;
         if (key is not null)
             headers[HeaderNames.Key] = key;
         return new()

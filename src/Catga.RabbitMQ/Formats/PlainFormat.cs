@@ -67,7 +67,7 @@ internal sealed class PlainFormat(
         IReadOnlyCollection<IncomingMessage> ofQueue)
     {
         IReadOnlyBasicProperties properties = delivery.BasicProperties;
-        string routingKey = properties.FindRoutingKey(delivery.RoutingKey);
+        string routingKey = properties.FindRoutingKey(delivery.RoutingKey, delivery.Exchange);
         IncomingMessage? known = Find(properties.Type) ?? Find(routingKey)
             ?? (string.IsNullOrEmpty(properties.Type)
                 ? FindWithoutName(properties.FindExchange(delivery.Exchange), routingKey, ofQueue)

@@ -31,13 +31,6 @@ internal sealed class Acknowledgements(IChannel channel, int batchSize, Action<E
             _open.Add(deliveryTag);
     }
 
-    /// <summary>Lists the deliveries that are not done, in their order.</summary>
-    internal ulong[] FindOpen()
-    {
-        lock (_lock)
-            return [.. _open];
-    }
-
     /// <summary>Acknowledges a delivery: at once if no other one is open, and otherwise with the next ones.</summary>
     internal void Add(ulong deliveryTag, bool isRedelivered)
     {

@@ -66,18 +66,11 @@ internal sealed class FailedMessages(BrokerConnection connection, FailedQueue qu
     private async ValueTask<CatgaResult<Unit>> DecideAsync(
         Guid messageId, FailureDecision decision, CancellationToken cancellationToken)
     {
-        bool isInOtherQueue = false;
-        int decided = await DecideAboutOneAsync(message =>
-        {
-            isInOtherQueue |= message.Id == messageId;
-            return message.FailureId == messageId;
-        }).ConfigureAwait(false);
-        if (decided == 0 && isInOtherQueue)
-            decided = await DecideAboutOneAsync(message => message.Id == messageId).ConfigureAwait(false);
+        int decided = await DecideAsync(
+            max: 1,
+            message => message.FailureId == messageId || message.Id == messageId ? decision : FailureDecision.Keep,
+            cancellationToken).ConfigureAwait(false);
         return decided == 1 ? Unit.Value : CatgaError.NotFound($"failed message {messageId}");
-
-        ValueTask<int> DecideAboutOneAsync(Func<FailedDelivery, bool> isMeant) =>
-            DecideAsync(max: 1, message => isMeant(message) ? decision : FailureDecision.Keep, cancellationToken);
     }
 
     private ValueTask<int> DecideAsync(

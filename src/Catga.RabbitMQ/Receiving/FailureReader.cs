@@ -18,10 +18,11 @@ internal sealed class FailureReader(
             properties.ReadText(HeaderNames.FailedAt) ?? properties.ReadText(HeaderNames.MassTransitFailedAt);
         string queue = properties.FindFirstQueue() ?? queues.Queue;
         MessageEnvelope envelope = ReadEnvelope(taken, queue);
+        string origin = $"{envelope.Id} {queue} {envelope.Name} {properties.AppId} ";
         return new(envelope)
         {
             Queue = queue,
-            FailureId = queue == queues.Queue ? envelope.Id : IdOf(Encoding.UTF8.GetBytes($"{envelope.Id} {queue}")),
+            FailureId = IdOf([.. Encoding.UTF8.GetBytes(origin), .. envelope.Payload.Span]),
             Sender = properties.AppId,
             Attempts = properties.ReadNumber(HeaderNames.FailedAttempts),
             LastError = properties.ReadText(HeaderNames.Error)

@@ -19,7 +19,7 @@ internal sealed class Lane : IDisposable
     internal Lane(string queue, RabbitMqOptions options, SemaphoreSlim sharedPlaces)
     {
         RabbitMqQueueOptions? own = options.Queues.GetValueOrDefault(queue);
-        (Queue, HasOneConsumer) = (queue, options.KeepsOrder);
+        Queue = queue;
         RetryDelays = own?.RetryDelays ?? options.RetryDelays;
         _limit = own?.MaxParallelMessages ?? options.MaxParallelMessages;
         _places = new(_limit);
@@ -33,9 +33,6 @@ internal sealed class Lane : IDisposable
     }
 
     internal string Queue { get; }
-
-    /// <summary>Whether the broker delivers to one consumer only, while all others wait.</summary>
-    internal bool HasOneConsumer { get; }
 
     /// <summary>The messages that are bound to the queue.</summary>
     internal required IReadOnlyCollection<IncomingMessage> Messages { get; init; }

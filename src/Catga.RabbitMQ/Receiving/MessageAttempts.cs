@@ -38,14 +38,14 @@ internal sealed class MessageAttempts(
     /// <param name="arrival">The message.</param>
     /// <param name="readings">What <see cref="Read"/> has returned.</param>
     /// <param name="failedAttempts">How many attempts have failed.</param>
-    /// <param name="succeeded">The handlers that have succeeded. The attempt adds to them.</param>
+    /// <param name="progress">What the handlers have done. The attempt adds to it.</param>
     /// <param name="cancellationToken">Cancelled when the service stops.</param>
     /// <returns>The failures; none if the message is handled.</returns>
     internal async Task<List<Failure>> TryAsync(
         Arrival arrival,
         Reading[] readings,
         int failedAttempts,
-        HashSet<string> succeeded,
+        HandlerProgress progress,
         CancellationToken cancellationToken)
     {
         IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
@@ -56,7 +56,7 @@ internal sealed class MessageAttempts(
             {
                 Origin = $"queue {arrival.Queue}",
                 Entry = entry,
-                Succeeded = succeeded,
+                Progress = progress,
                 Sender = properties.AppId,
                 System = "rabbitmq",
                 IsFirst = entry is not null && !arrival.Delivery.Redelivered

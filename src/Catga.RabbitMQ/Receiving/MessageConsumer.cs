@@ -20,6 +20,8 @@ internal sealed class MessageConsumer(
     TimeProvider clock,
     ILogger<MessageConsumer> logger) : ISessionPart
 {
+    private static readonly TimeSpan BindingInterval = TimeSpan.FromSeconds(30);
+
     // Deliveries must be taken one by one, or messages with the same key could change their order.
     private static readonly CreateChannelOptions InOrder = new(
         publisherConfirmationsEnabled: false,
@@ -28,6 +30,7 @@ internal sealed class MessageConsumer(
 
     private readonly ConcurrentDictionary<Task, bool> _moves = [];
     private readonly ConcurrentDictionary<Lane, Subscription> _subscriptions = [];
+    private volatile bool _isStopping;
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
     {
@@ -44,6 +47,17 @@ internal sealed class MessageConsumer(
             Subscription first = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
             _ = RenewAsync(session, connection, lane, first, cancellationToken);
         }
+
+        _ = BindAgainAsync(session, connection, cancellationToken);
+    }
+
+    public Task DrainAsync()
+    {
+        _isStopping = true;
+        Subscription[] all = [.. _subscriptions.Values];
+        foreach (Subscription each in all)
+            each.Retire(TimeSpan.Zero);
+        return Task.WhenAll(all.Select(each => Task.WhenAny(each.Idle, each.Ended)));
     }
 
     public async Task FlushAsync()
@@ -63,6 +77,28 @@ internal sealed class MessageConsumer(
         return subscription;
     }
 
+    // The broker tells nobody when a binding is lost, for example with its exchange. An alarm does not block this
+    // connection.
+    private async Task BindAgainAsync(
+        BrokerSession session, IConnection connection, CancellationToken cancellationToken)
+    {
+        using PeriodicTimer timer = new(BindingInterval, clock);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false)
+                && !session.Ended.IsCompleted)
+            {
+                IChannel channel = await connection.CreateChannelAsync(null, cancellationToken).ConfigureAwait(false);
+                await using (channel.ConfigureAwait(false))
+                    await queues.BindAgainAsync(channel, receiver.Messages, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure)
+        {
+            session.End(failure);
+        }
+    }
+
     /// <summary>Replaces each subscription that has retired, until the session ends.</summary>
     private async Task RenewAsync(
         BrokerSession session,
@@ -74,15 +110,16 @@ internal sealed class MessageConsumer(
         try
         {
             while (await Task.WhenAny(current.Retired, session.Ended).WaitAsync(cancellationToken)
-                .ConfigureAwait(false) == current.Retired)
+                .ConfigureAwait(false) == current.Retired && !_isStopping)
             {
                 RabbitMqLog.PrefetchChanged(logger, lane.Queue, lane.Time.Prefetch);
                 Task done = Task.WhenAny(current.Idle, session.Ended);
                 await done.WaitAsync(await current.Retired.ConfigureAwait(false), clock, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 cancellationToken.ThrowIfCancellationRequested();
-                IChannel channel = await current.CloseAsync().ConfigureAwait(false)
-                    ?? await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
+                IChannel channel =
+                    await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
+                await current.CloseAsync(channel).ConfigureAwait(false);
                 current = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -122,7 +159,7 @@ internal sealed class MessageConsumer(
     private async Task HandleAsync(
         BrokerSession session, Subscription subscription, Arrival arrival, CancellationToken cancellationToken)
     {
-        if (!subscription.TryBegin())
+        if (_isStopping || !subscription.TryBegin())
             return; // The broker delivers the message again.
         DeliveryTime time = arrival.Lane.Time;
         TaskCompletionSource? move = null;

@@ -1,3 +1,4 @@
+using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -18,8 +19,10 @@ internal static class MessageCopy
         headers[HeaderNames.FailedAttempts] = note.FailedAttempts;
         headers[HeaderNames.Error] = note.Error[..int.Min(note.Error.Length, LongestError)];
         headers[HeaderNames.FailedAt] = $"{note.FailedAt:O}";
-        if (note.Succeeded.Count > 0)
-            headers[HeaderNames.Succeeded] = string.Join('\n', note.Succeeded);
+        if (note.Progress.Succeeded.Count > 0)
+            headers[HeaderNames.Succeeded] = string.Join('\n', note.Progress.Succeeded);
+        if (note.Progress.Meant.Count > 0)
+            headers[HeaderNames.Owed] = string.Join('\n', note.Progress.Owed);
         return copy with { RoutingKey = queue };
     }
 
@@ -43,13 +46,14 @@ internal static class MessageCopy
         // A look should not change what other tools see in the message.
         foreach ((string name, object? value) in failed.Headers ?? new Dictionary<string, object?>())
         {
-            if (name.StartsWith("x-", StringComparison.Ordinal)
-                && name is not (HeaderNames.Deliveries or HeaderNames.GivenUp))
+            if (HeaderNames.IsOfBroker(name)
+                && name is not (HeaderNames.Deliveries or HeaderNames.GivenUp or "CC" or "BCC"))
             {
                 properties.Headers![name] = value;
             }
         }
 
+        HeaderRoom.Make(properties.Headers!);
         return new("", queues.FailedQueue, properties, body);
     }
 
@@ -84,7 +88,8 @@ internal static class MessageCopy
                 .Where(header => !HeaderNames.IsOfBroker(header.Key) && header.Key != HeaderNames.First)
                 .ToDictionary(StringComparer.Ordinal),
         };
-        copy.Headers[HeaderNames.RoutingKey] = original.FindRoutingKey(routingKey);
+        HeaderRoom.Make(copy.Headers);
+        copy.Headers[HeaderNames.RoutingKey] = original.FindRoutingKey(routingKey, exchange);
         copy.Headers[HeaderNames.Exchange] = original.FindExchange(exchange);
         if (original.FindFirstQueue() is { } queue)
             copy.Headers[HeaderNames.Queue] = queue;
@@ -98,6 +103,6 @@ internal static class MessageCopy
 /// <param name="FailedAttempts">How many have failed.</param>
 /// <param name="Error">Why the last one has failed.</param>
 /// <param name="FailedAt">When it has failed.</param>
-/// <param name="Succeeded">The handlers that need not run again.</param>
+/// <param name="Progress">Which handlers need not run again, and which have to.</param>
 internal sealed record FailureNote(
-    int FailedAttempts, string Error, DateTimeOffset FailedAt, IReadOnlyCollection<string> Succeeded);
+    int FailedAttempts, string Error, DateTimeOffset FailedAt, HandlerProgress Progress);

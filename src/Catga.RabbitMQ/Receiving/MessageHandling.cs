@@ -1,3 +1,4 @@
+using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
 using Catga.Telemetry;
@@ -40,7 +41,7 @@ internal sealed class MessageHandling(
         catch (FormatException failure)
         {
             RabbitMqLog.Unreadable(logger, arrival.Queue, failure.Message);
-            FailureNote note = new(FailedAttempts: 0, failure.Message, clock.GetUtcNow(), Succeeded: []);
+            FailureNote note = new(FailedAttempts: 0, failure.Message, clock.GetUtcNow(), new());
             return new(MessageCopy.Create(arrival, queues.FailedQueue, note), FinalCauses: []);
         }
 
@@ -92,7 +93,11 @@ internal sealed class MessageHandling(
         Lane lane = arrival.Lane;
         int failedAttempts = properties.ReadNumber(HeaderNames.FailedAttempts);
         int forgiven = int.Min(properties.ReadNumber(HeaderNames.ForgivenAttempts), failedAttempts);
-        HashSet<string> succeeded = [.. properties.ReadText(HeaderNames.Succeeded)?.Split('\n') ?? []];
+        HandlerProgress progress = new()
+        {
+            Succeeded = [.. properties.ReadText(HeaderNames.Succeeded)?.Split('\n') ?? []],
+            Meant = [.. properties.ReadText(HeaderNames.Owed)?.Split('\n') ?? []],
+        };
         for (bool isFirst = true; ; isFirst = false)
         {
             List<Failure> failures;
@@ -101,7 +106,7 @@ internal sealed class MessageHandling(
             {
                 if (isFirst && !arrival.MayBegin())
                     return new(Copy: null);
-                failures = await attempts.TryAsync(arrival, readings, failedAttempts, succeeded, cancellationToken)
+                failures = await attempts.TryAsync(arrival, readings, failedAttempts, progress, cancellationToken)
                     .ConfigureAwait(false);
             }
             finally
@@ -114,7 +119,7 @@ internal sealed class MessageHandling(
                 return null;
 
             TimeSpan? delay = Decide(failure, ++failedAttempts, lane.RetryDelays.Skip(failedAttempts - forgiven - 1));
-            FailureNote note = new(failedAttempts, failure.Reason, clock.GetUtcNow(), succeeded);
+            FailureNote note = new(failedAttempts, failure.Reason, clock.GetUtcNow(), progress);
             if (delay is not { } pause)
             {
                 Exception[] causes = [.. failures.SelectMany(each => each.Causes)];

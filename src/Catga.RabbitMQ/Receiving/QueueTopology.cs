@@ -75,6 +75,18 @@ internal sealed class QueueTopology(
         }
     }
 
+    /// <summary>Declares the exchanges and the bindings again, unless somebody else does that.</summary>
+    internal async Task BindAgainAsync(
+        IChannel channel, IReadOnlyCollection<IncomingMessage> messages, CancellationToken cancellationToken)
+    {
+        if (!_options.DeclaresTopology)
+            return;
+
+        await format.DeclareExchangesAsync(channel, cancellationToken).ConfigureAwait(false);
+        foreach (IGrouping<string, IncomingMessage> queue in messages.GroupBy(QueueOf, StringComparer.Ordinal))
+            await format.BindAsync(channel, queue.Key, [.. queue], cancellationToken).ConfigureAwait(false);
+    }
+
     // If all handlers of a message have moved to other queues, the queue of the service would get it too.
     private async Task UnbindMovedAsync(
         IChannel channel, IReadOnlyCollection<IncomingMessage> messages, CancellationToken cancellationToken)

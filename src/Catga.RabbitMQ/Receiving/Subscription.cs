@@ -10,6 +10,9 @@ namespace Catga.RabbitMQ.Receiving;
 /// </remarks>
 internal sealed class Subscription
 {
+    private const int MostLooks = 100;
+    private const int MillisecondsBetweenLooks = 20;
+
     private readonly BrokerSession _session;
     private readonly IChannel _channel;
     private readonly Lane _lane;
@@ -19,7 +22,6 @@ internal sealed class Subscription
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _running;
-    private string _tag = "";
 
     /// <summary>Prepares a new channel.</summary>
     /// <param name="session">Ends if the broker ends the channel.</param>
@@ -66,7 +68,7 @@ internal sealed class Subscription
     {
         await _channel.BasicQosAsync(prefetchSize: 0, (ushort)prefetch, global: false, cancellationToken)
             .ConfigureAwait(false);
-        _tag = await _channel.BasicConsumeAsync(_lane.Queue, autoAck: false, _consumer, cancellationToken)
+        await _channel.BasicConsumeAsync(_lane.Queue, autoAck: false, _consumer, cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -119,32 +121,27 @@ internal sealed class Subscription
         await ConsumeAsync(prefetch: 1, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>Gives the messages back that are not done, so that they come before all later ones.</summary>
-    /// <returns>The channel, if the next subscription has to use it.</returns>
-    internal async Task<IChannel?> CloseAsync()
+    /// <summary>Closes the channel, and waits until the queue has the messages back that are not done.</summary>
+    /// <remarks>
+    /// Nothing else keeps their order. If a consumer is cancelled, a message that is on its way returns before the
+    /// earlier ones, and RabbitMQ 3.10 shuffles many rejected messages.
+    /// </remarks>
+    /// <param name="next">The channel that follows. Its consumer must not get later messages first.</param>
+    internal async Task CloseAsync(IChannel next)
     {
-        bool isIdle = Idle.IsCompleted;
         await Acknowledgements.Sent.ConfigureAwait(false);
+        uint consumers = await _channel.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false);
         _closed.TrySetResult();
-
-        // A consumer on another channel could get later messages before the queue notices the end of this one. That
-        // cannot happen to one that waits for its turn. And a running handler must not acknowledge what has returned.
-        if (isIdle && !_lane.HasOneConsumer)
-        {
-            _channel.ChannelShutdownAsync -= ExplainAsync;
-            await _channel.BasicCancelAsync(_tag).ConfigureAwait(false);
-
-            // A quorum queue of RabbitMQ 3.10 shuffles the messages if more than 32 return together.
-            foreach (ulong[] some in Acknowledgements.FindOpen().Chunk(32))
-                await _channel.BasicNackAsync(some[^1], multiple: true, requeue: true).ConfigureAwait(false);
-            await _channel.BasicNackAsync(deliveryTag: 0, multiple: true, requeue: true).ConfigureAwait(false);
-            return _channel;
-        }
-
-        await FlushAsync().ConfigureAwait(false);
         await _channel.CloseAsync().ConfigureAwait(false);
         await _channel.DisposeAsync().ConfigureAwait(false);
-        return null;
+
+        // Another replica can have come meanwhile. The pause is in real time, also if a test stops the clock.
+        for (int look = 0; look < MostLooks; look++)
+        {
+            if (await next.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false) < consumers)
+                return;
+            await Task.Delay(MillisecondsBetweenLooks).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Ends the session, unless this channel was closed on purpose.</summary>

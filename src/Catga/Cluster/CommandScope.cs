@@ -17,7 +17,15 @@ public sealed class CommandScope
     /// The headers that travel with the running code to the commands and messages that it sends, with the ids of
     /// <see cref="Messaging.MessageHeaders"/>. Their names ignore case.
     /// </summary>
-    public IReadOnlyDictionary<string, string> Headers => Context.Headers ?? Messaging.MessageHeaders.None;
+    public IReadOnlyDictionary<string, string> Headers
+    {
+        get => Context.Headers ?? Messaging.MessageHeaders.None;
+        internal set
+        {
+            if (!ReferenceEquals(value, Headers))
+                Context = Context with { Headers = value };
+        }
+    }
 
     /// <summary>What surrounds the handler. Once set, it applies until the caller's async method returns.</summary>
     internal HandlerContext Context

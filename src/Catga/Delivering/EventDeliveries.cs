@@ -26,8 +26,8 @@ internal sealed class EventDeliveries(
         ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken)
     {
         MessageDelivery delivery = arrived.Delivery;
-        bool usesRecords = delivery.Succeeded is null && targets.Length > 1;
-        HashSet<string> succeeded = delivery.Succeeded
+        bool usesRecords = delivery.Progress is null && targets.Length > 1;
+        HashSet<string> succeeded = delivery.Progress?.Succeeded
             ?? (usesRecords ? await records.FindAsync(arrived, targets, cancellationToken).ConfigureAwait(false) : []);
         using TimeLimit limit = new(delivery.Timeout, clock, cancellationToken);
         bool isComplete = false;

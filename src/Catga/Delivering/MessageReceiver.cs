@@ -4,6 +4,7 @@ using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
 using Catga.Messaging;
+using Microsoft.Extensions.Logging;
 
 namespace Catga.Delivering;
 
@@ -15,7 +16,8 @@ internal sealed class MessageReceiver(
     EventDeliveries deliveries,
     IdentifiedReader reader,
     ContextHeaders headers,
-    ICommandReceiver receiver)
+    ICommandReceiver receiver,
+    ILogger<MessageReceiver>? logger = null)
     : IMessageReceiver
 {
     public IReadOnlyCollection<IncomingMessage> Messages =>
@@ -81,9 +83,7 @@ internal sealed class MessageReceiver(
             return await HandInAsync(command, message, received, cancellationToken).ConfigureAwait(false);
         }
 
-        EventTarget[] targets = Array.FindAll(
-            events.Of(message.GetType()),
-            target => target.FromBus is { } way && (delivery.Entry is null || delivery.Entry.Queue == way.Queue));
+        EventTarget[] targets = Choose(events.Of(message.GetType()), envelope, delivery);
         ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
         {
             MayBeRepeat = delivery.FailedAttempts > 0, OutlivesProcess = true,
@@ -91,11 +91,29 @@ internal sealed class MessageReceiver(
         return await deliveries.DeliverAsync(arrived, targets, cancellationToken).ConfigureAwait(false);
     }
 
+    private EventTarget[] Choose(EventTarget[] all, MessageEnvelope envelope, MessageDelivery delivery)
+    {
+        HashSet<string> meant = delivery.Progress?.Meant ?? [];
+        foreach (string owed in delivery.Progress?.Owed.ToArray() ?? [])
+        {
+            if (owed.StartsWith(envelope.Name + EventTarget.Separator, StringComparison.Ordinal)
+                && !Array.Exists(all, target => target.Name == owed) && logger is not null)
+            {
+                MessagingLog.HandlerIsGone(logger, envelope.Id, owed);
+            }
+        }
+
+        EventTarget[] chosen = Array.FindAll(all, target => target.FromBus is { } way
+            && (delivery.Entry is null || delivery.Entry.Queue == way.Queue || meant.Contains(target.Name)));
+        meant.UnionWith(chosen.Select(target => target.Name));
+        return chosen;
+    }
+
     private async ValueTask<CatgaResult<Unit>> HandInAsync(
         CommandTarget command, object message, ArrivedMessage arrived, CancellationToken cancellationToken)
     {
         (MessageEnvelope envelope, MessageDelivery delivery, _) = arrived;
-        if (delivery.Succeeded?.Contains(command.Name) == true)
+        if (delivery.Progress?.Succeeded.Contains(command.Name) == true)
             return Unit.Value;
 
         // A transaction records only successes, so that the next attempt runs. Without one, a node of a cluster also
@@ -120,7 +138,7 @@ internal sealed class MessageReceiver(
         if (error is not null)
             return error;
 
-        delivery.Succeeded?.Add(command.Name);
+        delivery.Progress?.Succeeded.Add(command.Name);
         return Unit.Value;
     }
 }

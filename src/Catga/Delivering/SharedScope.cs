@@ -20,14 +20,14 @@ internal sealed class SharedScope(
 
     internal async ValueTask CallAsync(EventTarget target, CancellationToken cancellationToken)
     {
-        commands.Context = commands.Context with { Headers = arrived.Headers, IsDelivery = true };
+        commands.Context = commands.Context with { IsDelivery = true };
         try
         {
             IServiceProvider scope = (_scope ??= services.CreateAsyncScope()).ServiceProvider;
             scope.GetRequiredService<ReceivedMessage>().Set(arrived.Envelope, arrived.Delivery.FailedAttempts + 1);
 
             // What a hook makes ambient, such as the culture, ends with this method.
-            ContextHeaders.Restore(scope, arrived.Headers, arrived.Envelope);
+            commands.Headers = ContextHeaders.Restore(scope, arrived.Headers, arrived.Envelope);
             await target.CallAsync(scope, arrived.Event, cancellationToken).ConfigureAwait(false);
         }
         catch

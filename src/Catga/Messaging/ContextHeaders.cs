@@ -73,12 +73,15 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
     }
 
     /// <summary>Calls the hooks of a new scope. What they make ambient applies to the caller.</summary>
-    internal static void Restore(
+    /// <returns>The headers that travel on, with those that the hooks write.</returns>
+    internal static IReadOnlyDictionary<string, string> Restore(
         IServiceProvider scope, IReadOnlyDictionary<string, string> headers, MessageEnvelope? envelope = null)
     {
         Dictionary<string, string>? all = null;
         foreach (IContextHook hook in scope.GetServices<IContextHook>())
             hook.Restore(all ??= Join(envelope?.Headers, headers));
+
+        return all is null ? headers : Collect(headers, scope);
     }
 
     /// <summary>Chooses the headers that travel from a message to all that its handlers cause.</summary>

@@ -12,7 +12,7 @@ public sealed record FailedDelivery : MessageEnvelope
         : base(envelope) => FailureId = Id;
 
     /// <summary>
-    /// Tells this failure from those of the same message in other queues. Use it to send it again or to discard it.
+    /// Tells this failure from others with the same id, such as in another queue. Use it to decide about this one.
     /// </summary>
     /// <value>Default: the id of the message.</value>
     public Guid FailureId { get; init; }

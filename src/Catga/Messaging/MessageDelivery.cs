@@ -31,8 +31,8 @@ public sealed record MessageDelivery
     /// <value>Default: null, which means the handlers of all queues.</value>
     public IncomingMessage? Entry { get; init; }
 
-    /// <summary>The handlers that have succeeded, if the bus keeps them with the message. Attempts add to it.</summary>
-    internal HashSet<string>? Succeeded { get; init; }
+    /// <summary>What the handlers have done so far, if the bus keeps that with the message.</summary>
+    internal HandlerProgress? Progress { get; init; }
 
     /// <summary>How many attempts to handle the message have failed.</summary>
     /// <value>Default: 0.</value>

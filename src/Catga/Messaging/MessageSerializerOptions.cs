@@ -33,7 +33,7 @@ public sealed class MessageSerializerOptions
 
     /// <summary>
     /// Whether a message of a bus is refused if it lacks a member that has no default value, if it has null for a
-    /// member that is not nullable, or if it has a number that its enum does not have.
+    /// member that is not nullable, or a value whose meaning is open, such as a number that its enum lacks.
     /// </summary>
     /// <value>Default: false, which means a warning. <c>UseDatabase</c> and <c>UseReplicatedStore</c> set it.</value>
     public bool RefusesIncompleteMessages { get; set; }

@@ -21,4 +21,10 @@ internal static partial class MessagingLog
         Message = "{Name} {MessageId} is handled although its content does not fit: {Problem} This is logged once. To "
             + "refuse such messages, set Catga:Messages:RefusesIncompleteMessages")]
     internal static partial void Incomplete(ILogger logger, string name, Guid messageId, string problem);
+
+    [LoggerMessage(
+        EventId = 1103, Level = LogLevel.Warning,
+        Message = "The message {MessageId} has failed for {Handler}, which this process does not have. Only the "
+            + "handlers of its queue get it. If the handler was renamed, give it its old name with [HandlerName]")]
+    internal static partial void HandlerIsGone(ILogger logger, Guid messageId, string handler);
 }

@@ -38,6 +38,11 @@ internal sealed class KeyTurns(CommandScope commands)
         TaskCompletionSource? own = outer is null && around.Transaction is null
             ? new(TaskCreationOptions.RunContinuationsAsynchronously)
             : null;
+
+        // Nothing has happened yet, so the next leader can run the command if this one stops leading meanwhile.
+        if (own is not null)
+            commands.FindOwn(messageType, isNested: false)?.Reach(CommandProgress.InTransaction);
+
         while (own is not null && _running.GetOrAdd(key, own.Task) is var other && other != own.Task)
             await other.WaitAsync(cancellationToken).ConfigureAwait(false);
 

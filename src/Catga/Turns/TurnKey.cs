@@ -31,6 +31,10 @@ internal sealed class TurnKey(PropertyInfo member)
     }
 
     // Many databases ignore case in their keys. To let too many handlers wait is harmless, unlike the opposite.
-    internal string Read(object message) =>
-        Convert.ToString(member.GetValue(message), CultureInfo.InvariantCulture)?.ToUpperInvariant() ?? "";
+    internal string Read(object message) => member.GetValue(message) switch
+    {
+        decimal number => number.ToString("0.############################", CultureInfo.InvariantCulture),
+        DateTimeOffset time => time.UtcDateTime.ToString(CultureInfo.InvariantCulture),
+        var value => Convert.ToString(value, CultureInfo.InvariantCulture)?.ToUpperInvariant() ?? "",
+    };
 }

@@ -28,6 +28,18 @@ public sealed class StrictContentTests(Databases databases)
         Assert.Equal(["First", "2026-03-01T12:30:00.0000000Z"], shop.Journal);
     }
 
+    [Fact]
+    public async Task Times_that_the_serializer_would_guess_are_refused()
+    {
+        await using App shop = await new App().StartAsync(services =>
+            services.AddNotificationHandler<Booked, First<Booked>>().UseShop(databases.Create()).AddMessageReceiver());
+
+        UndeliverableMessageException refusal = await Assert.ThrowsAsync<UndeliverableMessageException>(
+            () => shop.ReceiveAsync("booked", """{"from":"2026-03-01T12:30:00","length":"3600"}"""));
+
+        Assert.Contains("$.from is a time without an offset. $.length is no time span", refusal.Message);
+    }
+
     private Task<App> StartAsync(params string[] settings) => new App
     {
         Settings = settings,
@@ -38,4 +50,8 @@ public sealed class StrictContentTests(Databases databases)
         },
     }.StartAsync(services =>
         services.AddNotificationHandler<Shipped, First<Shipped>>().UseShop(databases.Create()).AddMessageReceiver());
+
+    [FromBus]
+    [MessageName("booked")]
+    internal sealed record Booked(DateTimeOffset From, TimeSpan Length) : INotification;
 }

@@ -66,13 +66,14 @@ public sealed class HeaderTests(Databases databases)
         {
             Settings = [$"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}"],
             Script = call => Task.FromResult(seen =
-                $"{call.Get<Tenant>().Id} {call.Get<IHttpContextAccessor>().HttpContext?.User.Identity?.IsAuthenticated == true}"),
+                $"{call.Get<Tenant>().Id} {call.Get<CommandScope>().Headers["x-tenant-id"]} "
+                + $"{call.Get<IHttpContextAccessor>().HttpContext?.User.Identity?.IsAuthenticated == true}"),
         }.StartAsync(services => services.AddScoped<Tenant>().AddContextHook<TenantHook>()
             .AddNotificationHandler<Placed, First<Placed>>().UseReplicatedStore().AddMessageReceiver());
 
         _ = (await ReceiveAsync(shop, new() { ["x-tenant-id"] = "acme", ["user"] = "admin", ["Authorization"] = "Bearer 1" })).GetValueOrThrow();
 
-        Assert.Equal("acme False", seen);
+        Assert.Equal("acme acme False", seen);
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Events.Tests.Interop;
 using Catga.Messaging;
+using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Service;
 using MassTransit;

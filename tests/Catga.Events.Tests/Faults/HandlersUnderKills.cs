@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
 
 namespace Catga.Events.Tests.Faults;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.RabbitMQ.Tests.Broker;
 using MassTransit;
 
 namespace Catga.Events.Tests.Interop;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
 
 namespace Catga.Events.Tests.Queues;

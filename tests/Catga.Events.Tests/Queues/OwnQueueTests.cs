@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Messaging;
+using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.Extensions.Time.Testing;
 
@@ -60,7 +61,7 @@ public sealed class OwnQueueTests(TestBroker broker)
         {
             Script = call => call.Handler == "Slow" ? Task.Delay(Timeout.Infinite, call.Cancelled) : Task.CompletedTask,
         }.StartAsync(services => services
-            .AddBroker(broker.Address, bus => (bus.MaxParallelMessages, bus.ForQueue("slow").MaxParallelMessages) = (2, 3))
+            .AddBroker(broker.Address, bus => (bus.MaxParallelMessages, bus.ForQueue("slow").MaxParallelMessages, bus.StopTimeout) = (2, 3, TimeSpan.Zero))
             .AddNotificationHandler<Placed, First<Placed>>()
             .AddNotificationHandler<Placed, Slow>());
 

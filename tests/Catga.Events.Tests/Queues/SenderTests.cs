@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Messaging;
+using Catga.RabbitMQ.Tests.Broker;
 using RabbitMQ.Client;
 
 namespace Catga.Events.Tests.Queues;
@@ -100,7 +101,7 @@ public sealed class SenderTests(TestBroker broker)
         await broker.Address.UseChannelAsync(channel => channel.QueueDeclareAsync(
             $"{shop.Name}-later", durable: true, exclusive: false, autoDelete: false, delay, cancellationToken: App.Cancelled));
 
-        await broker.Address.SendAsync(exchange: "", $"{shop.Name}-later", Order, message => message.Type = Placed.Name);
+        await broker.Address.SendAsync(exchange: "", $"{shop.Name}-later", Order);
 
         await shop.WaitForJournalAsync(1);
     }

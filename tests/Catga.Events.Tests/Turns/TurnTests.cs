@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Service;
 
@@ -63,7 +64,7 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
             IMediator mediator = scope.GetRequiredService<IMediator>();
             await (origin switch
             {
-                0 => mediator.SendAsync(new Count(7), App.Cancelled).AsTask(),
+                0 => mediator.SendAsync(new Count(7.0m), App.Cancelled).AsTask(),
                 1 => app.ReceiveAsync(Placed.Name, """{"orderId":7}"""),
                 _ => mediator.PublishAsync(new Placed(7), App.Cancelled).AsTask(),
             });
@@ -106,7 +107,7 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
         .AddScoped(scope => (CheckoutContext)scope.GetRequiredService<ShopContext>())
         .UseDatabase<ShopContext>().AddBroker(broker.Address));
 
-    internal sealed record Count(int OrderId) : ICommand;
+    internal sealed record Count(decimal OrderId) : ICommand;
 
     /// <summary>Adds a row with the number of the rows before. Two that run together add the same number.</summary>
     [OneAtATime(nameof(Placed.OrderId))]
@@ -114,7 +115,7 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
     {
         public async ValueTask<CatgaResult<Unit>> HandleAsync(Count request, CancellationToken cancellationToken)
         {
-            await HandleAsync(new Placed(request.OrderId), cancellationToken);
+            await HandleAsync(new Placed((int)request.OrderId), cancellationToken);
             return Unit.Value;
         }
 

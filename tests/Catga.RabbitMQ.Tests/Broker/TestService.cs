@@ -41,6 +41,7 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
             bus.Broker = broker.Address;
             bus.Exchange = name;
             bus.RetryDelays = [TimeSpan.Zero];
+            bus.StopTimeout = TimeSpan.Zero;
             configure?.Invoke(bus);
             if (bus.UsesMassTransit)
                 SharedExchanges.Require();

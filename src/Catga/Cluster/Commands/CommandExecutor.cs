@@ -36,13 +36,14 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
             AsyncServiceScope scope = scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
+                IServiceProvider services = scope.ServiceProvider;
                 if (context.Envelope is { } envelope)
-                    scope.ServiceProvider.GetRequiredService<ReceivedMessage>().Set(envelope, context.Attempt);
+                    services.GetRequiredService<ReceivedMessage>().Set(envelope, context.Attempt);
 
                 if (!received.Target.IsInternal)
-                    ContextHeaders.Restore(scope.ServiceProvider, commands.Headers, context.Envelope);
+                    commands.Headers = ContextHeaders.Restore(services, commands.Headers, context.Envelope);
 
-                return await RunAsync(command, send, scope.ServiceProvider, limit.Token).ConfigureAwait(false);
+                return await RunAsync(command, send, services, limit.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (limit.HasPassed)

@@ -10,7 +10,7 @@ internal sealed class ContextBehavior<TRequest, TResponse>(CommandScope commands
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        commands.Context = commands.Context with { Headers = ContextHeaders.Collect(commands.Headers, scope) };
+        commands.Headers = ContextHeaders.Collect(commands.Headers, scope);
         return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

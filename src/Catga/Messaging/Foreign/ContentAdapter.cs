@@ -102,12 +102,13 @@ internal sealed class ContentAdapter(
         {
             WriteEntries(writer, value, contract.ElementType!, $"{path}[]");
         }
-        else if (!ForeignValues.TryWrite(writer, value, contract, prefersUtc))
+        else
         {
-            if (ForeignValues.IsUnknownChoice(value, contract))
-                Note($"{path} has a number that {contract.Type.Name} does not have.");
+            if (ForeignValues.FindDoubt(value, contract) is { } doubt)
+                Note($"{path} {doubt}.");
 
-            Copy(writer, value);
+            if (!ForeignValues.TryWrite(writer, value, contract, prefersUtc))
+                Copy(writer, value);
         }
     }
 

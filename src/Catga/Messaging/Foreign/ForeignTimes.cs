@@ -17,13 +17,7 @@ internal static class ForeignTimes
         if (type == typeof(DateOnly))
             return value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == 3 && TryWriteDay(writer, value);
 
-        (DateTimeOffset? instant, DateTime? local) = value.ValueKind switch
-        {
-            JsonValueKind.String => ReadText(value),
-            JsonValueKind.Number => (ReadNumber(value), null),
-            JsonValueKind.Array => (null, ReadParts(value)),
-            _ => default((DateTimeOffset?, DateTime?)),
-        };
+        (DateTimeOffset? instant, DateTime? local) = Read(value);
 
         // The serializer would turn each offset into the time of this machine, which PostgreSQL does not accept.
         if (instant is { } known && type == typeof(DateTime) && (prefersUtc || known.Offset == TimeSpan.Zero))
@@ -35,6 +29,16 @@ internal static class ForeignTimes
 
         return instant is not null || local is not null;
     }
+
+    internal static bool LacksOffset(JsonElement value) => Read(value).Local is not null;
+
+    private static (DateTimeOffset? Instant, DateTime? Local) Read(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.String => ReadText(value),
+        JsonValueKind.Number => (ReadNumber(value), null),
+        JsonValueKind.Array => (null, ReadParts(value)),
+        _ => default((DateTimeOffset?, DateTime?)),
+    };
 
     private static bool TryWriteDay(Utf8JsonWriter writer, JsonElement value)
     {

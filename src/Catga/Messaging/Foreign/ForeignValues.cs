@@ -41,9 +41,17 @@ internal static class ForeignValues
         }
     }
 
-    /// <summary>Whether the value is a number for an enum that has no name for it.</summary>
-    internal static bool IsUnknownChoice(JsonElement value, JsonTypeInfo contract) =>
-        contract.Type.IsEnum && !HasOwnConverter(contract)
+    /// <summary>Says why the value that the serializer would read may not be what is meant; null if it is.</summary>
+    internal static string? FindDoubt(JsonElement value, JsonTypeInfo contract) =>
+        HasOwnConverter(contract) ? null
+        : IsUnknownChoice(value, contract) ? $"has a number that {contract.Type.Name} does not have"
+        : contract.Type == typeof(DateTimeOffset) && ForeignTimes.LacksOffset(value) ? "is a time without an offset"
+        : contract.Type == typeof(TimeSpan) && value.ValueKind == JsonValueKind.String
+            && !value.GetString()!.Contains(':', StringComparison.Ordinal) ? "is no time span such as 01:30:00"
+        : null;
+
+    private static bool IsUnknownChoice(JsonElement value, JsonTypeInfo contract) =>
+        contract.Type.IsEnum
         && value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out long number)
         && !contract.Type.IsDefined(typeof(FlagsAttribute), inherit: false)
         && !Enum.IsDefined(contract.Type, Enum.ToObject(contract.Type, number));
