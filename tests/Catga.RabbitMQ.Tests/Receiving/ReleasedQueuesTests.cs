@@ -14,6 +14,7 @@ namespace Catga.RabbitMQ.Tests.Receiving;
 /// Today's program takes over the queues that a release has declared, with the messages that it has left there: one
 /// that waits, one in the queue of a delay, and one that has failed.
 /// </summary>
+[Collection(nameof(SharedExchanges))]
 public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-released-queues-").FullName;
@@ -34,6 +35,7 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
 
     private async Task TakeOverAsync(Release release, string name, bool usesMassTransit)
     {
+        SharedExchanges.Require();
         await RestoreAsync(JsonElement.Parse(
             await File.ReadAllTextAsync(Path.Combine(release.Data, $"{name}.json"), Cancelled)));
         Dictionary<string, string> settings = new(StringComparer.Ordinal)
