@@ -16,7 +16,7 @@ internal sealed class HandlerRecords(
     TimeProvider clock,
     ILogger<HandlerRecords>? logger = null)
 {
-    private static readonly TimeSpan LongestWrite = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestWrite = TimeSpan.FromSeconds(20);
 
     private readonly Lazy<IInboxStore> _memory =
         new(() => new InMemoryInboxStore(Options.Create(new InMemoryInboxOptions()), messages, clock));

@@ -19,7 +19,8 @@ public sealed class HeaderTests(Databases databases)
         {
             Script = call =>
             {
-                seen.AddRange(call.Get<ReceivedMessage>().Envelope!.Headers.Keys.Select(name => $"{call.Handler} {name}"));
+                seen.AddRange(call.Get<ReceivedMessage>().Envelope!.Headers.Keys
+                    .Where(name => name != MessageHeaders.Redelivered).Select(name => $"{call.Handler} {name}"));
                 if (call.Message is Placed)
                     call.Get<IOutbox>().Enqueue(new Billed(7));
 

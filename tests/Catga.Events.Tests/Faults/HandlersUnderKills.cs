@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
+using RabbitMQ.Client;
 
 namespace Catga.Events.Tests.Faults;
 
@@ -20,6 +21,8 @@ public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
     [InlineData(false, true)]
     public async Task Each_handler_takes_effect_once(bool hasDatabase, bool hasBroker)
     {
+        // The queue of one handler has a fixed name, and belongs to the service of the case before.
+        await broker.Address.UseChannelAsync(channel => channel.QueueDeleteAsync("thanks", cancellationToken: App.Cancelled));
         Replica[] replicas = Describe(hasDatabase, hasBroker);
         try
         {
@@ -34,12 +37,17 @@ public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
             }
 
             string[] expected = [.. _orders.SelectMany(id => (string[])[$"billed {id}", $"packed {id}", $"thanked {id}"]).Order(StringComparer.Ordinal)];
-            string[] effects = await Poll.UntilAsync("all effects", async () =>
-                await replicas[0].TryAsync(HttpMethod.Get, "/effects") is { } json
-                && JsonSerializer.Deserialize<string[]>(json) is { } all && !expected.Except(all, StringComparer.Ordinal).Any()
-                    ? all
-                    : null);
+            string[] effects = [];
+            Exception? late = await Record.ExceptionAsync(() => Poll.UntilAsync("all effects", async () =>
+            {
+                if (await replicas[0].TryAsync(HttpMethod.Get, "/effects") is { } json)
+                    effects = JsonSerializer.Deserialize<string[]>(json)!;
 
+                return !expected.Except(effects, StringComparer.Ordinal).Any();
+            }));
+
+            string[] missing = [.. expected.Except(effects, StringComparer.Ordinal)];
+            Assert.True(late is null, $"{missing.Length} effects are missing: {string.Join(", ", missing.Take(9))}");
             Assert.Equal(expected, effects.Order(StringComparer.Ordinal));
         }
         finally
