@@ -91,10 +91,18 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         if (successor is not null)
             return CatgaError.Invalid("DotNext elects the next leader itself. Hand leadership over without a name.");
 
-        // On any other node DotNext would make the leader resign.
-        return Leadership is not null && await _raft.ResignAsync(cancellationToken).ConfigureAwait(false)
-            ? null
-            : ClusterErrors.NotLeader(Status.LeaderEndpoint);
+        try
+        {
+            // On any other node DotNext would make the leader resign.
+            if (Leadership is not null && await _raft.ResignAsync(cancellationToken).ConfigureAwait(false))
+                return null;
+        }
+        catch (MemberUnavailableException)
+        {
+            // This node has just lost its leadership, and DotNext has asked the next leader.
+        }
+
+        return ClusterErrors.NotLeader(Status.LeaderEndpoint);
     }
 
     public async ValueTask<FencingToken?> NextFencingTokenAsync(CancellationToken cancellationToken) =>

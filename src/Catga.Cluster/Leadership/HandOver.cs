@@ -88,6 +88,11 @@ internal sealed class HandOverOnStop(IClusterCoordinator coordinator, ILogger<Ha
         {
             LeadershipLog.StopsAsLeader(logger, "the time for the shutdown is over");
         }
+        catch (Exception failure)
+        {
+            // The others elect a leader without it. An exception would report the whole stop as failed.
+            LeadershipLog.StopsAsLeader(logger, failure.Message);
+        }
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
