@@ -23,7 +23,8 @@ internal sealed class MessageReceiver(
     public IReadOnlyCollection<IncomingMessage> Messages =>
         field ??= [.. registry.Names.Order(StringComparer.Ordinal).SelectMany(Describe)];
 
-    private HashSet<string> Names => field ??= [.. Messages.Select(message => message.Name)];
+    private ILookup<string, IncomingMessage> Entries =>
+        field ??= Messages.ToLookup(message => message.Name, StringComparer.Ordinal);
 
     public async ValueTask<CatgaResult<Unit>> ReceiveAsync(
         MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
@@ -65,7 +66,7 @@ internal sealed class MessageReceiver(
     private async ValueTask<CatgaResult<Unit>> HandleAsync(
         MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken)
     {
-        if (!Names.Contains(envelope.Name))
+        if (!Entries.Contains(envelope.Name))
         {
             throw new UndeliverableMessageException(
                 envelope,
@@ -103,10 +104,24 @@ internal sealed class MessageReceiver(
             }
         }
 
-        EventTarget[] chosen = Array.FindAll(all, target => target.FromBus is { } way
-            && (delivery.Entry is null || delivery.Entry.Queue == way.Queue || meant.Contains(target.Name)));
+        EventTarget[] chosen = Array.FindAll(all, target => FindEntry(target, envelope.Name) is { } entry
+            && (delivery.Entry is null || delivery.Entry.Queue == entry.Queue || meant.Contains(target.Name)));
         meant.UnionWith(chosen.Select(target => target.Name));
         return chosen;
+    }
+
+    /// <summary>Finds the queue through which a handler gets the messages with a name; null if there is none.</summary>
+    private IncomingMessage? FindEntry(EventTarget target, string name)
+    {
+        IncomingMessage? own = Entries[name].FirstOrDefault(entry => entry.Queue == target.FromBus?.Queue);
+        Type declared = Entries[name].First().Type;
+        if (target.Type == declared)
+            return target.FromBus is null ? null : own;
+
+        // The content has named a derived type, whose handlers have no binding of their own.
+        FromBusAttribute? ofMessage = Attributes.Find<FromBusAttribute>(declared);
+        return (target.FromBus is null ? null : own)
+            ?? Entries[name].FirstOrDefault(entry => ofMessage is not null && entry.Queue == ofMessage.Queue);
     }
 
     private async ValueTask<CatgaResult<Unit>> HandInAsync(

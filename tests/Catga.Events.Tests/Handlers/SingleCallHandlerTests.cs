@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Catga.Cluster;
 using Catga.Inbox;
 
@@ -103,9 +104,27 @@ public sealed class SingleCallHandlerTests(Databases databases)
         Assert.Equal((CatgaErrorCodes.NotFound, true), (early.Error?.Code, later.IsSuccess));
     }
 
+    [Fact]
+    public async Task An_event_whose_content_names_a_derived_type_reaches_the_handlers_of_both_types()
+    {
+        await using App shop = await new App().StartAsync(services => services.AddMessageReceiver()
+            .AddNotificationHandler<Payment, First<Payment>>().AddNotificationHandler<CardPayment, Second<CardPayment>>());
+
+        _ = (await shop.ReceiveAsync("shop.payment", """{"$type":"card","orderId":7}""")).GetValueOrThrow();
+
+        Assert.Equal(["First", "Second"], shop.Journal);
+    }
+
     private Task<App> StartTwoAsync(Func<Call, Task> script, int orderOfSecond = 0) =>
         new App { Script = script }.StartAsync(services => services.AddDatabase(databases.Create())
             .AddNotificationHandler<Placed, First<Placed>>().AddNotificationHandler<Placed, Second<Placed>>(orderOfSecond));
+
+    [FromBus]
+    [MessageName("shop.payment")]
+    [JsonDerivedType(typeof(CardPayment), "card")]
+    internal record Payment(int OrderId) : INotification;
+
+    internal sealed record CardPayment(int OrderId) : Payment(OrderId);
 
     [FromBus]
     [MessageName("shop.pay")]
