@@ -70,6 +70,12 @@ internal sealed class ServedDatabase(ApplicationDatabase database, IEnumerable<P
     private static (string?, IModel) PlaceOf(DbContext context) =>
         (context.Database.GetConnectionString(), context.Model);
 
+    // The answer is remembered, so a database that is only busy must not count. SQLite and SQL Server have no SqlState.
+    private static bool IsMissingTable(DbException failure) =>
+        failure.SqlState is "42P01" or "42S02"
+        || failure.Message.Contains("no such table", StringComparison.Ordinal)
+        || failure.Message.Contains("Invalid object name", StringComparison.Ordinal);
+
     private static async Task<bool> SeesAsync(DbContext reader, DbContext writer, CancellationToken cancellationToken)
     {
         string probe = $"probe/{Guid.NewGuid():N}";
@@ -79,7 +85,7 @@ internal sealed class ServedDatabase(ApplicationDatabase database, IEnumerable<P
         {
             return await FenceTable.FindAsync(reader, probe, cancellationToken).ConfigureAwait(false) is not null;
         }
-        catch (DbException failure) when (!failure.IsTransient && failure.SqlState is "42P01" or "42S02" or null)
+        catch (DbException failure) when (IsMissingTable(failure))
         {
             // The database of a tenant need not have the tables of Catga, as long as nothing is stored in them.
             return false;

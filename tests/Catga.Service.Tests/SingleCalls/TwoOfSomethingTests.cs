@@ -88,6 +88,25 @@ public sealed class TwoOfSomethingTests(Databases databases)
             service, Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "tea" })))).IsSuccess);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_database_of_a_tenant_needs_no_tables_of_Catga_while_nothing_is_stored_in_them(bool isPostgres)
+    {
+        await using TestService service = await WithTenants(databases.Create(isPostgres), databases.Create(isPostgres)).StartAsync();
+        await service.InScopeAsync(static async services =>
+        {
+            services.Get<Tenant>().IsSet = true;
+            await services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled);
+            return await services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE \"CatgaFences\"", Cancelled);
+        });
+
+        CatgaResult<Unit> result = await SendForTenantAsync(
+            service, Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "tea" })));
+
+        Assert.True(result.IsSuccess);
+    }
+
     [Fact]
     public async Task A_tenant_in_an_ambient_value_is_noticed_with_and_without_a_transaction()
     {
