@@ -49,7 +49,7 @@ internal static class ForwardingRegistration
         if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
             services.Remove(own);
         services.TryAddSingleton<ICommandReceiver, CommandReceiver>();
-        services.TryAddSingleton<ILeaderDoor, CommandReceiver>();
+        services.TryAddSingleton<IEventForwarder, CommandReceiver>();
         services.TryAddSingleton<NodeSender>();
         services.TryAddSingleton<IClusterForwarder, HttpClusterForwarder>();
         services.TryAddSingleton<FailedCallers>();

@@ -21,7 +21,7 @@ internal sealed class DeliveryTime(TimeSpan brokerTimeout, TimeSpan handlerTimeo
     internal TimeSpan LongestWait => TimeSpan.FromTicks(
         long.Max((LongestStay - handlerTimeout).Ticks, LongestStay.Ticks / 10));
 
-    /// <summary>How long the handlers of a message can take that has been here for some time.</summary>
+    /// <summary>How much time is left for the handlers of a message that has already waited.</summary>
     internal TimeSpan TimeoutAfter(TimeSpan age) => TimeSpan.FromTicks(
         long.Min(handlerTimeout.Ticks, long.Max((LongestStay - age).Ticks, TimeSpan.TicksPerMillisecond)));
 

@@ -53,7 +53,7 @@ internal static class MessageCopy
             }
         }
 
-        HeaderRoom.Make(properties.Headers!);
+        HeaderLimit.Apply(properties.Headers!);
         return new("", queues.FailedQueue, properties, body);
     }
 
@@ -88,7 +88,7 @@ internal static class MessageCopy
                 .Where(header => !HeaderNames.IsOfBroker(header.Key) && header.Key != HeaderNames.First)
                 .ToDictionary(StringComparer.Ordinal),
         };
-        HeaderRoom.Make(copy.Headers);
+        HeaderLimit.Apply(copy.Headers);
         copy.Headers[HeaderNames.RoutingKey] = original.FindRoutingKey(routingKey, exchange);
         copy.Headers[HeaderNames.Exchange] = original.FindExchange(exchange);
         if (original.FindFirstQueue() is { } queue)

@@ -135,7 +135,8 @@ internal sealed class Subscription
         await _channel.CloseAsync().ConfigureAwait(false);
         await _channel.DisposeAsync().ConfigureAwait(false);
 
-        // Another replica can have come meanwhile. The pause is in real time, also if a test stops the clock.
+        // The broker has no signal for this. The wait is limited, because the consumer of another replica can keep the
+        // number from falling. The pause is in real time, also if a test stops the clock.
         for (int look = 0; look < MostLooks; look++)
         {
             if (await next.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false) < consumers)

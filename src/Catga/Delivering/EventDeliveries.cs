@@ -98,15 +98,13 @@ internal sealed class EventDeliveries(
         ArrivedEvent arrived, EventTarget target, SharedScope shared, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
-        Exception? failure;
+        Exception? failure = null;
         try
         {
-            if (!target.IsSeparate)
+            if (target.IsSeparate)
+                failure = await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false);
+            else
                 await shared.CallAsync(target, cancellationToken).ConfigureAwait(false);
-
-            failure = target.IsSeparate
-                ? await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false)
-                : null;
         }
         catch (Exception thrown)
         {
@@ -126,7 +124,7 @@ internal sealed class EventDeliveries(
         if (target.NeedsLeader)
         {
             TimeSpan timeout = context.Timeout == Timeout.InfiniteTimeSpan ? relay.Value.Timeout : context.Timeout;
-            CatgaResult<Unit> answer = await services.GetRequiredService<ILeaderDoor>()
+            CatgaResult<Unit> answer = await services.GetRequiredService<IEventForwarder>()
                 .SendAsync(target, arrived.Event, context with { Timeout = timeout }, cancellationToken)
                 .ConfigureAwait(false);
             return answer.Error is { } refusal ? new CatgaException(refusal) : null;

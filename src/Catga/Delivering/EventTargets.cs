@@ -22,7 +22,8 @@ internal sealed class EventTargets(
     internal bool HasTransactions { get; } =
         catalog.Services.Any(static service => service.ServiceType == typeof(ITransactionRunner));
 
-    private bool HasCluster => catalog.Services.Any(static service => service.ServiceType == typeof(ILeaderDoor));
+    private bool HasCluster =>
+        catalog.Services.Any(static service => service.ServiceType == typeof(IEventForwarder));
 
     private bool HasOwnPublisher => catalog.Services
         .Last(static service => service is { IsKeyedService: false }
@@ -45,6 +46,10 @@ internal sealed class EventTargets(
     internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
         (eventType, setup is not null && !isForEachNode), static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
+    /// <summary>Returns the attribute that decides; null if the handler does not get the message from a bus.</summary>
+    internal static FromBusAttribute? ChooseFromBus(FromBusAttribute? ofHandler, FromBusAttribute? ofMessage) =>
+        ofHandler?.Queue is null ? ofMessage ?? ofHandler : ofHandler;
+
     private static string NameOf(NotificationSubscription subscription) =>
         subscription.Handler is { } handler
             ? handler.Find<HandlerNameAttribute>()?.Name.Replace(EventTarget.Separator, '_')
@@ -60,7 +65,7 @@ internal sealed class EventTargets(
         string name = MessageNames.Of(eventType) + EventTarget.Separator;
         FromBusAttribute? fromBus = eventType.GetCustomAttribute<FromBusAttribute>(inherit: false);
         List<EventTarget> targets = [.. route.Subscriptions.Select(each => Describe(name, route, each, hasDefaults))
-            .Select(target => target with { FromBus = FromBusWays.Choose(target.FromBus, fromBus) })];
+            .Select(target => target with { FromBus = ChooseFromBus(target.FromBus, fromBus) })];
 
         // An order, or a publisher of the application, can mean that one handler completes the work of another one.
         NotificationSubscription[] plain =

@@ -51,15 +51,15 @@ internal sealed class MessageReceiver(
         if (!registry.TryGetType(name, out Type? type))
             return [];
 
-        IEnumerable<FromBusAttribute?> ways =
-            commands.Find(type) is { } command ? [FindWay(command)]
+        IEnumerable<FromBusAttribute?> attributes =
+            commands.Find(type) is { } command ? [FindFromBus(command)]
             : type.IsAssignableTo(typeof(INotification)) ? events.Of(type).Select(target => target.FromBus)
             : [];
-        return ways.OfType<FromBusAttribute>()
-            .Select(way => new IncomingMessage(name, type) { Queue = way.Queue }).Distinct();
+        return attributes.OfType<FromBusAttribute>()
+            .Select(each => new IncomingMessage(name, type) { Queue = each.Queue }).Distinct();
     }
 
-    private static FromBusAttribute? FindWay(CommandTarget command) => FromBusWays.Choose(
+    private static FromBusAttribute? FindFromBus(CommandTarget command) => EventTargets.ChooseFromBus(
         Attributes.Find<FromBusAttribute>(command.HandlerType),
         command.Type.GetCustomAttribute<FromBusAttribute>(inherit: false));
 
@@ -156,12 +156,4 @@ internal sealed class MessageReceiver(
         delivery.Progress?.Succeeded.Add(command.Name);
         return Unit.Value;
     }
-}
-
-/// <summary>Combines the attributes of a handler and of its message.</summary>
-internal static class FromBusWays
-{
-    /// <summary>Returns the attribute that decides; null if the handler does not get the message from a bus.</summary>
-    internal static FromBusAttribute? Choose(FromBusAttribute? ofHandler, FromBusAttribute? ofMessage) =>
-        ofHandler?.Queue is null ? ofMessage ?? ofHandler : ofHandler;
 }

@@ -10,7 +10,7 @@ internal sealed class CommandReceiver(
     CommandTargets targets,
     CommandSender leader,
     ForwardedCommandRunner runner)
-    : ICommandReceiver, ILeaderDoor
+    : ICommandReceiver, IEventForwarder
 {
     public async ValueTask<CatgaResult<TResponse>> ReceiveAsync<TResponse>(
         IRequest<TResponse> command, CommandContext context, CancellationToken cancellationToken = default)

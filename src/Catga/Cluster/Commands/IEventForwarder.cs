@@ -1,14 +1,8 @@
 namespace Catga.Cluster.Commands;
 
 /// <summary>Has the leader run one handler of an event, as if the event were a command for it.</summary>
-internal interface ILeaderDoor
+internal interface IEventForwarder
 {
     ValueTask<CatgaResult<Unit>> SendAsync(
         CommandTarget handler, INotification message, CommandContext context, CancellationToken cancellationToken);
-}
-
-/// <summary>Finds the handler of an event that another node names.</summary>
-internal interface IEventTargets
-{
-    CommandTarget? Find(string name);
 }

@@ -4,13 +4,13 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Leaves room in a copy for the headers that this package and the broker add.</summary>
 /// <remarks>All headers must fit into one frame of 128 KiB. Otherwise, the broker closes the connection.</remarks>
-internal static class HeaderRoom
+internal static class HeaderLimit
 {
     private const int MostBytes = 100 * 1024;
     private const int BytesAroundValue = 16;
 
     /// <summary>Removes the largest headers if there is no room, and notes how many.</summary>
-    internal static void Make(IDictionary<string, object?> headers)
+    internal static void Apply(IDictionary<string, object?> headers)
     {
         long size = SizeOf(headers);
         if (size <= MostBytes)
