@@ -17,7 +17,7 @@ public static class ModelBuilderExtensions
     /// <param name="version">
     /// The version of the tables. Each version and the default stay as they are in all later releases, so an upgrade
     /// needs no migration until you ask for a higher one. Version 1 has the tables of <see cref="AddCatgaTables"/>,
-    /// <see cref="AddCatgaLeases"/> and <see cref="AddCatgaJobs"/>.
+    /// <see cref="AddCatgaLeases"/> and <see cref="AddCatgaJobs"/>. Version 2 adds those of <see cref="AddCatgaWork"/>.
     /// </param>
     /// <param name="prefix">
     /// Is put before the name of each table, so that several services can use one database. It has at most 20 letters,
@@ -27,8 +27,8 @@ public static class ModelBuilderExtensions
     public static ModelBuilder AddCatgaModel(this ModelBuilder modelBuilder, int version = 1, string prefix = "")
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        if (version != 1)
-            throw new ArgumentOutOfRangeException(nameof(version), version, "This release has only version 1.");
+        if (version is not (1 or 2))
+            throw new ArgumentOutOfRangeException(nameof(version), version, "This release has the versions 1 and 2.");
 
         // Databases cut long names off, also those of the indexes.
         if (prefix.Length > LongestPrefix || !prefix.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
@@ -38,6 +38,8 @@ public static class ModelBuilderExtensions
         }
 
         modelBuilder.AddCatgaTables().AddCatgaLeases().AddCatgaJobs();
+        if (version >= 2)
+            modelBuilder.AddCatgaWork();
         foreach (IMutableEntityType table in modelBuilder.Model.GetEntityTypes())
         {
             if (table.ClrType.IsAssignableTo(typeof(TableRow)))
@@ -86,6 +88,20 @@ public static class ModelBuilderExtensions
         ArgumentNullException.ThrowIfNull(modelBuilder);
         modelBuilder.Entity<JobRow>(JobRow.Configure);
         modelBuilder.Entity<JobRunRow>(JobRunRow.Configure);
+        return modelBuilder;
+    }
+
+    /// <summary>
+    /// Adds the tables <c>CatgaWork</c> and <c>CatgaWorkers</c>, which enqueued commands need. Call this method in
+    /// <c>OnModelCreating</c>, beside <see cref="AddCatgaJobs"/>; the next migration then creates the tables.
+    /// </summary>
+    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <returns>The same model builder.</returns>
+    public static ModelBuilder AddCatgaWork(this ModelBuilder modelBuilder)
+    {
+        ArgumentNullException.ThrowIfNull(modelBuilder);
+        modelBuilder.Entity<WorkRow>(WorkRow.Configure);
+        modelBuilder.Entity<WorkMarkRow>(WorkMarkRow.Configure);
         return modelBuilder;
     }
 }

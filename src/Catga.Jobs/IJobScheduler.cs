@@ -2,13 +2,34 @@ using Catga.Dispatch;
 
 namespace Catga.Jobs;
 
-/// <summary>Sends commands at a certain time, and controls the jobs. It works on every node.</summary>
+/// <summary>Runs commands in the background, now or later, and controls the jobs. It works on every node.</summary>
 /// <remarks>
 /// In a cluster, every method can also return one of its errors, such as <c>catga.no_leader</c>.
 /// </remarks>
 [NeedsCall(typeof(IJobScheduler), "AddJobs()")]
 public interface IJobScheduler
 {
+    /// <summary>Puts a command into the queue of its handler, from which any replica takes it.</summary>
+    /// <remarks>
+    /// In a transaction, the command runs only after the commit. The headers and the trace of the caller travel with
+    /// it. <see cref="BackgroundAttribute"/> chooses the queue and the attempts.
+    /// </remarks>
+    /// <typeparam name="TResponse">The type of the response, which nobody receives.</typeparam>
+    /// <param name="command">The command. It is stored as JSON.</param>
+    /// <param name="id">
+    /// The id of the run. If you call the method again with the same id and the same command within
+    /// <see cref="JobOptions.IdWindow"/>, it runs only once. Default: a new id.
+    /// </param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>
+    /// The id of the run; <c>catga.too_large</c>; or <see cref="CatgaErrorCodes.Conflict"/> if the id belongs to
+    /// another command.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The command has no handler, or the store has no queues.</exception>
+    ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
+        IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
     /// <summary>Sends a command at a certain time.</summary>
     /// <remarks>
     /// In a handler with <c>[Transactional]</c>, the delayed command belongs to the transaction: it is sent only if the
@@ -18,8 +39,8 @@ public interface IJobScheduler
     /// <param name="command">The command. It is stored as JSON.</param>
     /// <param name="time">When to send it. A time in the past means now.</param>
     /// <param name="id">
-    /// The id of the delayed command. If you call the method again with the same id, the command is sent only once.
-    /// Default: a new id.
+    /// The id of the delayed command. If you call the method again with the same id, the command is sent only once,
+    /// unless it was cancelled in between. Default: a new id.
     /// </param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>The id, with which the command can be cancelled.</returns>
@@ -90,7 +111,7 @@ public interface IJobScheduler
         string? after = null, int max = 100, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the newest runs of a job.</summary>
-    /// <param name="job">The name of the job; empty for delayed commands.</param>
+    /// <param name="job">The name of the job; empty for the delayed commands that are in no queue.</param>
     /// <param name="max">The maximum number of runs; 1 to 1,000.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>The runs, with the one that was due last at the beginning.</returns>
@@ -118,4 +139,58 @@ public interface IJobScheduler
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>The same as <see cref="RetryRunAsync"/>.</returns>
     ValueTask<CatgaResult<Unit>> DiscardRunAsync(Guid id, CancellationToken cancellationToken = default);
+
+    /// <summary>Finds a run, with its state and its progress.</summary>
+    /// <param name="id">The id of the run.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>The run, or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
+    ValueTask<CatgaResult<JobRun>> FindRunAsync(Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Finds runs of all kinds, with their progress.</summary>
+    /// <param name="search">Describes the runs.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>
+    /// The runs. A search for waiting or running ones begins with the oldest, others with the newest.
+    /// </returns>
+    ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindRunsAsync(
+        RunSearch search, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Stops a run. If it has begun, its handler is cancelled within two seconds.</summary>
+    /// <param name="id">The id of the run.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>
+    /// A success; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if the run has
+    /// ended. A run that has begun can still succeed, unless it is in a queue and has a transaction.
+    /// </returns>
+    ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Attempts failed runs again, and ends the pauses of runs that wait for their next attempt.</summary>
+    /// <param name="search">Describes the runs. It applies to all of them, and not only to one page.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>How many runs were changed.</returns>
+    ValueTask<CatgaResult<int>> RetryRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Stops runs that wait or run.</summary>
+    /// <param name="search">Describes the runs. It applies to all of them, and not only to one page.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>How many runs were changed.</returns>
+    ValueTask<CatgaResult<int>> StopRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Removes failed runs.</summary>
+    /// <param name="search">Describes the runs. It applies to all of them, and not only to one page.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>How many runs were changed.</returns>
+    ValueTask<CatgaResult<int>> DiscardRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Counts the runs of all queues, and says what keeps them from moving.</summary>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>The queues, in the order of their names.</returns>
+    ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
 }

@@ -15,8 +15,8 @@ internal static partial class JobLog
     internal static partial void LeftAlone(ILogger logger, string job, string reason);
 
     [LoggerMessage(EventId = 4502, Level = LogLevel.Warning,
-        Message = "This node stops leading, and cannot store how the last commands have ended. The next leader asks "
-            + "for their answers again")]
+        Message = "This process stops running commands, and cannot store how the last ones have ended. Another process "
+            + "repeats them")]
     internal static partial void OutcomesNotStored(ILogger logger, Exception exception);
 
     [LoggerMessage(EventId = 4503, Level = LogLevel.Warning,
@@ -28,7 +28,62 @@ internal static partial class JobLog
         Message = "The jobs cannot be read or written. The next attempt is in {Pause}")]
     internal static partial void StoreFailed(ILogger logger, Exception exception, TimeSpan pause);
 
-    [LoggerMessage(EventId = 4505, Level = LogLevel.Error,
-        Message = "The jobs cannot be read or written. No run begins until {Count} running commands have ended")]
-    internal static partial void WaitsForCommands(ILogger logger, Exception exception, int count);
+    [LoggerMessage(EventId = 4506, Level = LogLevel.Warning,
+        Message = "An attempt of the command {Message} with the id {RunId} has ended with the error {Error}")]
+    internal static partial void ReturnedError(ILogger logger, string message, Guid runId, string error);
+
+    [LoggerMessage(EventId = 4507, Level = LogLevel.Error,
+        Message = "The run {RunId} of {Message} has failed for good, after {Attempts} attempts: {Error}")]
+    internal static partial void GivenUp(ILogger logger, string message, Guid runId, int attempts, string? error);
+
+    [LoggerMessage(EventId = 4508, Level = LogLevel.Warning,
+        Message = "The run of the job {Job} that was due at {DueAt:u} does not take place. {Reason}")]
+    internal static partial void NotRun(ILogger logger, string job, DateTimeOffset dueAt, string? reason);
+
+    [LoggerMessage(EventId = 4509, Level = LogLevel.Warning,
+        Message = "Runs of the command {Message} wait, but this process has no handler for it")]
+    internal static partial void UnknownCommand(ILogger logger, string message);
+
+    [LoggerMessage(EventId = 4510, Level = LogLevel.Warning,
+        Message = "The schedule \"{Schedule}\" of the job {Job} may not mean what you want: {Doubt}")]
+    internal static partial void HasTwoMeanings(ILogger logger, string job, string schedule, string doubt);
+
+    [LoggerMessage(EventId = 4511, Level = LogLevel.Warning,
+        Message = "The command of the job {Job} is handled once for each MessageId, and Catga cannot set this id. Runs "
+            + "with the same id do nothing. Make MessageId a stored member, or give the handler [NotHandledOnce]")]
+    internal static partial void KeepsItsId(ILogger logger, string job);
+
+    [LoggerMessage(EventId = 4512, Level = LogLevel.Warning,
+        Message = "The delayed command {Message} will run without the headers of its caller, such as the tenant. "
+            + "To keep them, give its handler [Background]")]
+    internal static partial void LosesHeaders(ILogger logger, string message);
+
+    [LoggerMessage(EventId = 4513, Level = LogLevel.Warning,
+        Message = "This process cannot confirm that it still has its runs")]
+    internal static partial void HeartbeatFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(EventId = 4514, Level = LogLevel.Error,
+        Message = "This process cannot confirm that it still has its runs, so another one may take them. It cancels "
+            + "{Count} handlers")]
+    internal static partial void CancelsRuns(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 4515, Level = LogLevel.Warning,
+        Message = "The replica {Node} has been silent for 10 seconds. Its {Count} runs go back to their queues")]
+    internal static partial void Rescued(ILogger logger, string? node, int count);
+
+    [LoggerMessage(EventId = 4516, Level = LogLevel.Warning,
+        Message = "Work stands still. {Problems}")]
+    internal static partial void StandsStill(ILogger logger, string problems);
+
+    [LoggerMessage(EventId = 4517, Level = LogLevel.Warning,
+        Message = "This process cannot look after the queues and the history. The next attempt is in {Pause}")]
+    internal static partial void UpkeepFailed(ILogger logger, Exception exception, TimeSpan pause);
+
+    [LoggerMessage(EventId = 4518, Level = LogLevel.Warning,
+        Message = "Runs wait in the queue {Queue}, which no handler of this process names. It takes them all the same")]
+    internal static partial void ServesLeftQueue(ILogger logger, string queue);
+
+    [LoggerMessage(EventId = 4519, Level = LogLevel.Error,
+        Message = "The job {Job}, which the application has saved before its start, was refused: {Reason}")]
+    internal static partial void NotSaved(ILogger logger, string job, string reason);
 }

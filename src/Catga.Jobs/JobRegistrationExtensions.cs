@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Jobs.Operating;
+using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
@@ -14,13 +15,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs;
 
-/// <summary>Registers scheduled jobs and delayed commands.</summary>
+/// <summary>Registers scheduled jobs, delayed commands and queues.</summary>
 public static class JobRegistrationExtensions
 {
     /// <summary>
     /// Runs the commands whose handlers have a <see cref="ScheduleAttribute"/>, and registers
     /// <see cref="IJobScheduler"/>. The jobs run on the leader of a cluster, or on one of the processes that share a
-    /// database.
+    /// database. Enqueued commands run on all replicas.
     /// </summary>
     /// <remarks>
     /// The jobs are kept in the replicated store or in the application's database, if the application has one of them.
@@ -34,7 +35,7 @@ public static class JobRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         if (configure is not null)
             services.Configure(configure);
-        if (services.Any(service => service.ServiceType == typeof(JobLoop)))
+        if (services.Any(service => service.ServiceType == typeof(Scheduler)))
             return services;
 
         services.AddCommandExecutor();
@@ -42,31 +43,29 @@ public static class JobRegistrationExtensions
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
         services.TryAddSingleton<IJobStore, InMemoryJobStore>();
-        services.TryAddSingleton<IJobScheduler, JobScheduler>();
-        services.AddSingleton<JobSignal>();
-        services.AddSingleton<DeclaredJobs>();
-        services.AddSingleton<JobAttempt>();
-        services.AddSingleton<DueRuns>();
-        services.AddSingleton<JobLoop>();
+        services.AddSingleton(static provider => provider.GetRequiredService<IJobStore>() as IRunStore
+            ?? ActivatorUtilities.CreateInstance<ApplicationJobStore>(provider));
+        services.TryAddTransient<IJobScheduler, JobScheduler>();
+        services.AddSingleton(static provider => new CurrentRun(provider.GetRequiredService<CommandScope>()));
+        AddParts(services);
         services.AddSingleton(CreateHost);
-        SettingsSection.AddTo<JobOptions>(services, "Jobs", isAlsoAtTop: true);
+        services.AddHostedService<QueueHost>();
+        services.AddHostedService(static provider => provider.GetRequiredService<EarlyJobs>());
+        services.AddSingleton<IStartCheck, QueueCheck>();
         ProcessPart.AddTo(services, PartKind.Jobs, Describe);
-        services.AddOptions<JobOptions>()
-            .Validate(
-                static options => options.MaxParallelRuns is >= 1 and <= 1_000,
-                "JobOptions.MaxParallelRuns must be 1 to 1,000.")
-            .Validate(
-                static options => options.KeptRuns is >= 1 and <= 1_000, "JobOptions.KeptRuns must be 1 to 1,000.")
-            .Validate(
-                static options => options.KeptDelayedCommands is >= 1 and <= 100_000,
-                "JobOptions.KeptDelayedCommands must be 1 to 100,000.")
-            .ValidateOnStart();
+        AddOptions(services);
         return services
             .AddRequest<ChangeJob, Unit, JobChangeHandler>()
-            .AddRequest<AddRun, Unit, JobChangeHandler>()
-            .AddRequest<ChangeRun, Unit, JobChangeHandler>()
-            .AddRequest<ReadJobs, IReadOnlyList<JobRecord>, JobReadHandler>()
-            .AddRequest<ReadRuns, IReadOnlyList<JobRun>, JobReadHandler>();
+            .AddRequest<AddRun, Unit, RunChangeHandler>()
+            .AddRequest<EnqueueRun, Unit, RunChangeHandler>()
+            .AddRequest<ChangeRun, Unit, RunChangeHandler>()
+            .AddRequest<ChangeRuns, int, RunChangeHandler>()
+            .AddRequest<ReadJobs, IReadOnlyList<JobRecord>, RunReader>()
+            .AddRequest<ReadRuns, IReadOnlyList<JobRun>, RunReader>()
+            .AddRequest<SearchRuns, IReadOnlyList<JobRun>, RunReader>()
+            .AddRequest<ReadQueues, IReadOnlyList<QueueStatus>, RunReader>()
+            .AddRequest<ExchangeRuns, ExchangedRuns, QueueDesk>()
+            .AddRequest<Beat, IReadOnlyList<RunClaim>, QueueDesk>();
     }
 
     /// <summary>Sends a command at certain times. Also calls <see cref="AddJobs"/>.</summary>
@@ -99,13 +98,66 @@ public static class JobRegistrationExtensions
         this IServiceCollection services, IRequest<TResponse> command, TimeSpan every, string? name = null) =>
         services.AddSchedule(command, JobSchedule.Every(every), name);
 
+    private static void AddParts(IServiceCollection services) => services
+        .AddSingleton<JobSignals>()
+        .AddSingleton<RunRules>()
+        .AddSingleton<DeclaredJobs>()
+        .AddSingleton<ActiveRuns>()
+        .AddSingleton<StoredCommands>()
+        .AddSingleton<JobAttempt>()
+        .AddSingleton<JobHistory>()
+        .AddSingleton<JobWriter>()
+        .AddSingleton<RunEnds>()
+        .AddSingleton<DueRuns>()
+        .AddSingleton<Scheduler>()
+        .AddSingleton<StoreAccess>()
+        .AddSingleton<QueueKeys>()
+        .AddSingleton<QueueDesk>()
+        .AddSingleton<Heartbeat>()
+        .AddSingleton<RunRescue>()
+        .AddSingleton<QueueSurvey>()
+        .AddSingleton<QueueKeeper>()
+        .AddSingleton<NewRuns>()
+        .AddSingleton<EarlyJobs>()
+        .AddSingleton<JobChangeHandler>()
+        .AddSingleton<RunChangeHandler>()
+        .AddSingleton<RunReader>();
+
+    private static void AddOptions(IServiceCollection services)
+    {
+        SettingsSection.AddTo<JobOptions>(services, "Jobs", isAlsoAtTop: true);
+        services.AddOptions<JobOptions>()
+            .Validate(
+                static options => options.MaxParallelRuns is >= 1 and <= 1_000,
+                "JobOptions.MaxParallelRuns must be 1 to 1,000.")
+            .Validate(
+                static options => options.KeptRuns is >= 1 and <= 1_000, "JobOptions.KeptRuns must be 1 to 1,000.")
+            .Validate(
+                static options => options.KeptDelayedCommands is >= 1 and <= 100_000,
+                "JobOptions.KeptDelayedCommands must be 1 to 100,000.")
+            .Validate(
+                static options => options.QueueLimits.Values.All(limit => limit is >= 0 and <= 1_000),
+                "Each of JobOptions.QueueLimits must be 0 to 1,000.")
+            .Validate(
+                static options => options.TotalQueueLimits.Values.All(limit => limit >= 1),
+                "Each of JobOptions.TotalQueueLimits must be at least 1.")
+            .Validate(static options => options.MaxCommandBytes >= 1, "JobOptions.MaxCommandBytes must be at least 1.")
+            .Validate(
+                static options => options.IdWindow is { Ticks: >= 0, TotalDays: <= 365 },
+                "JobOptions.IdWindow must be zero to 365 days.")
+            .Validate(
+                static options => options.StopTimeout is { Ticks: >= 0, TotalDays: <= 1 },
+                "JobOptions.StopTimeout must be zero to 1 day.")
+            .ValidateOnStart();
+    }
+
     private static IServiceCollection AddRequest<TRequest, TResponse,
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
         this IServiceCollection services)
         where TRequest : IRequest<TResponse>
         where THandler : class, IRequestHandler<TRequest, TResponse> =>
         services
-            .AddRequestHandler<TRequest, TResponse, THandler>()
+            .AddRequestHandler<TRequest, TResponse, THandler>(ServiceLifetime.Singleton)
             .AddPipelineBehavior<TRequest, TResponse, OnJobNodeBehavior<TRequest, TResponse>>(
                 BehaviorOrder.Forward, ServiceLifetime.Singleton);
 
@@ -115,7 +167,9 @@ public static class JobRegistrationExtensions
         string place = provider.GetService<IClusterCoordinator>() is not null ? "on the leader"
             : provider.GetRequiredService<IJobStore>() is ISharedJobStore ? "in the process that holds their lease"
             : "in this process";
-        return $"{place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}");
+        RunRules rules = provider.GetRequiredService<RunRules>();
+        return $"{place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
+            + (rules.All.Any(rule => rule.IsMarked) ? $"; queues: {StartReport.List(rules.Queues)}" : "");
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)

@@ -1,5 +1,6 @@
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Tests;
 
@@ -21,8 +22,9 @@ public sealed class JobHistoryTests
         JobRun[] waiting = [.. Enumerable.Range(1, 20).Select(hour => Create(job, hour, JobRunState.Waiting))];
         Assert.True(await _store.SaveAsync(new() { Runs = [.. ended, .. waiting] }, Cancelled));
 
-        await new JobHistory(_store, _options).TrimAsync(
-            [.. ended.Select(run => new AttemptOutcome(run, AttemptEnd.Succeeded))], Noon, Cancelled);
+        JobHistory history = new(_store, Options.Create(_options));
+        history.Note(ended[^1]);
+        await history.TrimGrownAsync(Noon, Cancelled);
 
         Assert.Equal(
             [ended[^1].Id, .. waiting.Select(run => run.Id)],

@@ -277,7 +277,7 @@ public sealed class SchedulerTests : IAsyncDisposable
         _clock.Advance(duration);
 
         // The loop may just have calculated how long to wait.
-        _host!.Services.GetRequiredService<JobSignal>().SetStoreChanged();
+        _host!.Services.GetRequiredService<JobSignals>().WakeAll();
     }
 
     private async Task<IReadOnlyList<JobRun>> Ended(string job, int count)

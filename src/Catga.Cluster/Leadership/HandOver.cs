@@ -28,6 +28,7 @@ internal sealed class HandOver(
         {
             changed.Fire();
             LeadershipLog.HandingOver(logger, successor ?? "the follower with the newest log");
+            leadershipTerm.Work.TimeToFinish = longest;
             await leadershipTerm.Work.EndAsync().ConfigureAwait(false);
             await AwaitAsync(leadershipTerm.Work, cancellationToken).ConfigureAwait(false);
             CatgaError? refusal = await engine.StepDownAsync(successor, cancellationToken).ConfigureAwait(false);

@@ -1,11 +1,11 @@
 using System.Linq.Expressions;
 using Catga.Background;
 using Catga.EntityFrameworkCore.Leases;
+using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -13,12 +13,13 @@ using Microsoft.Extensions.Options;
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Stores jobs and their runs in the application's database.</summary>
-internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
+internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 {
     private readonly ApplicationDatabase _database;
     private readonly CurrentTransaction _current;
     private readonly ServedDatabase _served;
     private readonly WorkLease _lease;
+    private readonly RelayNotifications _notifications;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the tables.</exception>
@@ -26,16 +27,30 @@ internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
         ApplicationDatabase database,
         CurrentTransaction current,
         ServedDatabase served,
+        RelayNotifications notifications,
         IOptions<EntityFrameworkOptions> options,
         TimeProvider clock,
         ILogger<WorkLease> logger)
     {
         // A long job must survive a restart of the database. On SQLite, its own transaction holds the renewal up.
         _lease = new(database, options, clock, logger) { Resource = "jobs", EndsInSilence = false };
-        (_database, _current, _served) = (database, current, served);
+        (_database, _current, _served, _notifications) = (database, current, served, notifications);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
+        Queues = new DatabaseQueues(database, current, served)
+        {
+            WaitsForHandlers = context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite",
+        };
+        WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
+            ? null
+            : $"The model of {context.GetType().Name} does not contain the tables of the queues. Call "
+                + "modelBuilder.AddCatgaModel(version: 2) in OnModelCreating, or AddCatgaWork() beside AddCatgaJobs(), "
+                + "and add a migration.";
     }
+
+    public string? WhyNoQueues { get; }
+
+    public IQueueStore Queues { get; }
 
     public bool IsInTransaction => _current.Transaction is not null;
 
@@ -61,26 +76,79 @@ internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
             job => job.ToJob(),
             cancellationToken);
 
-    public ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
-        IReadOnlyCollection<Guid> ids, CancellationToken cancellationToken = default) =>
-        FindAllAsync<JobRunRow, JobRun>(
-            ids, some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken);
+    public async ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
+        IReadOnlyCollection<Guid> ids, CancellationToken cancellationToken = default)
+    {
+        IReadOnlyList<JobRun> queued = await FindAllAsync<WorkRow, JobRun>(
+            WhyNoQueues is null ? ids : [], some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken)
+            .ConfigureAwait(false);
+        IReadOnlyList<JobRun> others = await FindAllAsync<JobRunRow, JobRun>(
+            [.. ids.Except(queued.Select(run => run.Id))],
+            some => run => some.Contains(run.Id),
+            run => run.ToRun(),
+            cancellationToken).ConfigureAwait(false);
+        return [.. queued, .. others];
+    }
 
-    public ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
-        JobRunState state, int max, CancellationToken cancellationToken = default) => FindAsync<JobRunRow, JobRun>(
+    public async ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
+        JobRunState state, int max, CancellationToken cancellationToken = default)
+    {
+        IEnumerable<JobRun> found = await FindInBothAsync(
             (_, runs) => runs.Where(run => run.State == state).OrderBy(run => run.StartAt).Take(max),
-            run => run.ToRun(),
-            cancellationToken);
+            [(_, runs) => runs.Where(run => run.State == (int)state).OrderBy(run => run.StartAt).Take(max)],
+            cancellationToken).ConfigureAwait(false);
+        return [.. found.OrderBy(run => run.StartAt).Take(max)];
+    }
 
-    public ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(
-        string job, int max, DateTimeOffset? until = null, CancellationToken cancellationToken = default) =>
-        FindAsync<JobRunRow, JobRun>(
-            (context, runs) => (until is { UtcDateTime: var last } ? runs.Where(run => run.DueAt <= last) : runs)
-                .WhereExactly(context, nameof(JobRunRow.Job), job)
-                .OrderByDescending(run => run.DueAt)
-                .Take(max),
-            run => run.ToRun(),
-            cancellationToken);
+    public async ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(
+        string job, int max, DateTimeOffset? until = null, CancellationToken cancellationToken = default)
+    {
+        DateTime? last = until?.UtcDateTime;
+        IEnumerable<JobRun> found = await FindInBothAsync(
+            (context, runs) => runs.Where(run => last == null || run.DueAt <= last)
+                .WhereExactly(context, nameof(JobRunRow.Job), job).OrderByDescending(run => run.DueAt).Take(max),
+            [
+                (context, runs) => runs.Where(run => last == null || run.DueAt <= last)
+                    .WhereExactly(context, nameof(WorkRow.Job), job).OrderByDescending(run => run.DueAt).Take(max),
+            ],
+            cancellationToken).ConfigureAwait(false);
+        return [.. found.OrderByDescending(run => run.DueAt).Take(max)];
+    }
+
+    public async ValueTask<IReadOnlyList<JobRun>> SearchAsync(RunSearch search, CancellationToken cancellationToken)
+    {
+        int[] kinds = search switch
+        {
+            { Queue: "" } => [],
+            { IsRetried: null, State: JobRunState.Waiting } => [0, 1],
+            _ => [search.IsRetried == true ? 1 : 0],
+        };
+        return search.Page(await FindInBothAsync(
+            string.IsNullOrEmpty(search.Queue) ? (_, runs) => RunQueries.Search(runs, search).Take(search.Reach) : null,
+            kinds.Select<int, Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>>>(
+                kind => (_, runs) => RunQueries.Search(runs, search, kind).Take(search.Reach)),
+            cancellationToken).ConfigureAwait(false));
+    }
+
+    public async ValueTask<IReadOnlyList<RunCount>> CountAsync(
+        DateTimeOffset now, CancellationToken cancellationToken) =>
+        await _database.RunAsync<IReadOnlyList<RunCount>>(
+            async (context, token) =>
+            [
+                .. await RunQueries.CountScheduledAsync(context, now.UtcDateTime, token).ConfigureAwait(false),
+                .. WhyNoQueues is null
+                    ? await RunQueries.CountQueuedAsync(context, now.UtcDateTime, token).ConfigureAwait(false)
+                    : [],
+            ],
+            cancellationToken).ConfigureAwait(false);
+
+    public void Announce(string queue)
+    {
+        if (_current.Transaction is { } transaction)
+            transaction.Ended += _ => _notifications.WakeWorkers(queue);
+        else
+            _notifications.WakeWorkers(queue);
+    }
 
     public async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
@@ -91,20 +159,19 @@ internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
         {
             if (_current.Transaction is { } transaction)
             {
-                await SaveAsync(transaction.Context, changes, cancellationToken).ConfigureAwait(false);
+                await JobRows.SaveAsync(transaction.Context, changes, cancellationToken).ConfigureAwait(false);
                 return true;
             }
 
             return await _database.RunInTransactionAsync(
                 async (context, token) =>
                 {
-                    await SaveAsync(context, changes, token).ConfigureAwait(false);
+                    await JobRows.SaveAsync(context, changes, token).ConfigureAwait(false);
                     return true;
                 },
                 cancellationToken).ConfigureAwait(false);
         }
-        catch (DbUpdateConcurrencyException failure)
-            when (failure.Entries.All(entry => entry.Entity is JobRow or JobRunRow))
+        catch (DbUpdateConcurrencyException failure) when (failure.Entries.All(entry => entry.Entity is TableRow))
         {
             // Another failure belongs to the handler, whose changes are saved at the same time.
             return false;
@@ -113,47 +180,35 @@ internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
         {
             if (await ContainsNewRecordAsync(changes, cancellationToken).ConfigureAwait(false))
                 return false;
+
             throw;
         }
     }
 
-    private static async Task SaveAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
-    {
-        // In a transaction of a handler, the handler can continue after an error.
-        using SavepointScope savepoints = new(context, isEnabled: true);
-        List<EntityEntry> entries =
-        [
-            .. changes.Jobs.Select(job => Track(context, JobRow.Create(job), job.Version, isRemoved: false)),
-            .. changes.Runs.Select(run => Track(context, JobRunRow.Create(run), run.Version, isRemoved: false)),
-            .. changes.RemovedJobs.Select(job => Track(context, JobRow.Create(job), job.Version, isRemoved: true)),
-            .. changes.RemovedRuns.Select(run => Track(context, JobRunRow.Create(run), run.Version, isRemoved: true)),
-        ];
-        try
-        {
-            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            foreach (EntityEntry entry in entries)
-                entry.State = EntityState.Detached;
-        }
-    }
-
-    private static EntityEntry Track(DbContext context, object row, long storedVersion, bool isRemoved)
-    {
-        EntityEntry entry = context.Entry(row);
-        entry.State = isRemoved ? EntityState.Deleted : storedVersion == 0 ? EntityState.Added : EntityState.Modified;
-        if (entry.State != EntityState.Added)
-            entry.Property(nameof(JobRow.Version)).OriginalValue = storedVersion;
-        return entry;
-    }
-
     private async Task<bool> ContainsNewRecordAsync(JobChanges changes, CancellationToken cancellationToken)
     {
+        // The snapshot of the handler's transaction can be older than the record. The value ends with this method.
+        _current.Leave();
         string[] jobs = [.. changes.Jobs.Where(job => job.Version == 0).Select(job => job.Name)];
         Guid[] runs = [.. changes.Runs.Where(run => run.Version == 0).Select(run => run.Id)];
         return (await FindRunsAsync(runs, cancellationToken).ConfigureAwait(false)).Count > 0
-            || (await FindJobsAsync(jobs, cancellationToken).ConfigureAwait(false)).Count > 0;
+            || (await FindJobsAsync(jobs, cancellationToken).ConfigureAwait(false)).Count > 0
+            || (changes.Mark is { Version: 0, Name: var name }
+                && (await Queues.ReadMarksAsync(cancellationToken).ConfigureAwait(false))
+                    .Any(mark => mark.Name == name));
+    }
+
+    private async Task<IEnumerable<JobRun>> FindInBothAsync(
+        Func<DbContext, IQueryable<JobRunRow>, IQueryable<JobRunRow>>? scheduled,
+        IEnumerable<Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>>> queued,
+        CancellationToken cancellationToken)
+    {
+        List<JobRun> found = [];
+        if (scheduled is not null)
+            found.AddRange(await FindAsync(scheduled, run => run.ToRun(), cancellationToken).ConfigureAwait(false));
+        foreach (Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>> query in WhyNoQueues is null ? queued : [])
+            found.AddRange(await FindAsync(query, run => run.ToRun(), cancellationToken).ConfigureAwait(false));
+        return found;
     }
 
     private async ValueTask<IReadOnlyList<T>> FindAllAsync<TRow, T>(
@@ -179,9 +234,13 @@ internal sealed class DatabaseJobStore : IJobStore, ISharedJobStore
         CancellationToken cancellationToken)
         where TRow : class
     {
-        List<TRow> rows = await _database.RunAsync(
-            (context, token) => query(context, context.Set<TRow>().AsNoTracking()).ToListAsync(token),
-            cancellationToken).ConfigureAwait(false);
+        Task<List<TRow>> ReadAsync(DbContext context, CancellationToken token) =>
+            query(context, context.Set<TRow>().AsNoTracking()).ToListAsync(token);
+
+        // A transaction sees its own changes.
+        List<TRow> rows = await (_current.Transaction is { IsElsewhere: false } transaction
+            ? ReadAsync(transaction.Context, cancellationToken)
+            : _database.RunAsync(ReadAsync, cancellationToken)).ConfigureAwait(false);
         return [.. rows.Select(read)];
     }
 }

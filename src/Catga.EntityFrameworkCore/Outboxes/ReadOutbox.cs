@@ -1,14 +1,17 @@
+using Catga.Jobs;
+
 namespace Catga.EntityFrameworkCore.Outboxes;
 
-/// <summary>Asks the leader to look for new messages in the outbox.</summary>
+/// <summary>Asks the leader to look for new messages in the outbox, and for new runs.</summary>
 [MessageName("catga.read-outbox.v1")]
 internal sealed record ReadOutbox : ICommand;
 
-internal sealed class ReadOutboxHandler(OutboxWatch watch) : IRequestHandler<ReadOutbox>
+internal sealed class ReadOutboxHandler(OutboxWatch watch, JobSignals? jobs = null) : IRequestHandler<ReadOutbox>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(ReadOutbox request, CancellationToken cancellationToken)
     {
         watch.Changed.Fire();
+        jobs?.Wake("");
         return new(CatgaResult.Success());
     }
 }

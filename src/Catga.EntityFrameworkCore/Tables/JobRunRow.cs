@@ -9,6 +9,9 @@ public class JobRunRow : TableRow
 {
     private const int LongestName = 200;
 
+    // The table cannot get more columns, so the stack trace and the trace follow the error.
+    private const string Separator = "\n\u001e";
+
     public required virtual Guid Id { get; init; }
 
     /// <summary>The name of the job; empty for a delayed command.</summary>
@@ -71,7 +74,12 @@ public class JobRunRow : TableRow
         Node = run.Node,
         BeganAt = run.BeganAt?.UtcDateTime,
         EndedAt = run.EndedAt?.UtcDateTime,
-        Error = run.Error is null ? null : StorableText.Clean(run.Error),
+        Error = run switch
+        {
+            { Error: null } => null,
+            { StackTrace: null, TraceParent: null } => StorableText.Clean(run.Error),
+            _ => StorableText.Clean(string.Join(Separator, run.Error, run.StackTrace, run.TraceParent)),
+        },
         Version = run.Version + 1,
     };
 
@@ -90,7 +98,9 @@ public class JobRunRow : TableRow
         Node = Node,
         BeganAt = BeganAt is { } began ? new DateTimeOffset(began) : null,
         EndedAt = EndedAt is { } ended ? new DateTimeOffset(ended) : null,
-        Error = Error,
+        Error = Error?.Split(Separator)[0],
+        StackTrace = Error?.Split(Separator) is [_, .., { Length: > 0 } stack, _] ? stack : null,
+        TraceParent = Error?.Split(Separator) is [_, _, .., { Length: > 0 } trace] ? trace : null,
         Version = Version,
     };
 }

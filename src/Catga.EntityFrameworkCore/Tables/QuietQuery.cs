@@ -64,7 +64,7 @@ internal static class QuietQuery
             static (command, token) => command.ExecuteNonQueryAsync(token),
             cancellationToken);
 
-    private static Task<T> RunQuietlyAsync<T>(
+    internal static Task<T> RunQuietlyAsync<T>(
         this DbContext context,
         Func<DbCommand> create,
         Func<DbCommand, CancellationToken, Task<T>> run,

@@ -14,7 +14,8 @@ internal sealed class TableCreation(DbContext context)
     private static readonly Type[] Rows = [typeof(OutboxRow), typeof(ReplyRow), typeof(FenceRow)];
 
     // The last tables are in the model only if the database elects the leader, or if the application has jobs.
-    private static readonly Type[] AllRows = [.. Rows, typeof(LeaseRow), typeof(JobRow), typeof(JobRunRow)];
+    private static readonly Type[] AllRows =
+        [.. Rows, typeof(LeaseRow), typeof(JobRow), typeof(JobRunRow), typeof(WorkRow), typeof(WorkMarkRow)];
 
     /// <summary>Throws an exception if the model of a context does not contain the tables.</summary>
     internal static void RequireTables(DbContext context)

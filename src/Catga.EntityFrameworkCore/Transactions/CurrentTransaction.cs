@@ -13,4 +13,7 @@ internal sealed class CurrentTransaction(CommandScope commands)
     /// <summary>Makes a transaction the current one until the caller's async method returns.</summary>
     internal void Enter(HandlerTransaction running) =>
         commands.Context = commands.Context with { Transaction = running };
+
+    /// <summary>Lets the caller work outside of the transaction until its async method returns.</summary>
+    internal void Leave() => commands.Context = commands.Context with { Transaction = null };
 }

@@ -32,7 +32,8 @@ internal sealed class HandlerRun<TState, TResponse>(
 {
     private const int MaxRepeats = 2;
 
-    private readonly ReplyKey? _key = command?.Recording is { } recording ? ReplyKey.Of(recording) : null;
+    private ReplyKey? _key;
+    private Func<ValueTask<bool>>? _endRun;
     private (ReplyRow Proof, CatgaResult<TResponse> Result)? _uncertain;
 
     /// <summary>The reply that is saved together with the changes of the handler.</summary>
@@ -94,6 +95,10 @@ internal sealed class HandlerRun<TState, TResponse>(
             IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
         };
         parts.Current.Enter(transaction);
+
+        // A run of a queue ends in this transaction, unless its row is in another database.
+        _endRun = transaction.IsElsewhere ? null : command?.EndRun;
+        _key = _endRun is null && command?.Recording is { } recording ? ReplyKey.Of(recording) : null;
         bool isCommitted = false;
         try
         {
@@ -197,6 +202,9 @@ internal sealed class HandlerRun<TState, TResponse>(
     {
         if (!await parts.CanCommitAsync(context).ConfigureAwait(false))
             return command?.Withdraw() ?? RunningCommand.LeaderChanged;
+        if (_endRun is not null && !await _endRun().ConfigureAwait(false))
+            return command!.Withdraw();
+
         try
         {
             // A cancellation during the commit would leave the outcome open.

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Jobs.Queues;
 
 namespace Catga.Jobs.Operating;
 
@@ -12,6 +13,16 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(ReadRuns))]
 [JsonSerializable(typeof(IReadOnlyList<JobRecord>))]
 [JsonSerializable(typeof(IReadOnlyList<JobRun>))]
+[JsonSerializable(typeof(EnqueueRun))]
+[JsonSerializable(typeof(ChangeRuns))]
+[JsonSerializable(typeof(SearchRuns))]
+[JsonSerializable(typeof(ReadQueues))]
+[JsonSerializable(typeof(IReadOnlyList<QueueStatus>))]
+[JsonSerializable(typeof(ExchangeRuns))]
+[JsonSerializable(typeof(ExchangedRuns))]
+[JsonSerializable(typeof(Beat))]
+[JsonSerializable(typeof(IReadOnlyList<RunClaim>))]
+[JsonSerializable(typeof(WorkMark))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 
@@ -44,7 +55,25 @@ internal enum RunAction
     Cancel,
     Retry,
     Discard,
+    Stop,
+
+    /// <summary>Retries a failed run, or ends the pause of one that waits for its next attempt.</summary>
+    RetryNow,
 }
+
+/// <summary>Stores a run of a queue.</summary>
+[MessageName("catga.jobs.enqueue_run")]
+internal sealed record EnqueueRun(JobRun Run) : IRequest;
+
+/// <summary>Changes all runs that a search finds, and returns their number.</summary>
+[MessageName("catga.jobs.change_runs")]
+internal sealed record ChangeRuns(RunSearch Search, RunAction Action) : IRequest<int>;
+
+[MessageName("catga.jobs.search_runs")]
+internal sealed record SearchRuns(RunSearch Search) : IRequest<IReadOnlyList<JobRun>>;
+
+[MessageName("catga.jobs.read_queues")]
+internal sealed record ReadQueues : IRequest<IReadOnlyList<QueueStatus>>;
 
 /// <summary>Reads jobs in the order of their names.</summary>
 [MessageName("catga.jobs.read_jobs")]

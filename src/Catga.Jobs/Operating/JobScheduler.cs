@@ -1,62 +1,41 @@
-using System.Text;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
+using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
-using Catga.Messaging;
-using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Sends what the caller wants to the node that runs the jobs.</summary>
+/// <summary>Does what the caller wants: in its transaction, in the shared database, or on the leader.</summary>
+/// <remarks>Each caller has its own instance, which knows the caller's scope: its hooks, and its contexts.</remarks>
 internal sealed class JobScheduler(
-    IJobStore store,
-    CommandTargets commands,
-    MessageSerializer serializer,
-    JobSignal signal,
+    IRunStore store,
+    StoreAccess access,
+    NewRuns newRuns,
+    JobChangeHandler jobs,
+    RunChangeHandler runs,
+    RunReader reader,
+    EarlyJobs early,
     IServiceProvider services,
-    TimeProvider clock)
+    TimeProvider clock,
+    ILogger<JobScheduler> logger)
     : IJobScheduler
 {
     private const int MostRecords = 1_000;
+    private const int MostSkipped = 10_000;
 
-    // The mediator collects the routes of all messages when it is created, and some of them need this class.
-    private ISender Sender => services.GetRequiredService<ISender>();
+    private bool IsDirect => store.IsInTransaction || store is ISharedJobStore;
 
-    public async ValueTask<CatgaResult<Guid>> SendAtAsync<TResponse>(
+    public ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
+        IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) =>
+        AddAsync(command, time: null, id, cancellationToken);
+
+    public ValueTask<CatgaResult<Guid>> SendAtAsync<TResponse>(
         IRequest<TResponse> command,
         DateTimeOffset time,
         Guid? id = null,
-        CancellationToken cancellationToken = default)
-    {
-        (string message, string content) = Write(command);
-        JobRun run = new()
-        {
-            Id = id ?? Guid.CreateVersion7(clock.GetUtcNow()),
-            Job = "",
-            Message = message,
-            Content = content,
-            DueAt = time.ToUniversalTime(),
-            StartAt = time.ToUniversalTime(),
-        };
-        if (store.IsInTransaction)
-        {
-            await JobChangeHandler.AddAsync(store, run, cancellationToken).ConfigureAwait(false);
-            signal.SetStoreChanged();
-            return run.Id;
-        }
-
-        CatgaResult<Unit> added = await Sender.SendAsync(new AddRun(run), cancellationToken).ConfigureAwait(false);
-
-        // The next leader adds a run with this id only once. The caller may not know the id, and could not repeat it.
-        if (added.Error?.Code == ClusterErrorCodes.OutcomeUnknown
-            && (await Sender.SendAsync(new AddRun(run), cancellationToken).ConfigureAwait(false)).IsSuccess)
-        {
-            return run.Id;
-        }
-
-        return added.Error is { } error ? error : run.Id;
-    }
+        CancellationToken cancellationToken = default) =>
+        AddAsync(command, time, id, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
         string name,
@@ -66,52 +45,120 @@ internal sealed class JobScheduler(
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(schedule);
-        (string message, string content) = Write(command);
-        JobRecord job = JobRecords.Create(name, message, content, schedule) with { IsCreatedAtRunTime = true };
+        (RunRule rule, string content) = newRuns.Write(command);
+        JobRecord job = JobRecords.Create(name, rule.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
         if (JobRecords.FindMistake(job, clock.GetUtcNow()) is { } mistake)
             return new(CatgaError.Invalid($"The job \"{name}\" is wrong. {mistake}"));
-        return Sender.SendAsync(new ChangeJob(name, JobAction.Save, job), cancellationToken);
+        if (jobs.RefuseDeclared(name) is { } refusal)
+            return new(refusal);
+
+        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
+            JobLog.HasTwoMeanings(logger, name, job.Schedule, doubt);
+        ChangeJob change = new(name, JobAction.Save, job);
+        return early.TryKeep(change) ? new(Unit.Value) : SendAsync(jobs, change, cancellationToken);
     }
 
     public ValueTask<CatgaResult<Unit>> RemoveJobAsync(string name, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeJob(name, JobAction.Remove), cancellationToken);
+        SendAsync(jobs, new ChangeJob(name, JobAction.Remove), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> PauseAsync(string name, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeJob(name, JobAction.Pause), cancellationToken);
+        SendAsync(jobs, new ChangeJob(name, JobAction.Pause), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> ResumeAsync(string name, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeJob(name, JobAction.Resume), cancellationToken);
+        SendAsync(jobs, new ChangeJob(name, JobAction.Resume), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> RunNowAsync(string name, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeJob(name, JobAction.RunNow), cancellationToken);
+        SendAsync(jobs, new ChangeJob(name, JobAction.RunNow), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> CancelAsync(Guid id, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeRun(id, RunAction.Cancel), cancellationToken);
+        SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Cancel), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> RetryRunAsync(Guid id, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeRun(id, RunAction.Retry), cancellationToken);
+        SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Retry), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> DiscardRunAsync(Guid id, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ChangeRun(id, RunAction.Discard), cancellationToken);
+        SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Discard), cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default) =>
+        SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Stop), cancellationToken);
+
+    public ValueTask<CatgaResult<int>> RetryRunsAsync(
+        RunSearch search, CancellationToken cancellationToken = default) =>
+        SendAsync<ChangeRuns, int>(runs, new(Limit(search), RunAction.RetryNow), cancellationToken);
+
+    public ValueTask<CatgaResult<int>> StopRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
+        SendAsync<ChangeRuns, int>(runs, new(Limit(search), RunAction.Stop), cancellationToken);
+
+    public ValueTask<CatgaResult<int>> DiscardRunsAsync(
+        RunSearch search, CancellationToken cancellationToken = default) =>
+        SendAsync<ChangeRuns, int>(runs, new(Limit(search), RunAction.Discard), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
         string? after = null, int max = 100, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ReadJobs(after, int.Clamp(max, 1, MostRecords)), cancellationToken);
+        SendAsync<ReadJobs, IReadOnlyList<JobRecord>>(
+            reader, new(after, int.Clamp(max, 1, MostRecords)), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
         string job, int max = 50, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ReadRuns(job, int.Clamp(max, 1, MostRecords)), cancellationToken);
+        SendAsync<ReadRuns, IReadOnlyList<JobRun>>(reader, new(job, int.Clamp(max, 1, MostRecords)), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadFailedRunsAsync(
         int max = 50, CancellationToken cancellationToken = default) =>
-        Sender.SendAsync(new ReadRuns(Job: null, int.Clamp(max, 1, MostRecords)), cancellationToken);
+        SendAsync<ReadRuns, IReadOnlyList<JobRun>>(
+            reader, new(Job: null, int.Clamp(max, 1, MostRecords)), cancellationToken);
 
-    private (string Message, string Content) Write(object command)
+    public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindRunsAsync(
+        RunSearch search, CancellationToken cancellationToken = default) =>
+        SendAsync<SearchRuns, IReadOnlyList<JobRun>>(reader, new(Limit(search)), cancellationToken);
+
+    public async ValueTask<CatgaResult<JobRun>> FindRunAsync(Guid id, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(command);
-        return commands.Find(command.GetType()) is { } known
-            ? (known.Name, Encoding.UTF8.GetString(serializer.Serialize(command)))
-            : throw new InvalidOperationException(
-                $"{command.GetType()} has no handler in this process, so it cannot be sent later.");
+        CatgaResult<IReadOnlyList<JobRun>> found =
+            await FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false);
+        return !found.IsSuccess ? found.Error
+            : found.Value is [var run, ..] ? run
+            : CatgaError.NotFound($"There is no run with the id {id}. The history keeps only the newest ones.");
     }
+
+    public ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(
+        CancellationToken cancellationToken = default) =>
+        SendAsync<ReadQueues, IReadOnlyList<QueueStatus>>(reader, new(), cancellationToken);
+
+    private static RunSearch Limit(RunSearch search)
+    {
+        ArgumentNullException.ThrowIfNull(search);
+        return search with
+        {
+            Skip = int.Clamp(search.Skip, 0, MostSkipped),
+            Max = int.Clamp(search.Max, 1, MostRecords),
+            Text = string.IsNullOrEmpty(search.Text) ? null : search.Text.Replace('\0', '\uFFFD'),
+        };
+    }
+
+    private async ValueTask<CatgaResult<Guid>> AddAsync(
+        object command, DateTimeOffset? time, Guid? id, CancellationToken cancellationToken)
+    {
+        if (!newRuns.Create(command, time, id, services).TryGetValue(out JobRun? run, out CatgaError? refusal))
+            return refusal;
+
+        CatgaResult<Unit> added = await AddAsync(run, cancellationToken).ConfigureAwait(false);
+
+        // The next leader adds a run with this id only once. The caller may not know the id, and could not repeat it.
+        bool isAdded = added.IsSuccess || (added.Error.Code == ClusterErrorCodes.OutcomeUnknown
+            && (await AddAsync(run, cancellationToken).ConfigureAwait(false)).IsSuccess);
+        return isAdded ? run.Id : added.Error!;
+    }
+
+    // A leader of an earlier release must refuse a run of a queue. It would store it without its queue and its headers.
+    private ValueTask<CatgaResult<Unit>> AddAsync(JobRun run, CancellationToken cancellationToken) =>
+        IsDirect ? runs.AddAsync(run, run.Queue is null ? null : newRuns.ScopeOf(services), cancellationToken)
+        : run.Queue is null ? access.Sender.SendAsync(new AddRun(run), cancellationToken)
+        : access.Sender.SendAsync(new EnqueueRun(run), cancellationToken);
+
+    private ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
+        IRequestHandler<TRequest, TResponse> handler, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse> =>
+        IsDirect
+            ? handler.HandleAsync(request, cancellationToken)
+            : access.Sender.SendAsync(request, cancellationToken);
 }

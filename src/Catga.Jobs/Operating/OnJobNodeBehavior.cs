@@ -4,7 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Sends a request to the node that runs the jobs: the leader, or this node if there is no cluster.</summary>
+/// <summary>
+/// Sends a request to the leader, if there is a cluster. What the store refuses there becomes the result.
+/// </summary>
 internal sealed class OnJobNodeBehavior<TRequest, TResponse>(IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
@@ -16,6 +18,24 @@ internal sealed class OnJobNodeBehavior<TRequest, TResponse>(IServiceProvider se
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse> =>
         _cluster is not null
-            ? _cluster.HandleAsync(request, next, cancellationToken)
+            ? _cluster.HandleAsync(request, new InStore<TNext>(next, services), cancellationToken)
             : next.InvokeAsync(request, cancellationToken);
+
+    private readonly struct InStore<TNext>(TNext next, IServiceProvider services) : INext<TRequest, TResponse>
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        public async ValueTask<CatgaResult<TResponse>> InvokeAsync(
+            TRequest request, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+                when (services.GetRequiredService<IRunStore>().FindRefusal(failure) is { } refusal)
+            {
+                return refusal;
+            }
+        }
+    }
 }

@@ -7,6 +7,8 @@ namespace Catga.Jobs.Planning;
 /// <summary>Calculates the times when a job is due.</summary>
 internal sealed class JobTiming
 {
+    private const int FieldsWithYear = 7;
+
     private readonly CronExpression? _expression;
     private readonly TimeZoneInfo _zone;
     private readonly TimeSpan _interval;
@@ -28,7 +30,8 @@ internal sealed class JobTiming
         [NotNullWhen(false)] out string? mistake)
     {
         timing = null;
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out TimeZoneInfo? zone))
+        schedule ??= "";
+        if (timeZone is null || !TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out TimeZoneInfo? zone))
         {
             mistake = $"This machine does not know the time zone \"{timeZone}\". Use an IANA name such as "
                 + "Europe/Berlin. A small container image may lack the package tzdata.";
@@ -56,10 +59,15 @@ internal sealed class JobTiming
             timing = mistake is null ? new JobTiming(expression, zone, default) : null;
             return timing is not null;
         }
-        catch (CronFormatException failure)
+        catch (Exception failure) when (failure is FormatException or ArgumentException or MissingSeedException)
         {
             mistake = $"\"{schedule}\" is neither a cron expression, such as \"0 3 * * *\" for every night at three, "
-                + $"nor an interval, such as \"00:00:30\". {failure.Message}";
+                + $"nor an interval, such as \"00:00:30\". " + failure switch
+                {
+                    MissingSeedException => "Write a number instead of H.",
+                    _ when fields == FieldsWithYear => "Leave the year out.",
+                    _ => fields == 0 ? "It is empty." : failure.Message,
+                };
             return false;
         }
     }

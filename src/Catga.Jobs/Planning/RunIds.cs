@@ -19,5 +19,8 @@ internal static class RunIds
     internal static Guid OfCommand(JobRun run) =>
         run.Failures == 0 ? run.Id : Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Failures} {run.Id}"));
 
+    /// <summary>Returns the id by which the inbox tells one run of a job from the others.</summary>
+    internal static Guid OfMessage(JobRun run) => Digest($"message {run.Id}");
+
     private static Guid Digest(string text) => AttemptIds.Of(Encoding.UTF8.GetBytes(text));
 }

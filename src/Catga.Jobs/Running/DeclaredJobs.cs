@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Running;
@@ -14,15 +15,17 @@ internal sealed class DeclaredJobs
 {
     private readonly Dictionary<string, JobRecord> _jobs = new(StringComparer.Ordinal);
     private readonly TimeProvider _clock;
+    private readonly ILogger _logger;
 
     public DeclaredJobs(
         CommandTargets commands,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
-        TimeProvider clock)
+        TimeProvider clock,
+        ILogger<DeclaredJobs> logger)
     {
-        _clock = clock;
+        (_clock, _logger) = (clock, logger);
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
@@ -97,6 +100,8 @@ internal sealed class DeclaredJobs
     {
         if (JobRecords.FindMistake(job, _clock.GetUtcNow()) is { } mistake)
             throw new InvalidOperationException($"The job \"{job.Name}\" is wrong. {mistake}");
+        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
+            JobLog.HasTwoMeanings(_logger, job.Name, job.Schedule, doubt);
         if (!_jobs.TryAdd(job.Name, job))
         {
             throw new InvalidOperationException(

@@ -1,77 +1,154 @@
+using System.Diagnostics;
 using System.Text;
 using Catga.Cluster;
 using Catga.Cluster.Commands;
+using Catga.Inbox;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
 
 /// <summary>Sends the command of a run to its handler.</summary>
 /// <remarks>
-/// The command has an id that is the same for every repetition of the attempt. A transaction records the answer under
-/// this id, so that a repetition finds it and changes nothing.
+/// The transaction of a handler ends a run of a queue, so that both are committed or neither. For other runs, it
+/// records the answer under an id that is the same for every repetition of the attempt.
 /// </remarks>
 internal sealed class JobAttempt(
-    CommandTargets targets, CommandExecutor executor, MessageSerializer serializer, ILogger<JobAttempt> logger)
+    RunRules rules,
+    StoredCommands commands,
+    CommandExecutor executor,
+    IRunStore store,
+    TimeProvider clock,
+    ILogger<JobAttempt> logger)
 {
-    /// <summary>Makes one attempt.</summary>
-    /// <param name="run">The run, as it was stored when the attempt began.</param>
-    /// <param name="leadership">The leadership under which this node runs jobs; null if there is no cluster.</param>
-    /// <param name="cancellationToken">Cancelled when this node stops running jobs.</param>
-    /// <returns>How the attempt ended.</returns>
-    internal async Task<AttemptOutcome> RunAsync(
-        JobRun run, LeadershipTerm? leadership, CancellationToken cancellationToken)
-    {
-        if (targets.Find(run.Message) is not { } target)
-            return new(run, AttemptEnd.Failed, CatgaError.NotFound($"handler for {run.Message}").ToString());
+    private const int LongestError = 2_000;
+    private const int LongestStackTrace = 6_000;
 
+    /// <summary>Makes one attempt, when the time of the run has come. It never throws.</summary>
+    /// <param name="active">The run.</param>
+    /// <param name="findLeadership">Returns the leadership under which it runs; null if it needs none.</param>
+    internal async Task<AttemptOutcome> RunAsync(ActiveRun active, Func<JobRun, LeadershipTerm?> findLeadership)
+    {
+        JobRun run = active.Run;
+        await WaitForTimeAsync(run, active.Cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (active.Cancelled.IsCancellationRequested || rules.Find(run.Message) is not { } rule)
+            return new(run, AttemptEnd.Interrupted);
+
+        long start = clock.GetTimestamp();
+        RunMetrics.NoteStart(run, clock.GetUtcNow());
+        using Activity? activity = StartActivity(run);
+        AttemptOutcome outcome;
+        try
+        {
+            outcome = await SendAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            outcome = new(run, AttemptEnd.Interrupted);
+        }
+
+        RunMetrics.NoteEnd(outcome, clock.GetElapsedTime(start));
+        if (outcome.Error is not { } error)
+            return outcome;
+
+        activity?.SetStatus(ActivityStatusCode.Error, error);
+        return outcome with { Error = Texts.Cut(error, LongestError), TraceParent = activity?.Id };
+    }
+
+    private async Task<AttemptOutcome> SendAsync(ActiveRun active, RunRule rule, LeadershipTerm? leadership)
+    {
+        (JobRun run, CommandTarget target) = (active.Run, rule.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
         CommandContext context = new()
         {
             CommandId = RunIds.OfCommand(run),
-            Timeout = Timeout.InfiniteTimeSpan,
-            Origin = run.Job.Length > 0 ? $"job {run.Job}" : "delayed command",
+            Timeout = rule.Settings.TimeLimitSeconds > 0
+                ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
+                : Timeout.InfiniteTimeSpan,
+            Origin = run.Job.Length > 0 ? $"job {run.Job}" : run.Queue is null ? "delayed command" : "enqueued command",
+            Caller = run.Caller,
+            Headers = run.Headers is null ? null : ContextHeaders.Join(run.Headers),
         };
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, context, content)
             {
-                Leadership = leadership, RecordedSince = run.CommitIndex, MayHaveRun = run.Starts - run.Failures > 1,
+                Leadership = leadership,
+                RecordedSince = run.CommitIndex,
+                MayHaveRun = run.Starts - run.Failures > 1,
+                Run = active,
+                EndRun = run.Queue is null ? null : () => EndAsync(active),
             },
-            (services, token) => target.SendAsync(services, serializer.Deserialize(content, target.Type), token),
-            cancellationToken).ConfigureAwait(false);
-        if (outcome.Exception is { } failure)
-            JobLog.Failed(logger, failure, run.Message, run.Id);
-        return (outcome.End, outcome.Result.Error) switch
-        {
-            (_, null) => new(run, AttemptEnd.Succeeded),
-            (CommandEnd.Threw, { } error) => new(run, AttemptEnd.Failed, error.Message),
-            _ when cancellationToken.IsCancellationRequested || leadership?.Ending.IsCancellationRequested == true =>
-                new(run, AttemptEnd.Interrupted),
-            (CommandEnd.Answered, { } error) => new(run, AttemptEnd.Failed, error.ToString()),
-            (_, { } error) => new(run, AttemptEnd.Unknown, error.ToString()),
-        };
+            (services, token) => target.SendAsync(services, commands.Read(run, target, content), token),
+            active.Cancelled).ConfigureAwait(false);
+        if (outcome.Result.Error is not { } error)
+            return new(run, active.IsCommitting && outcome.IsCertain ? AttemptEnd.Committed : AttemptEnd.Succeeded);
+
+        active.IsCommitting = false;
+        bool isWithdrawn = outcome.End == CommandEnd.NothingDone
+            && (run.Queue is not null || leadership?.Ending.IsCancellationRequested == true);
+        return isWithdrawn || active.Cancelled.IsCancellationRequested
+            || leadership?.Lost.IsCancellationRequested == true
+            ? new(run, AttemptEnd.Interrupted)
+            : Describe(run, outcome, error);
     }
-}
 
-/// <summary>How an attempt ended.</summary>
-/// <param name="Run">The run, as it was stored when the attempt began.</param>
-/// <param name="End">How it ended.</param>
-/// <param name="Error">The reason; null after a success or an interruption.</param>
-internal sealed record AttemptOutcome(JobRun Run, AttemptEnd End, string? Error = null);
+    private AttemptOutcome Describe(JobRun run, CommandOutcome<object?> outcome, CatgaError error)
+    {
+        if (outcome.Exception is { } failure)
+        {
+            JobLog.Failed(logger, failure, run.Message, run.Id);
+            return new(run, Failures.IsPermanent(failure) ? AttemptEnd.Refused : AttemptEnd.Failed, error.Message)
+            {
+                StackTrace = Texts.Cut(failure.ToString(), LongestStackTrace),
+            };
+        }
 
-/// <summary>The ways in which an attempt can end.</summary>
-internal enum AttemptEnd
-{
-    /// <summary>The handler has returned a success.</summary>
-    Succeeded,
+        JobLog.ReturnedError(logger, run.Message, run.Id, Texts.Cut(error.ToString(), LongestError));
 
-    /// <summary>The handler has returned an error, or has thrown an exception.</summary>
-    Failed,
+        // A conflict, or the exception of a handler on another node, says nothing about the next attempt.
+        bool isFinal = error.Code == CatgaErrorCodes.Permanent || (run.Queue is not null && FinalReplies.Contains(error)
+            && error.Code is not (CatgaErrorCodes.Conflict or CatgaErrorCodes.HandlerFailed));
+        AttemptEnd end = outcome.End switch
+        {
+            CommandEnd.Answered when isFinal => AttemptEnd.Refused,
+            CommandEnd.Answered or CommandEnd.TimedOut => AttemptEnd.Failed,
+            _ => AttemptEnd.Unknown,
+        };
+        return new(run, end, error.ToString());
+    }
 
-    /// <summary>The command may have taken effect. It can only be repeated with the same id.</summary>
-    Unknown,
+    private ValueTask<bool> EndAsync(ActiveRun active)
+    {
+        active.IsCommitting = true;
+        return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow()));
+    }
 
-    /// <summary>This node has stopped leading, so that the next leader has to repeat the attempt.</summary>
-    Interrupted,
+    // A run of the scheduler is stored as running shortly before its time, and a timer can fire a little too early.
+    private async Task WaitForTimeAsync(JobRun run, CancellationToken cancellationToken)
+    {
+        while (run.Queue is null && run.StartAt - clock.GetUtcNow() is { Ticks: > 0 } remaining)
+        {
+            Task timer = Task.Delay(
+                TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)), clock, cancellationToken);
+
+            // The clock of an application's test can pass the time before the timer exists, and then stand still.
+            if (clock.GetUtcNow() < run.StartAt)
+                await timer.ConfigureAwait(false);
+        }
+    }
+
+    private static Activity? StartActivity(JobRun run)
+    {
+        if (!CatgaInstruments.Source.HasListeners())
+            return MessageTrace.PassOn(run.TraceParent, traceState: null);
+
+        _ = ActivityContext.TryParse(run.TraceParent, traceState: null, isRemote: true, out ActivityContext cause);
+        return CatgaInstruments.Source.StartActivity(
+            $"run {run.Message}",
+            ActivityKind.Consumer,
+            cause,
+            [RunMetrics.QueueTag(run.Queue), KeyValuePair.Create<string, object?>(CatgaTelemetry.MessageId, run.Id)]);
+    }
 }

@@ -13,8 +13,8 @@ namespace Catga.Jobs.Running;
 /// </remarks>
 internal sealed class JobTask(
     IClusterCoordinator coordinator,
-    JobLoop loop,
-    IJobStore store,
+    Scheduler scheduler,
+    IRunStore store,
     ILogger<JobTask> logger,
     TimeProvider clock,
     ServiceSetup? setup = null)
@@ -23,7 +23,7 @@ internal sealed class JobTask(
     private readonly IClusterCoordinator _coordinator = coordinator;
     private readonly TimeProvider _clock = clock;
 
-    internal override WorkProgress Progress => loop.Progress;
+    internal override WorkProgress Progress => scheduler.Progress;
 
     protected override string TaskName => "jobs";
 
@@ -31,26 +31,27 @@ internal sealed class JobTask(
     {
         JobNode node = new(_coordinator.NodeId, LeadershipTerm, () => _coordinator.Status.CommitIndex);
         return setup is not null && store is ISharedJobStore shared
-            ? JobService.CreateRunner(loop, _logger, _clock)
-                .RunAsync(shared.TakeLeaseAsync, (_, token) => loop.RunAsync(node, token), cancellationToken)
-            : loop.RunAsync(node, cancellationToken);
+            ? JobService.CreateRunner(scheduler, _logger, _clock)
+                .RunAsync(shared.TakeLeaseAsync, (_, token) => scheduler.RunAsync(node, token), cancellationToken)
+            : scheduler.RunAsync(node, cancellationToken);
     }
 }
 
 /// <summary>Runs the jobs without a cluster. Of the processes that share a store, one has the lease for that.</summary>
-internal sealed class JobService(JobLoop loop, IJobStore store, ILogger<JobService> logger, TimeProvider clock)
+internal sealed class JobService(Scheduler scheduler, IRunStore store, ILogger<JobService> logger, TimeProvider clock)
     : BackgroundService
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
 
-    internal static WorkRunner CreateRunner(JobLoop loop, ILogger logger, TimeProvider clock) =>
-        new(FirstPause, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock, loop.Progress);
+    internal static WorkRunner CreateRunner(Scheduler scheduler, ILogger logger, TimeProvider clock) =>
+        new(FirstPause, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock, scheduler.Progress);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        WorkRunner runner = CreateRunner(loop, logger, clock);
+        WorkRunner runner = CreateRunner(scheduler, logger, clock);
         return store is ISharedJobStore shared
-            ? runner.RunAsync(shared.TakeLeaseAsync, (_, token) => loop.RunAsync(JobNode.Alone, token), stoppingToken)
-            : runner.RunAsync(token => loop.RunAsync(JobNode.Alone, token), stoppingToken);
+            ? runner.RunAsync(
+                shared.TakeLeaseAsync, (_, token) => scheduler.RunAsync(JobNode.Alone, token), stoppingToken)
+            : runner.RunAsync(token => scheduler.RunAsync(JobNode.Alone, token), stoppingToken);
     }
 }

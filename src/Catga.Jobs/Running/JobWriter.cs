@@ -1,14 +1,19 @@
+using Catga.Cluster;
+using Catga.Jobs.Planning;
+using Microsoft.Extensions.Logging;
+
 namespace Catga.Jobs.Running;
 
-/// <summary>Stores many changes together. If one of them has become wrong, the others are still stored.</summary>
-internal sealed class JobWriter(IJobStore store)
+/// <summary>Stores many changes together. If one of them is wrong or too large, the others are still stored.</summary>
+internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<JobWriter> logger)
 {
+    private const int ShortError = 200;
+
     /// <summary>Stores changes.</summary>
     /// <returns>The runs that are stored, with their new versions.</returns>
-    internal async Task<IEnumerable<JobRun>> SaveAsync(
-        IReadOnlyCollection<JobChanges> changes, CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<JobRun>> SaveAsync(JobChanges[] changes, CancellationToken cancellationToken)
     {
-        if (changes.Count == 0)
+        if (changes.Length == 0)
             return [];
 
         JobChanges all = new()
@@ -17,33 +22,130 @@ internal sealed class JobWriter(IJobStore store)
             Runs = [.. changes.SelectMany(change => change.Runs)],
             RemovedRuns = [.. changes.SelectMany(change => change.RemovedRuns)],
         };
-        if (await store.SaveAsync(all, cancellationToken).ConfigureAwait(false))
-            return all.Runs.Select(Stored);
-        if (changes.Count == 1)
-            return await SaveOneAsync(all, cancellationToken).ConfigureAwait(false);
+        bool? isSaved = await TrySaveAsync(all, cancellationToken).ConfigureAwait(false);
+        if (isSaved == true)
+            return Report(all.Runs);
+        if (changes.Length == 1)
+        {
+            return isSaved is null
+                ? await SaveSmallerAsync(all, cancellationToken).ConfigureAwait(false)
+                : await ResolveAsync(all, cancellationToken).ConfigureAwait(false);
+        }
 
-        List<JobRun> saved = [];
-        foreach (JobChanges change in changes)
-            saved.AddRange(await SaveAsync([change], cancellationToken).ConfigureAwait(false));
-        return saved;
+        return
+        [
+            .. await SaveAsync(changes[..(changes.Length / 2)], cancellationToken).ConfigureAwait(false),
+            .. await SaveAsync(changes[(changes.Length / 2)..], cancellationToken).ConfigureAwait(false),
+        ];
+    }
+
+    /// <summary>
+    /// Stores as many of the first steps as the store takes at once, or none if a record has changed.
+    /// </summary>
+    /// <param name="steps">The changed runs of each step. A later step can repeat a run.</param>
+    /// <param name="turn">The turn of the queue, as it was before the runs were read; null if none is needed.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>The runs that are stored, with their new versions.</returns>
+    internal async Task<IReadOnlyList<JobRun>> SaveFirstAsync(
+        IReadOnlyList<JobRun[]> steps, WorkMark? turn, CancellationToken cancellationToken)
+    {
+        for (int count = steps.Count; count > 0; count /= 2)
+        {
+            JobChanges changes =
+                new() { Runs = [.. steps.Take(count).SelectMany(step => step).DistinctBy(run => run.Id)], Mark = turn };
+            bool? isSaved = count == 1
+                ? await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false)
+                : await TrySaveAsync(changes, cancellationToken).ConfigureAwait(false);
+            if (isSaved is not null)
+                return isSaved.Value ? [.. changes.Runs.Select(Stored)] : [];
+        }
+
+        return [];
+    }
+
+    /// <summary>Returns whether the changes are stored; null if they are too large.</summary>
+    private async Task<bool?> TrySaveAsync(JobChanges changes, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (store.FindRefusal(failure)?.Code == ClusterErrorCodes.TooLarge)
+        {
+            return null;
+        }
+    }
+
+    // First the errors are shortened. Then the run fails without its content, which a job still has.
+    private async Task<IReadOnlyList<JobRun>> SaveSmallerAsync(JobChanges change, CancellationToken cancellationToken)
+    {
+        JobRun[] runs =
+        [
+            .. change.Runs.Select(run => run with
+            {
+                Error = run.Error is null ? null : Texts.Cut(run.Error, ShortError),
+                StackTrace = null,
+                Content = run.State is JobRunState.Missed or JobRunState.Skipped ? "" : run.Content,
+            }),
+        ];
+        if (await TrySaveAsync(change with { Runs = runs }, cancellationToken).ConfigureAwait(false) is { } isSaved)
+            return isSaved ? Report(runs) : [];
+
+        runs =
+        [
+            .. runs.Select(run => run.EndedAt is not null ? run with { Content = "" } : run with
+            {
+                State = JobRunState.Failed,
+                EndedAt = run.StartAt,
+                Content = "",
+                Error = "The command is too large for one transaction of the store.",
+            }),
+        ];
+        return await store.SaveAsync(change with { Runs = runs }, cancellationToken).ConfigureAwait(false)
+            ? Report(runs)
+            : [];
     }
 
     // The answer to an earlier attempt of the same change can have been lost; the store then has exactly these runs.
     // Or a run exists already, for example because the job was removed and added again: it does not run twice, and the
     // job goes on to its next run. Any other change has been overtaken, and the next look shows what is right.
-    private async Task<IEnumerable<JobRun>> SaveOneAsync(JobChanges change, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<JobRun>> ResolveAsync(JobChanges change, CancellationToken cancellationToken)
     {
         if (change.Runs.Count == 0)
             return [];
 
         IReadOnlyList<JobRun> stored = await store
             .FindRunsAsync([.. change.Runs.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
-        JobRun[] wanted = [.. change.Runs.Select(Stored)];
-        if (wanted.All(stored.Contains))
-            return wanted;
+        if (change.Runs.Select(Stored).All(stored.Contains))
+            return Report(change.Runs);
+
         if (change.Runs.Any(run => run.Version == 0 && stored.Any(other => other.Id == run.Id)))
             await store.SaveAsync(new() { Jobs = change.Jobs }, cancellationToken).ConfigureAwait(false);
         return [];
+    }
+
+    /// <summary>Tells the log, the metrics, the history and the workers what has been stored.</summary>
+    private JobRun[] Report(IReadOnlyList<JobRun> runs)
+    {
+        foreach (JobRun run in runs)
+        {
+            if (run.State == JobRunState.Failed)
+                JobLog.GivenUp(logger, run.Message, run.Id, run.Starts, run.Error);
+            else if (run.State is JobRunState.Skipped or JobRunState.Missed)
+                JobLog.NotRun(logger, run.Job, run.DueAt, run.Error);
+            if (run.State is JobRunState.Failed or JobRunState.Skipped or JobRunState.Missed)
+                RunMetrics.NoteGivenUp(run);
+            if (run.EndedAt is not null)
+                history.Note(run);
+        }
+
+        foreach (string queue in runs.Where(run => run.State == JobRunState.Waiting)
+            .Select(run => run.Queue).OfType<string>().Distinct(StringComparer.Ordinal))
+        {
+            store.Announce(queue);
+        }
+
+        return [.. runs.Select(Stored)];
     }
 
     private static JobRun Stored(JobRun run) => run with { Version = run.Version + 1 };

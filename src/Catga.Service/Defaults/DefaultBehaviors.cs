@@ -2,6 +2,7 @@ using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Inbox;
+using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Store;
 
@@ -30,7 +31,8 @@ internal static class DefaultBehaviors
     internal static void AddForReplicatedStore(IServiceCollection services)
     {
         Add(services, typeof(ForwardToLeaderBehavior<,>), BehaviorOrder.Forward, ServiceLifetime.Singleton,
-            static (route, _) => route.IsCommand && !Declares(route, typeof(LeaderOnlyBehavior<,>)));
+            static (route, handler) => route.IsCommand && !Declares(route, typeof(LeaderOnlyBehavior<,>))
+                && !(Has<BackgroundAttribute>(handler) && Has<NotTransactionalAttribute>(handler)));
         Add(services, typeof(LinearizableReadBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,
             static (route, handler) => (!route.IsCommand || Has<NotTransactionalAttribute>(handler))
                 && handler.Needs.Contains(typeof(IStoreReader))

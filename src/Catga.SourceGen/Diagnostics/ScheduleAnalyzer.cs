@@ -17,9 +17,11 @@ internal sealed class ScheduleAnalyzer() : CatgaAnalyzer(Rule)
         description: "The application would not start with this schedule.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.Schedule + ".md");
 
-    protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
+    /// <summary>Reports each schedule in an attribute about which a function has something to say.</summary>
+    internal static void Check(
+        CompilationStartAnalysisContext context, DiagnosticDescriptor rule, Func<string, string?> findMistake)
     {
-        if (symbols.Compilation.GetTypeByMetadataName("Catga.Jobs.ScheduleAttribute") is not { } attribute)
+        if (context.Compilation.GetTypeByMetadataName("Catga.Jobs.ScheduleAttribute") is not { } attribute)
             return;
 
         context.RegisterSymbolAction(
@@ -29,13 +31,16 @@ internal sealed class ScheduleAnalyzer() : CatgaAnalyzer(Rule)
                 {
                     if (SymbolEqualityComparer.Default.Equals(data.AttributeClass, attribute)
                         && data.ConstructorArguments.FirstOrDefault().Value is string schedule
-                        && CronText.FindMistake(schedule) is { } mistake)
+                        && findMistake(schedule) is { } mistake)
                     {
                         SyntaxNode? syntax = data.ApplicationSyntaxReference?.GetSyntax(symbol.CancellationToken);
-                        symbol.ReportDiagnostic(Diagnostic.Create(Rule, syntax?.GetLocation(), schedule, mistake));
+                        symbol.ReportDiagnostic(Diagnostic.Create(rule, syntax?.GetLocation(), schedule, mistake));
                     }
                 }
             },
             SymbolKind.NamedType);
     }
+
+    protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
+        Check(context, Rule, CronText.FindMistake);
 }

@@ -39,7 +39,7 @@ internal sealed class HandlerTransactions(
         CancellationToken cancellationToken)
     {
         command.Reach(CommandProgress.InTransaction);
-        bool mayHaveRun = command.Recording is { MayHaveRun: true };
+        bool mayHaveRun = command is { Recording.MayHaveRun: true, EndRun: null };
 
         // To find the answer of an earlier attempt, this node must first apply everything that earlier leaders have
         // committed. After a quorum has confirmed this leader, earlier leaders can commit nothing else.
@@ -82,6 +82,12 @@ internal sealed class HandlerTransactions(
         StoreTransaction transaction,
         CancellationToken cancellationToken)
     {
+        if (command.EndRun is { } endRun)
+        {
+            CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
+            return !result.IsSuccess || await endRun().ConfigureAwait(false) ? result : command.Withdraw();
+        }
+
         if (command.Recording is not { } recording)
             return await handler(state, cancellationToken).ConfigureAwait(false);
 

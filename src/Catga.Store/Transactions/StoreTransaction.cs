@@ -27,7 +27,12 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
     private long _writtenBytes;
     private bool _isClosed;
 
-    public void Put<T>(string key, T value)
+    public void Put<T>(string key, T value) => Put(key, value, mostOfTransaction: null);
+
+    public void Delete(string key) => Write(StoreKeys.Of(key, Options), value: null);
+
+    /// <summary>Adds an entry that must not fill more than a part of the largest transaction.</summary>
+    internal void Put<T>(string key, T value, double? mostOfTransaction)
     {
         byte[] bytes = Serializer.Serialize(value);
         if (bytes.Length > Options.MaxValueBytes)
@@ -36,10 +41,25 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
                 $"The value of '{key}'", bytes.Length, Options.MaxValueBytes, nameof(StoreOptions.MaxValueBytes)));
         }
 
+        if (Options.MaxTransactionBytes * mostOfTransaction is { } limit && bytes.Length > limit)
+        {
+            throw new StoreException(StoreErrors.TooLarge(
+                "The command", bytes.Length, (long)limit, nameof(StoreOptions.MaxTransactionBytes)));
+        }
+
         Write(StoreKeys.Of(key, Options), bytes);
     }
 
-    public void Delete(string key) => Write(StoreKeys.Of(key, Options), value: null);
+    /// <summary>Adds an entry that only the size of the transaction limits.</summary>
+    internal void PutOfAnySize<T>(string key, T value) =>
+        Write(StoreKeys.Of(key, Options), Serializer.Serialize(value));
+
+    /// <summary>Calls an action when the transaction has ended, even if it was not committed.</summary>
+    internal void WhenEnded(Action action)
+    {
+        lock (_lock)
+            _onEnded += action;
+    }
 
     /// <summary>Adds messages to the outbox when the transaction commits.</summary>
     internal void Add(IReadOnlyList<EnqueuedMessage> messages)
@@ -68,7 +88,7 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
             RequireOpen();
             if (_reply is not null)
                 throw new InvalidOperationException("A transaction can record only one reply.");
-            (_reply, _onEnded) = (reply, onEnded);
+            (_reply, _onEnded) = (reply, _onEnded + onEnded);
         }
     }
 

@@ -49,7 +49,8 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
     {
         string problems = string.Join(' ', _work.Where(work => work.Value.StandsStill).Select(work =>
             $"The work '{work.Key}' is due, and has not moved for {(long)work.Value.Standstill.TotalSeconds} s."
-            + (work.Value.Failure is { } failure ? $" It fails with {failure}; see the log." : "")));
+            + (work.Value.Failure is { } failure ? $" It fails with {failure}; see the log." : "")
+            + (work.Value.Reason is { } reason ? $" {reason}" : "")));
         return Task.FromResult(problems.Length == 0
             ? HealthCheckResult.Healthy("No work stands still")
             : new HealthCheckResult(context.Registration.FailureStatus, problems));

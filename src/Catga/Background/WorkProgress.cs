@@ -12,6 +12,9 @@ internal sealed class WorkProgress(TimeSpan patience, TimeProvider clock)
     /// <summary>The type of the exception that keeps the work from moving; null if there was none.</summary>
     internal string? Failure { get; private set; }
 
+    /// <summary>A sentence that says why the work does not move; null if only the log knows.</summary>
+    internal string? Reason { get; set; }
+
     internal TimeSpan Standstill =>
         Volatile.Read(ref _since) is not Resting and var since ? clock.GetElapsedTime(since) : TimeSpan.Zero;
 

@@ -104,6 +104,9 @@ internal sealed class LeadershipWork
             return _lost.IsCancellationRequested || Ending.IsCancellationRequested ? null : Enter();
     }
 
+    /// <summary>How long the hand-over waits for running work; zero unless one has begun.</summary>
+    public TimeSpan TimeToFinish { get; set; }
+
     /// <summary>Tells background tasks to finish.</summary>
     public Task EndAsync() => _ending.CancelAsync();
 

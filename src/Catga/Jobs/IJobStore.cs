@@ -48,7 +48,7 @@ public interface IJobStore
         JobRunState state, int max, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the newest runs of a job.</summary>
-    /// <param name="job">The name of the job; empty for delayed commands.</param>
+    /// <param name="job">The name of the job; empty for the delayed commands that are in no queue.</param>
     /// <param name="max">The maximum number of runs; at least 1.</param>
     /// <param name="until">Later runs are not read, such as delayed commands that wait; null to read all.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
@@ -80,4 +80,9 @@ public sealed record JobChanges
 
     /// <summary>The runs to remove.</summary>
     public IReadOnlyList<JobRun> RemovedRuns { get; init; } = [];
+
+    /// <summary>The mark to add or to replace.</summary>
+    internal WorkMark? Mark { get; init; }
+
+    internal WorkMark? RemovedMark { get; init; }
 }

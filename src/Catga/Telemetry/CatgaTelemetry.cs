@@ -38,6 +38,33 @@ public static class CatgaTelemetry
     /// <summary>Counter: received messages that were put aside as failed, by <see cref="DeliveryOrigin"/>.</summary>
     public const string DeliveryGivenUp = "catga.delivery.given_up";
 
+    /// <summary>
+    /// Histogram: the duration of each attempt of a run in seconds, by <see cref="QueueName"/>,
+    /// <see cref="RequestName"/> and <see cref="Outcome"/>.
+    /// </summary>
+    public const string RunDuration = "catga.run.duration";
+
+    /// <summary>Histogram: how many seconds runs were due before they began, by <see cref="QueueName"/>.</summary>
+    public const string RunWaitingTime = "catga.run.waiting_time";
+
+    /// <summary>
+    /// Counter: runs that have failed for good, and runs of jobs that were skipped or missed, by
+    /// <see cref="QueueName"/>, <see cref="RequestName"/> and <see cref="RunState"/>.
+    /// </summary>
+    public const string RunGivenUp = "catga.run.given_up";
+
+    /// <summary>Gauge: the runs in a queue, by <see cref="QueueName"/> and <see cref="RunState"/>.</summary>
+    public const string QueueLength = "catga.queue.length";
+
+    /// <summary>Gauge: for how many seconds the next run has been due, by <see cref="QueueName"/>.</summary>
+    public const string QueueDelay = "catga.queue.delay";
+
+    /// <summary>Tag: the name of a queue of runs, or <c>(scheduler)</c> for runs that are in no queue.</summary>
+    public const string QueueName = "catga.queue.name";
+
+    /// <summary>Tag: the state of runs in lower case, such as <c>due</c>, <c>retried</c> or <c>failed</c>.</summary>
+    public const string RunState = "catga.run.state";
+
     /// <summary>Tag: the class of a handler.</summary>
     public const string HandlerName = "catga.handler.name";
 
@@ -47,7 +74,10 @@ public static class CatgaTelemetry
     /// <summary>Gauge: for how many seconds work has been due without moving, by <see cref="WorkName"/>.</summary>
     public const string WorkStandstill = "catga.work.standstill";
 
-    /// <summary>Tag: <c>outbox</c>, <c>jobs</c>, or <c>replies</c> for the removal of expired replies.</summary>
+    /// <summary>
+    /// Tag: <c>outbox</c>, <c>jobs</c>, <c>queues</c>, <c>queue</c> with a name, or <c>replies</c> for the removal of
+    /// expired replies.
+    /// </summary>
     public const string WorkName = "catga.work.name";
 
     /// <summary>Tag: the name that identifies the request outside this process.</summary>

@@ -23,7 +23,8 @@ internal sealed partial class FloorPlan
                   Catga.Cluster.Database     -> Catga.Cluster, Catga.EntityFrameworkCore, Microsoft.AspNetCore.App
                   Catga.Cluster.DotNext      -> Catga.Cluster, DotNext.*, Microsoft.AspNetCore.App
                   Catga.Cluster.Yarp         -> Catga.Cluster, Yarp.ReverseProxy, Microsoft.AspNetCore.App
-                  Catga.Testing              -> Catga.Cluster, Microsoft.AspNetCore.App, Microsoft.AspNetCore.TestHost,
+                  Catga.Testing              -> Catga.Cluster, Catga.Jobs, Microsoft.AspNetCore.App,
+                                                Microsoft.AspNetCore.TestHost,
                                                 Microsoft.Extensions.TimeProvider.Testing
 
         floor 3   Catga.Cluster              -> Catga.Cluster.Abstractions, Catga.Raft.Hosting, DnsClient,

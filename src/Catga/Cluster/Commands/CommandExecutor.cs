@@ -20,13 +20,15 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
         CommandRecording? recording = received.RecordedSince is { } since
             ? new(received.Key, since, received.MayHaveRun, context.IsFirst) { IsOfEvent = received.Target.IsEvent }
             : null;
-        RunningCommand command = new(context, received.Target.Type, received.Leadership, recording);
+        RunningCommand command =
+            new(context, received.Target.Type, received.Leadership, recording) { EndRun = received.EndRun };
 
         // The command does not belong to the transaction of the code that has handed it in.
         commands.Context = new()
         {
             Headers = context.Headers ?? commands.Context.Headers,
-            IsDelivery = context.Envelope is not null,
+            IsDelivery = context.Envelope is not null || received.Run is not null,
+            Run = received.Run,
             ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
         };
         using TimeLimit limit =

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Catga.Inbox;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -44,6 +45,8 @@ internal sealed class CommandTargets
                 NeedsLeader = behaviors.Contains(typeof(ForwardToLeaderBehavior<TRequest, TResponse>))
                     || behaviors.Contains(typeof(LeaderOnlyBehavior<TRequest, TResponse>)),
                 IsTransactional = behaviors.Contains(typeof(TransactionalBehavior<TRequest, TResponse>)),
+                IsHandledOnce = behaviors.Any(static behavior =>
+                    behavior.IsGenericType && behavior.GetGenericTypeDefinition() == typeof(InboxBehavior<,>)),
             };
     }
 
@@ -74,6 +77,8 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
     internal bool NeedsLeader { get; init; }
 
     internal bool IsTransactional { get; init; }
+
+    internal bool IsHandledOnce { get; init; }
 
     /// <summary>Whether the target is one handler of an event.</summary>
     internal virtual bool IsEvent => false;

@@ -20,7 +20,7 @@ internal sealed record HandlerContext
     /// <summary>Whether a message of the outbox has caused the work in this process.</summary>
     internal bool ServesOutbox { get; init; }
 
-    /// <summary>Whether a message has caused the work, which the outbox or a bus repeats after a failure.</summary>
+    /// <summary>Whether the outbox, a bus or the scheduler repeats the work after a failure.</summary>
     internal bool IsDelivery { get; init; }
 
     /// <summary>The headers that travel on; null if there are none.</summary>
@@ -28,6 +28,9 @@ internal sealed record HandlerContext
 
     /// <summary>The key that the handler has for itself, even if it has ended.</summary>
     internal KeyTurn? Turn { get; init; }
+
+    /// <summary>The attempt of a stored run. Its type belongs to the jobs.</summary>
+    internal object? Run { get; init; }
 
     /// <summary>Learns which node handles a request.</summary>
     internal HandlingTrace? Trace { get; init; }

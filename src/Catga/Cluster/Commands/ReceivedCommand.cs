@@ -27,4 +27,10 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
 
     /// <summary>Whether an earlier attempt may have run, here or on another node.</summary>
     internal bool MayHaveRun { get; init; }
+
+    /// <inheritdoc cref="HandlerContext.Run"/>
+    internal object? Run { get; init; }
+
+    /// <inheritdoc cref="RunningCommand.EndRun"/>
+    internal Func<ValueTask<bool>>? EndRun { get; init; }
 }

@@ -1,0 +1,109 @@
+using System.Diagnostics.CodeAnalysis;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Jobs;
+
+/// <summary>Searches and counts the runs of both tables.</summary>
+[SuppressMessage("Globalization", "CA1304", Justification = InDatabase)]
+[SuppressMessage("Globalization", "CA1308", Justification = InDatabase)]
+[SuppressMessage("Globalization", "CA1311", Justification = InDatabase)]
+[SuppressMessage("Performance", "CA1862", Justification = InDatabase)]
+internal static class RunQueries
+{
+    private const string InDatabase = "The database changes the case, and knows only these methods.";
+
+    internal static IQueryable<JobRunRow> Search(IQueryable<JobRunRow> runs, RunSearch search)
+    {
+        JobRunState state = search.State!.Value;
+        runs = runs.Where(run => run.State == state);
+        if (search.IsRetried is { } isRetried)
+            runs = runs.Where(run => (run.State == JobRunState.Waiting && run.Failures > 0) == isRetried);
+        if (search.Name is { } name)
+            runs = runs.Where(run => run.Message == name || run.Job == name);
+        if (search.IsOfJob is { } isOfJob)
+            runs = isOfJob ? runs.Where(run => run.Job != "") : runs.Where(run => run.Job == "");
+        if (search.Until is { UtcDateTime: var until })
+            runs = runs.Where(run => run.StartAt <= until);
+        if (search.Except is { Count: > 0 } except)
+            runs = runs.Where(run => !except.Contains(run.Message));
+        if (search.Text?.ToLowerInvariant() is { } text)
+        {
+            string escaped = search.EscapedText!.ToLowerInvariant();
+            runs = runs.Where(run => run.Content.ToLower().Contains(escaped)
+                || (run.Message + " " + run.Job + " " + run.Error).ToLower().Contains(text)
+                || (text != escaped && run.Content.ToLower().Contains(text)));
+        }
+
+        return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
+    }
+
+    /// <summary>
+    /// Searches either the runs that are retried, or the others. The index has each kind in its order.
+    /// </summary>
+    internal static IQueryable<WorkRow> Search(IQueryable<WorkRow> runs, RunSearch search, int retried)
+    {
+        int state = (int)search.State!.Value;
+        runs = runs.Where(run => run.State == state && run.Retried == retried);
+        if (search.Queue is { } queue)
+            runs = runs.Where(run => run.Queue == queue);
+        if (search.Name is { } name)
+            runs = runs.Where(run => run.Message == name || run.Job == name);
+        if (search.Until is { UtcDateTime: var until })
+            runs = runs.Where(run => run.StartAt <= until);
+        if (search.Text?.ToLowerInvariant() is { } text)
+        {
+            string escaped = search.EscapedText!.ToLowerInvariant();
+            runs = runs.Where(run => run.Content.ToLower().Contains(escaped)
+                || (run.Message + " " + run.Job + " " + run.Error).ToLower().Contains(text)
+                || (text != escaped && run.Content.ToLower().Contains(text)));
+        }
+
+        return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
+    }
+
+    /// <summary>Counts the runs that are in no queue, in one statement.</summary>
+    internal static Task<IReadOnlyList<RunCount>> CountScheduledAsync(
+        DbContext context, DateTime now, CancellationToken cancellationToken) => context.ReadQuietlyAsync(
+            each => each.Set<JobRunRow>()
+                .Where(run => run.State == JobRunState.Waiting || run.State == JobRunState.Running
+                    || run.State == JobRunState.Failed)
+                .GroupBy(run => new
+                {
+                    // The application can store enums as texts.
+                    State = run.State == JobRunState.Waiting ? (int)JobRunState.Waiting
+                        : run.State == JobRunState.Running ? (int)JobRunState.Running : (int)JobRunState.Failed,
+                    Retried = run.State == JobRunState.Waiting && run.Failures > 0 ? 1 : 0,
+                    Due = run.StartAt <= now ? 1 : 0,
+                })
+                .Select(group => new { group.Key.State, group.Key.Retried, group.Key.Due, Count = group.LongCount() }),
+            static row => new RunCount(
+                "", (JobRunState)row.GetInt32(0), row.GetInt32(1) == 1, false, row.GetInt32(2) == 1, row.GetInt64(3)),
+            cancellationToken);
+
+    /// <summary>Counts the runs of all queues, in one statement that an index can answer.</summary>
+    internal static Task<IReadOnlyList<RunCount>> CountQueuedAsync(
+        DbContext context, DateTime now, CancellationToken cancellationToken) => context.ReadQuietlyAsync(
+            each => each.Set<WorkRow>()
+                .Where(run => run.State == (int)JobRunState.Waiting || run.State == (int)JobRunState.Running
+                    || run.State == (int)JobRunState.Failed)
+                .GroupBy(run => new { run.Queue, run.State, run.Retried, run.Stage, Due = run.StartAt <= now ? 1 : 0 })
+                .Select(group => new
+                {
+                    group.Key.Queue,
+                    group.Key.State,
+                    group.Key.Retried,
+                    group.Key.Stage,
+                    group.Key.Due,
+                    Count = group.LongCount(),
+                }),
+            static row => new RunCount(
+                row.GetString(0),
+                (JobRunState)row.GetInt32(1),
+                IsRetried: row.GetInt32(2) == 1,
+                IsBlocked: row.GetInt32(3) == (int)RunStage.Blocked,
+                IsDue: row.GetInt32(4) == 1,
+                row.GetInt64(5)),
+            cancellationToken);
+}

@@ -1,0 +1,152 @@
+using System.Text.Json;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata.Builders;
+
+namespace Catga.EntityFrameworkCore.Tables;
+
+/// <summary>A run in a queue, in the database.</summary>
+/// <remarks>
+/// These runs have a table of their own, because a process of an earlier release takes every running row of
+/// <see cref="JobRunRow"/> for interrupted.
+/// </remarks>
+public class WorkRow : TableRow
+{
+    private const int LongestJob = 200;
+    private const int LongestName = 64;
+
+    public required virtual Guid Id { get; init; }
+
+    public required virtual string Queue { get; init; }
+
+    /// <summary>What the run needs next. It follows from the other columns, and serves the indexes.</summary>
+    public required virtual int Stage { get; init; }
+
+    /// <summary>The number of the <see cref="JobRunState"/>.</summary>
+    public required virtual int State { get; init; }
+
+    /// <summary>1 if the run waits after a failure; otherwise 0.</summary>
+    public virtual int Retried { get; init; }
+
+    /// <summary>The name of the job; null for other runs.</summary>
+    public virtual string? Job { get; init; }
+
+    public required virtual string Message { get; init; }
+
+    public required virtual string Content { get; init; }
+
+    public virtual string? Headers { get; init; }
+
+    public virtual string? Caller { get; init; }
+
+    public virtual string? TraceParent { get; init; }
+
+    public virtual string? Key { get; init; }
+
+    public virtual bool HoldsKey { get; init; }
+
+    public virtual bool HasOwnId { get; init; }
+
+    public required virtual DateTime DueAt { get; init; }
+
+    public required virtual DateTime StartAt { get; init; }
+
+    public virtual int Starts { get; init; }
+
+    public virtual int Failures { get; init; }
+
+    public virtual string? Worker { get; init; }
+
+    public virtual string? Node { get; init; }
+
+    public virtual DateTime? BeganAt { get; init; }
+
+    public virtual DateTime? EndedAt { get; init; }
+
+    public virtual string? Error { get; init; }
+
+    public virtual string? StackTrace { get; init; }
+
+    public virtual long Version { get; init; }
+
+    internal static void Configure(EntityTypeBuilder<WorkRow> table)
+    {
+        table.StoreWholeValues();
+        table.ToTable("CatgaWork");
+        table.HasKey(run => run.Id);
+        table.HasIndex(run => new { run.Stage, run.Queue, run.StartAt });
+        table.HasIndex(run => new { run.State, run.Retried, run.StartAt, run.Queue, run.Stage });
+        table.HasIndex(run => new { run.Key, run.Stage, run.StartAt });
+        table.HasIndex(run => new { run.Job, run.DueAt });
+        table.Property(run => run.Id).ValueGeneratedNever();
+        table.Property(run => run.Queue).HasMaxLength(LongestName);
+        table.Property(run => run.Job).HasMaxLength(LongestJob);
+        table.Property(run => run.Key).HasMaxLength(LongestName);
+        table.Property(run => run.Worker).HasMaxLength(LongestName);
+        table.Property(run => run.DueAt).HasConversion<UtcConverter>();
+        table.Property(run => run.StartAt).HasConversion<UtcConverter>();
+        table.Property(run => run.BeganAt).HasConversion<UtcConverter>();
+        table.Property(run => run.EndedAt).HasConversion<UtcConverter>();
+        table.Property(run => run.Version).IsConcurrencyToken();
+    }
+
+    internal static WorkRow Create(JobRun run) => new()
+    {
+        Id = run.Id,
+        Queue = run.Queue!,
+        Stage = (int)run.Stage,
+        State = (int)run.State,
+        Retried = run.IsRetried ? 1 : 0,
+        Job = run.Job.Length > 0 ? run.Job : null,
+        Message = run.Message,
+        Content = run.Content,
+        Headers = run.Headers is null
+            ? null
+            : JsonSerializer.Serialize(run.Headers.ToDictionary(), TableJson.Default.DictionaryStringString),
+        Caller = run.Caller is null ? null : StorableText.Clean(run.Caller),
+        TraceParent = run.TraceParent,
+        Key = run.Key,
+        HoldsKey = run.HoldsKey,
+        HasOwnId = run.HasOwnId,
+        DueAt = run.DueAt.UtcDateTime,
+        StartAt = run.StartAt.UtcDateTime,
+        Starts = run.Starts,
+        Failures = run.Failures,
+        Worker = run.Worker,
+        Node = run.Node,
+        BeganAt = run.BeganAt?.UtcDateTime,
+        EndedAt = run.EndedAt?.UtcDateTime,
+        Error = run.Error is null ? null : StorableText.Clean(run.Error),
+        StackTrace = run.StackTrace is null ? null : StorableText.Clean(run.StackTrace),
+        Version = run.Version + 1,
+    };
+
+    internal JobRun ToRun() => new()
+    {
+        Id = Id,
+        Queue = Queue,
+        State = (JobRunState)State,
+        IsBlocked = Stage == (int)RunStage.Blocked,
+        Job = Job ?? "",
+        Message = Message,
+        Content = Content,
+        Headers =
+            Headers is null ? null : JsonSerializer.Deserialize(Headers, TableJson.Default.DictionaryStringString),
+        Caller = Caller,
+        TraceParent = TraceParent,
+        Key = Key,
+        HoldsKey = HoldsKey,
+        HasOwnId = HasOwnId,
+        DueAt = new DateTimeOffset(DueAt),
+        StartAt = new DateTimeOffset(StartAt),
+        Starts = Starts,
+        Failures = Failures,
+        Worker = Worker,
+        Node = Node,
+        BeganAt = BeganAt is { } began ? new DateTimeOffset(began) : null,
+        EndedAt = EndedAt is { } ended ? new DateTimeOffset(ended) : null,
+        Error = Error,
+        StackTrace = StackTrace,
+        Version = Version,
+    };
+}

@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Text;
+using Catga.Cluster;
+using Catga.Cluster.Commands;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+using Catga.Messaging;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Turns commands into runs, with the context of their caller.</summary>
+internal sealed class NewRuns(
+    IRunStore store,
+    RunRules rules,
+    CommandTargets targets,
+    MessageSerializer serializer,
+    CommandScope commands,
+    CommandCaller caller,
+    IServiceProvider root,
+    IOptions<JobOptions> options,
+    TimeProvider clock,
+    ILogger<NewRuns> logger)
+{
+    // The clock of another replica can be behind, and it would then not take the run when it is woken.
+    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortestStep = TimeSpan.FromMicroseconds(1);
+
+    private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
+    private readonly Lock _lock = new();
+    private DateTimeOffset _lastStart;
+
+    /// <summary>Returns the services of a caller if they are those of a scope; otherwise null.</summary>
+    internal IServiceProvider? ScopeOf(IServiceProvider services) => ReferenceEquals(services, root) ? null : services;
+
+    internal (RunRule Rule, string Content) Write(object command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
+            ? (rule, Encoding.UTF8.GetString(serializer.Serialize(command)))
+            : throw new InvalidOperationException(
+                $"{command.GetType()} has no handler in this process, so it cannot be sent later.");
+    }
+
+    /// <summary>Creates the run of a command.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="time">When it is due; null if it is enqueued now.</param>
+    /// <param name="id">The id that the caller has chosen; null for a new one.</param>
+    /// <param name="services">The services of the caller.</param>
+    internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
+    {
+        (RunRule rule, string content) = Write(command);
+        DateTimeOffset now = clock.GetUtcNow();
+        JobRun run = new()
+        {
+            Id = id ?? Guid.CreateVersion7(now),
+            Job = "",
+            Message = rule.Target.Name,
+            Content = content,
+            DueAt = time?.ToUniversalTime() ?? now,
+            StartAt = time?.ToUniversalTime() ?? NextStart(now),
+        };
+        if (time is not null && !rule.IsMarked)
+        {
+            bool hasHeaders = RunKeys.ContextOf(run with { Headers = commands.Headers }).Length > 0;
+            if (hasHeaders && _warned.TryAdd(run.Message, true))
+                JobLog.LosesHeaders(logger, run.Message);
+            return run;
+        }
+
+        if (store.WhyNoQueues is { } reason)
+            throw new InvalidOperationException($"{run.Message} cannot be enqueued. {reason}");
+        if (id == Guid.Empty)
+            return CatgaError.Invalid("The id of a run must not be empty. Pass null to get a new one.");
+        if (Encoding.UTF8.GetByteCount(content) is var size && size > options.Value.MaxCommandBytes)
+        {
+            return new CatgaError(
+                ClusterErrorCodes.TooLarge,
+                $"{run.Message} has {size} bytes, and JobOptions.MaxCommandBytes allows "
+                + $"{options.Value.MaxCommandBytes}. Nothing was enqueued. Store large values elsewhere, and give the "
+                + "command their id.");
+        }
+
+        return rule.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
+    }
+
+    private JobRun WithContext(JobRun run, IServiceProvider? scope)
+    {
+        IReadOnlyDictionary<string, string> headers =
+            scope is null ? commands.Headers : ContextHeaders.Collect(commands.Headers, scope);
+        return run with
+        {
+            Headers = headers.Count == 0 ? null : headers,
+            Caller = caller.Name,
+            TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } cause ? cause.Id : null,
+        };
+    }
+
+    // The runs of one process get different times, which keep their order in every store, also if the clock stands.
+    private DateTimeOffset NextStart(DateTimeOffset now)
+    {
+        lock (_lock)
+        {
+            DateTimeOffset next = _lastStart + ShortestStep;
+            return _lastStart = next > now - HeadStart && next <= now ? next : now - HeadStart;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Adds and changes runs, in a process that can use the store.</summary>
+internal sealed class RunChangeHandler(
+    IRunStore store, JobWriter writer, JobHistory history, ActiveRuns process, TimeProvider clock)
+    : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
+        IRequestHandler<ChangeRuns, int>
+{
+    private const int MostChangedAtOnce = 500;
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
+        AddAsync(request.Run, scope: null, cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueRun request, CancellationToken cancellationToken) =>
+        AddAsync(request.Run, scope: null, cancellationToken);
+
+    /// <summary>Adds a run, unless there is one with its id. A cancelled one is replaced.</summary>
+    internal async ValueTask<CatgaResult<Unit>> AddAsync(
+        JobRun run, IServiceProvider? scope, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
+        {
+            JobRun? stored =
+                attempt > 0 || run.HasOwnId ? await FindAsync(run.Id, cancellationToken).ConfigureAwait(false) : null;
+            if (stored is { State: not JobRunState.Cancelled })
+            {
+                return run.Queue is null || (stored.Message, stored.Content) == (run.Message, run.Content)
+                    ? Unit.Value
+                    : CatgaError.Conflict($"The id {run.Id} belongs to another command. Nothing was enqueued.");
+            }
+
+            bool isAdded = stored is null && run.Queue is not null
+                ? await store.Queues.TryAddAsync(run, scope, cancellationToken).ConfigureAwait(false)
+                : await store.SaveAsync(Replace(stored, run), cancellationToken).ConfigureAwait(false);
+            if (isAdded)
+            {
+                store.Announce(run.Queue ?? "");
+                return Unit.Value;
+            }
+        }
+
+        return JobChangeHandler.KeepsChanging;
+    }
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(ChangeRun request, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
+        {
+            if (await FindAsync(request.Id, cancellationToken).ConfigureAwait(false) is not { } run)
+                return CatgaError.NotFound($"There is no run or delayed command with the id {request.Id}.");
+            if (!Plan(run, request.Action).TryGetValue(out JobChanges? changes, out CatgaError? error))
+                return error;
+            if (await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
+            {
+                Announce([changes]);
+                return Unit.Value;
+            }
+        }
+
+        return JobChangeHandler.KeepsChanging;
+    }
+
+    public async ValueTask<CatgaResult<int>> HandleAsync(ChangeRuns request, CancellationToken cancellationToken)
+    {
+        (HashSet<Guid> seen, int changed) = ([], 0);
+        foreach (RunSearch part in PartsOf(request))
+        {
+            // A changed run can meet the search again, so each one is changed only once.
+            for (int max = MostChangedAtOnce; ;)
+            {
+                IReadOnlyList<JobRun> found =
+                    await RunReader.FindAsync(store, part with { Skip = 0, Max = max }, cancellationToken)
+                        .ConfigureAwait(false);
+                JobRun[] fresh = [.. found.Where(run => seen.Add(run.Id))];
+                foreach (JobRun[] some in fresh.Chunk(MostChangedAtOnce))
+                    changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
+                if (found.Count < max)
+                    break;
+                if (fresh.Length < MostChangedAtOnce)
+                    max *= 2;
+            }
+        }
+
+        return changed;
+    }
+
+    /// <summary>Narrows a search to the runs to which its action applies.</summary>
+    private static IEnumerable<RunSearch> PartsOf(ChangeRuns request)
+    {
+        RunSearch search = request.Search;
+        RunSearch failed = search with { State = JobRunState.Failed };
+        RunSearch[] parts = request.Action switch
+        {
+            RunAction.Stop =>
+                [search with { State = JobRunState.Waiting }, search with { State = JobRunState.Running }],
+            RunAction.RetryNow when search.IsRetried != false =>
+                [failed, search with { State = JobRunState.Waiting, IsRetried = true }],
+            _ => [failed],
+        };
+        return parts.Where(part => search.State is null || part.State == search.State);
+    }
+
+    private static JobChanges Replace(JobRun? stored, JobRun run)
+    {
+        if (stored is not null && (stored.Queue is null) != (run.Queue is null))
+            return new() { Runs = [run], RemovedRuns = [stored] };
+
+        bool holdsKey = stored is { HoldsKey: true } && stored.Key == run.Key;
+        return new() { Runs = [run with { Version = stored?.Version ?? 0, HoldsKey = holdsKey }] };
+    }
+
+    private async Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken)
+    {
+        int changed = 0;
+        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts && runs.Length > 0; attempt++)
+        {
+            JobChanges[] changes =
+            [
+                .. runs.Select(run => Plan(run, action)).Where(plan => plan.IsSuccess).Select(plan => plan.Value)
+                    .Where(change => change.Runs.Count + change.RemovedRuns.Count > 0),
+            ];
+            IReadOnlyList<JobRun> saved = await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
+            Announce(changes);
+
+            // A worker can have taken a run in the meantime.
+            Guid[] others =
+            [
+                .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Id)
+                    .Except(saved.Select(run => run.Id)),
+            ];
+            runs = [.. await store.FindRunsAsync(others, cancellationToken).ConfigureAwait(false)];
+            changed += changes.Length - runs.Length;
+        }
+
+        return changed;
+    }
+
+    private CatgaResult<JobChanges> Plan(JobRun run, RunAction action)
+    {
+        DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
+        static JobChanges To(JobRun changed) => new() { Runs = [changed] };
+        return (action, run.State) switch
+        {
+            (RunAction.Cancel or RunAction.Stop, JobRunState.Cancelled) => new JobChanges(),
+            (RunAction.Cancel, JobRunState.Waiting) when run.Starts == 0 => To(JobPlanner.Cancel(run, now)),
+            (RunAction.Cancel, _) => CatgaError.Conflict("The command has already been sent, or is being sent."),
+            (RunAction.Stop, JobRunState.Waiting) => To(JobPlanner.Cancel(run, now)),
+            (RunAction.Stop, _) when run.IsStopping => new JobChanges(),
+            (RunAction.Stop, JobRunState.Running) => To(run with { Error = JobRun.StopRequested, StackTrace = null }),
+            (RunAction.Stop, _) => CatgaError.Conflict($"The run has already ended: its state is {run.State}."),
+            (RunAction.Discard, JobRunState.Failed) => new JobChanges { RemovedRuns = [run] },
+            (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) =>
+                To(run with { State = JobRunState.Waiting, StartAt = now, EndedAt = null, Starts = run.Failures }),
+            (RunAction.RetryNow, JobRunState.Waiting) =>
+                run.StartAt > now ? To(run with { StartAt = now }) : new JobChanges(),
+            _ => CatgaError.Conflict($"The run has not failed: its state is {run.State}."),
+        };
+    }
+
+    private void Announce(JobChanges[] changes)
+    {
+        JobRun[] runs = [.. changes.SelectMany(change => change.Runs)];
+        foreach (JobRun run in runs)
+        {
+            // A transaction can still be undone. The heartbeat finds the request after its commit.
+            if (run.IsStopping && !store.IsInTransaction)
+                process.Cancel(active => active.Id == run.Id && active.Version == run.Version);
+            else if (run.EndedAt is not null)
+                history.Note(run);
+        }
+
+        foreach (string queue in runs.Select(run => run.Queue ?? "").Distinct(StringComparer.Ordinal))
+            store.Announce(queue);
+    }
+
+    private async Task<JobRun?> FindAsync(Guid id, CancellationToken cancellationToken) =>
+        await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false) is [var run, ..] ? run : null;
+}

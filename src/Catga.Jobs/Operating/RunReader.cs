@@ -1,0 +1,75 @@
+using Catga.Jobs.Queues;
+using Catga.Jobs.Running;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Reads jobs, runs and queues, in a process that can use the store.</summary>
+internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns process)
+    : IRequestHandler<ReadJobs, IReadOnlyList<JobRecord>>, IRequestHandler<ReadRuns, IReadOnlyList<JobRun>>,
+        IRequestHandler<SearchRuns, IReadOnlyList<JobRun>>, IRequestHandler<ReadQueues, IReadOnlyList<QueueStatus>>
+{
+    public async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> HandleAsync(
+        ReadJobs request, CancellationToken cancellationToken) =>
+        CatgaResult.Success(
+            await store.ReadJobsAsync(request.After, request.Max, cancellationToken).ConfigureAwait(false));
+
+    public async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> HandleAsync(
+        ReadRuns request, CancellationToken cancellationToken) =>
+        CatgaResult.Success(request.Job is { } job
+            ? await store.ReadHistoryAsync(job, request.Max, cancellationToken: cancellationToken)
+                .ConfigureAwait(false)
+            : await store.FindRunsAsync(JobRunState.Failed, request.Max, cancellationToken).ConfigureAwait(false));
+
+    public async ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> HandleAsync(
+        ReadQueues request, CancellationToken cancellationToken) =>
+        CatgaResult.Success(await survey.ReadAsync(cancellationToken).ConfigureAwait(false));
+
+    public async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> HandleAsync(
+        SearchRuns request, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<JobRun> runs = await FindAsync(store, request.Search, cancellationToken).ConfigureAwait(false);
+        if (runs.All(run => run.State != JobRunState.Running))
+            return CatgaResult.Success(runs);
+
+        Dictionary<Guid, RunProgress> progress = await ReadProgressAsync(cancellationToken).ConfigureAwait(false);
+        return CatgaResult.Success<IReadOnlyList<JobRun>>(
+            [
+                .. runs.Select(
+                    run => run.State == JobRunState.Running
+                        ? run with { Progress = progress.GetValueOrDefault(run.Id) }
+                        : run),
+            ]);
+    }
+
+    internal static async Task<IReadOnlyList<JobRun>> FindAsync(
+        IRunStore store, RunSearch search, CancellationToken cancellationToken)
+    {
+        if (search.Id is { } id)
+            return search.Page(
+                (await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false)).Where(search.Matches));
+        if (search.State is not null)
+            return await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
+
+        List<JobRun> found = [];
+        foreach (JobRunState state in Enum.GetValues<JobRunState>())
+        {
+            RunSearch part = search with { State = state, Skip = 0, Max = search.Reach, IsPart = true };
+            found.AddRange(await store.SearchAsync(part, cancellationToken).ConfigureAwait(false));
+        }
+
+        // A run can have changed its state between two reads.
+        return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Id));
+    }
+
+    private async Task<Dictionary<Guid, RunProgress>> ReadProgressAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<Guid, RunProgress> progress = [];
+        IReadOnlyList<WorkMark> marks =
+            store.WhyNoQueues is null ? await store.Queues.ReadMarksAsync(cancellationToken).ConfigureAwait(false) : [];
+        foreach ((Guid id, RunProgress reported) in marks.SelectMany(WorkMarks.ReadProgress))
+            progress[id] = reported;
+        foreach (ActiveRun own in process.All.Where(each => each.Progress is not null))
+            progress[own.Run.Id] = own.Progress!;
+        return progress;
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text.Json;
+
+namespace Catga.Jobs.Planning;
+
+/// <summary>Notices that a member of a command was renamed while the command waited.</summary>
+/// <remarks>A member that is only new, or only gone, loses no value that the handler wants.</remarks>
+internal static class RenamedMembers
+{
+    /// <summary>Compares the stored command with what has become of it.</summary>
+    /// <returns>A sentence that names the old and the new members; null if nothing looks renamed.</returns>
+    internal static string? Find(JsonElement stored, JsonElement read, string path = "")
+    {
+        if (stored.ValueKind == JsonValueKind.Array && read.ValueKind == JsonValueKind.Array)
+        {
+            return stored.EnumerateArray().Zip(read.EnumerateArray(), (one, other) => Find(one, other, path))
+                .FirstOrDefault(found => found is not null);
+        }
+
+        if (stored.ValueKind != JsonValueKind.Object || read.ValueKind != JsonValueKind.Object)
+            return null;
+
+        (Dictionary<string, JsonElement> before, Dictionary<string, JsonElement> now) =
+            (MembersOf(stored), MembersOf(read));
+        string[] lost = [.. before.Keys.Where(name => !now.ContainsKey(name)).Select(name => $"'{path}{name}'")];
+        string[] empty = [.. now.Keys.Where(name => !before.ContainsKey(name)).Select(name => $"'{path}{name}'")];
+        return lost.Length > 0 && empty.Length > 0
+            ? $"The command was stored with {string.Join(", ", lost)}, which its type does not have, and without "
+                + $"{string.Join(", ", empty)}. If a member was renamed, give it its old name with [JsonPropertyName]. "
+                + "If not, keep the old member until these runs have ended."
+            : before.Where(member => now.ContainsKey(member.Key))
+                .Select(member => Find(member.Value, now[member.Key], $"{path}{member.Key}."))
+                .FirstOrDefault(found => found is not null);
+    }
+
+    private static Dictionary<string, JsonElement> MembersOf(JsonElement value)
+    {
+        Dictionary<string, JsonElement> members = new(StringComparer.OrdinalIgnoreCase);
+        foreach (JsonProperty member in value.EnumerateObject())
+            members[member.Name] = member.Value;
+        return members;
+    }
+}

@@ -1,0 +1,32 @@
+using System.Security.Cryptography;
+using System.Text;
+using Catga.Messaging;
+
+namespace Catga.Jobs.Planning;
+
+/// <summary>Calculates the keys of runs. Digests have one length, and every database compares them exactly.</summary>
+/// <remarks>Replicas of all releases must calculate the same key.</remarks>
+internal static class RunKeys
+{
+    private const int Bytes = 16;
+
+    internal static string OfMember(string queue, string value) => Digest($"{queue} member {value}");
+
+    internal static string OfJob(string queue, string job) => Digest($"{queue} job {job}");
+
+    internal static string OfContent(string queue, JobRun run) =>
+        Digest($"{queue} content {run.Message} {run.Content} {ContextOf(run)}");
+
+    /// <summary>
+    /// Describes the headers of the application, such as the tenant. The ids differ for each request.
+    /// </summary>
+    internal static string ContextOf(JobRun run) => string.Join(
+        '\n',
+        (run.Headers ?? MessageHeaders.None)
+            .Where(header => header.Key is not (MessageHeaders.CorrelationId or MessageHeaders.ConversationId))
+            .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value}")
+            .Order(StringComparer.Ordinal));
+
+    private static string Digest(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, Bytes));
+}

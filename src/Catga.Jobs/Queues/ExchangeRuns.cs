@@ -1,0 +1,37 @@
+using Catga.Jobs.Planning;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>A worker reports ends, and asks for runs.</summary>
+/// <param name="Worker">The id of the worker's process.</param>
+/// <param name="Node">The name of its replica, for operators.</param>
+/// <param name="Queue">The name of the queue.</param>
+/// <param name="Ended">The attempts that have ended.</param>
+[MessageName("catga.jobs.exchange_runs")]
+internal sealed record ExchangeRuns(string Worker, string Node, string Queue, IReadOnlyList<AttemptOutcome> Ended)
+    : IRequest<ExchangedRuns>
+{
+    /// <summary>How many runs the worker wants.</summary>
+    public int Free { get; init; }
+
+    /// <summary>Whether runs are probably ready, and no key needs attention, so that no look is needed first.</summary>
+    public bool IsSure { get; init; }
+
+    /// <summary>The commands that the worker cannot run.</summary>
+    public IReadOnlyList<string>? Except { get; init; }
+
+    /// <summary>All runs that the worker has; null if it does not say. Others of it stem from a lost answer.</summary>
+    public IReadOnlyList<Guid>? Known { get; init; }
+}
+
+/// <summary>What a worker gets.</summary>
+/// <param name="Runs">The runs, which are stored as running.</param>
+/// <param name="Pause">The time until something more is due; null if that is not known.</param>
+/// <param name="HasKeys">Whether runs with keys were found.</param>
+internal sealed record ExchangedRuns(IReadOnlyList<JobRun> Runs, TimeSpan? Pause, bool HasKeys = false);
+
+/// <summary>A worker says that it lives, and learns which runs it still has.</summary>
+/// <param name="Worker">The id of the worker's process.</param>
+/// <param name="Progress">What its handlers have reported, as JSON; null if they have not.</param>
+[MessageName("catga.jobs.beat")]
+internal sealed record Beat(string Worker, string? Progress) : IRequest<IReadOnlyList<RunClaim>>;

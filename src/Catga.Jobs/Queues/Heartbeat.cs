@@ -1,0 +1,100 @@
+using Catga.Background;
+using Catga.Jobs.Running;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>
+/// Shows that this process lives, and cancels the handlers whose runs were stopped or given to others.
+/// </summary>
+internal sealed class Heartbeat(
+    IRunStore store,
+    QueueDesk desk,
+    StoreAccess access,
+    ActiveRuns process,
+    TimeProvider clock,
+    ILogger<Heartbeat> logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    // Together with the interval, this is shorter than the silence after which the runs are rescued.
+    private static readonly TimeSpan LongestFailure = TimeSpan.FromSeconds(5.5);
+
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        ITimer? silence = null;
+        try
+        {
+            for (bool hadProgress = false, hasFailed = false; ;)
+            {
+                await Task.Delay(Interval, clock, cancellationToken).ConfigureAwait(false);
+                ActiveRun[] active = [.. process.All];
+                bool hasProgress = Array.Exists(active, each => each.Progress is not null);
+                bool beats = store.WhyNoQueues is null && (process.TakeHasUsedQueue() || hasProgress || hadProgress
+                    || Array.Exists(active, each => each.Run.Queue is not null));
+                if (beats && !store.Queues.WaitsForHandlers)
+                    silence ??= clock.CreateTimer(_ => GiveUp(), state: null, LongestFailure, LongestFailure);
+                try
+                {
+                    using TimeLimit limit = new(LongestFailure, clock, cancellationToken);
+                    if (beats)
+                        await BeatAsync(active, limit.Token).ConfigureAwait(false);
+                    silence?.Dispose();
+                    (silence, hadProgress, hasFailed) = (null, hasProgress, false);
+                    await FindStoppedAsync(active, limit.Token).ConfigureAwait(false);
+                }
+                catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+                {
+                    if (!hasFailed && silence is not null)
+                        JobLog.HeartbeatFailed(logger, failure);
+                    hasFailed = true;
+                }
+            }
+        }
+        finally
+        {
+            silence?.Dispose();
+        }
+    }
+
+    private async Task BeatAsync(ActiveRun[] active, CancellationToken cancellationToken)
+    {
+        Dictionary<Guid, RunProgress> progress = [];
+        foreach (ActiveRun each in active.Where(each => each.Progress is not null))
+            progress[each.Run.Id] = each.Progress!;
+        Beat beat = new(process.Worker, WorkMarks.Write(progress));
+        IReadOnlyList<RunClaim> claims = await (access.IsHere
+            ? desk.BeatAsync(beat, cancellationToken)
+            : access.AskLeaderAsync(beat, cancellationToken)).ConfigureAwait(false);
+
+        // A request to stop raises the version of a run, as a rescue does.
+        HashSet<(Guid, long)> own = [.. claims.Select(claim => (claim.Id, claim.Version))];
+        foreach (ActiveRun lost in active.Where(each =>
+            each is { Run.Queue: not null, IsCommitting: false } && !own.Contains((each.Run.Id, each.Run.Version))))
+        {
+            lost.Cancel();
+        }
+    }
+
+    // The runs of the scheduler have no worker in the store.
+    private async Task FindStoppedAsync(ActiveRun[] active, CancellationToken cancellationToken)
+    {
+        Guid[] ids = [.. active.Where(each => each.Run.Queue is null).Select(each => each.Run.Id)];
+        if (ids.Length == 0 || !access.IsHere)
+            return;
+
+        foreach (JobRun stored in await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false))
+        {
+            if (stored.IsStopping)
+                process.Cancel(run => run.Id == stored.Id && run.Version < stored.Version);
+        }
+    }
+
+    private void GiveUp()
+    {
+        int count = process.All.Count(each => each.Run.Queue is not null && !each.Cancelled.IsCancellationRequested);
+        if (count > 0)
+            JobLog.CancelsRuns(logger, count);
+        process.Cancel(run => run.Queue is not null);
+    }
+}

@@ -1,0 +1,124 @@
+using Catga.Background;
+using Catga.Jobs.Running;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Runs what every replica does: a loop for each queue, the heartbeat, the rescue and the upkeep.</summary>
+internal sealed class QueueHost(
+    IRunStore store,
+    StoreAccess access,
+    RunRules rules,
+    JobAttempt attempt,
+    ActiveRuns process,
+    Heartbeat heartbeat,
+    RunRescue rescue,
+    QueueKeeper keeper,
+    IServiceProvider services,
+    IOptions<JobOptions> options,
+    TimeProvider clock,
+    ILogger<QueueHost> logger) : BackgroundService, IHostedLifecycleService
+{
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan TimeToStoreEnds = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<string, Task> _loops = new(StringComparer.Ordinal);
+    private int _mayRemoveWorkers;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // At this moment, the node can still store the ends. The times are real ones, because the clock of a test can
+    // stand.
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        await DrainAsync(options.Value.StopTimeout, cancellationToken).ConfigureAwait(false);
+        process.Cancel(static _ => true);
+        await DrainAsync(TimeToStoreEnds, cancellationToken).ConfigureAwait(false);
+    }
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        foreach (string queue in store.WhyNoQueues is null ? rules.Queues : [])
+            StartLoop(queue, JobOptions.DefaultPlaces, stoppingToken);
+
+        WorkRunner runner = new(FirstPause, (failure, pause) => JobLog.UpkeepFailed(logger, failure, pause), clock);
+        Task all = Task.WhenAll(
+            heartbeat.RunAsync(stoppingToken),
+            runner.RunAsync(token => KeepAsync(token, stoppingToken), stoppingToken),
+            store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_loops.Values).ConfigureAwait(false);
+    }
+
+    private async Task DrainAsync(TimeSpan longest, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(longest, TimeProvider.System, cancellationToken);
+        await process.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void StartLoop(string queue, int defaultPlaces, CancellationToken cancellationToken)
+    {
+        int places = options.Value.QueueLimits.TryGetValue(queue, out int limit) ? limit : defaultPlaces;
+        QueueSource source = ActivatorUtilities.CreateInstance<QueueSource>(services, queue, places);
+        WorkRunner runner =
+            new(FirstPause, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock, source.Progress);
+        RunLoop loop = new(source, attempt, process, clock, logger);
+        _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
+    }
+
+    private async Task KeepAsync(CancellationToken cancellationToken, CancellationToken stoppingToken)
+    {
+        while (true)
+        {
+            await Task.Delay(Step, clock, cancellationToken).ConfigureAwait(false);
+            if (!access.IsHere)
+            {
+                keeper.Forget();
+            }
+            else if (await keeper.KeepAsync(clock.GetUtcNow(), cancellationToken).ConfigureAwait(false))
+            {
+                Volatile.Write(ref _mayRemoveWorkers, 1);
+                foreach (QueueStatus left in keeper.Queues.Where(queue => queue is { Due: > 0, Name.Length: > 0 }))
+                    ServeLeftQueue(left.Name, stoppingToken);
+            }
+        }
+    }
+
+    // The runs of a queue that was renamed would wait for ever. Its limits are not known any more, so one runs at a
+    // time.
+    private void ServeLeftQueue(string queue, CancellationToken cancellationToken)
+    {
+        if (_loops.ContainsKey(queue))
+            return;
+
+        JobLog.ServesLeftQueue(logger, queue);
+        StartLoop(queue, defaultPlaces: 1, cancellationToken);
+    }
+
+    private async Task RescueAsync(CancellationToken cancellationToken)
+    {
+        rescue.Forget();
+        for (long last = clock.GetTimestamp(); ;)
+        {
+            await Task.Delay(Step, clock, cancellationToken).ConfigureAwait(false);
+            (TimeSpan elapsed, last) = (clock.GetElapsedTime(last), clock.GetTimestamp());
+            if (!access.IsHere)
+            {
+                rescue.Forget();
+                continue;
+            }
+
+            await rescue.LookAsync(elapsed, clock.GetUtcNow(), cancellationToken).ConfigureAwait(false);
+            if (Interlocked.Exchange(ref _mayRemoveWorkers, 0) == 1)
+                await rescue.RemoveIdleWorkersAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.Diagnostics.Metrics;
+using Catga.Background;
+using Catga.Jobs.Running;
+using Catga.Telemetry;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Trims the history, and tells the health check and the metrics how the queues stand.</summary>
+internal sealed class QueueKeeper : IDisposable
+{
+    private const int SurveysBetweenTrims = 40;
+
+    private static readonly TimeSpan SurveyInterval = TimeSpan.FromSeconds(15);
+
+    private readonly Meter _meter = new(CatgaTelemetry.MeterName);
+    private readonly QueueSurvey _survey;
+    private readonly QueueKeys _keys;
+    private readonly JobHistory _history;
+    private readonly WorkProgress _progress;
+    private readonly ILogger _logger;
+    private volatile IReadOnlyList<QueueStatus> _queues = [];
+    private DateTimeOffset _surveyedAt;
+    private int _surveys;
+
+    public QueueKeeper(
+        QueueSurvey survey, QueueKeys keys, JobHistory history, WorkMonitor monitor, ILogger<QueueKeeper> logger)
+    {
+        (_survey, _keys, _history, _progress, _logger) = (survey, keys, history, monitor.Watch("queues"), logger);
+        _meter.CreateObservableGauge(
+            CatgaTelemetry.QueueLength, () => _queues.SelectMany(MeasureLength), "{run}", "The runs in a queue.");
+        _meter.CreateObservableGauge(
+            CatgaTelemetry.QueueDelay,
+            () => _queues.Select(queue => new Measurement<double>(
+                (_surveyedAt - queue.OldestDue)?.TotalSeconds ?? 0, RunMetrics.QueueTag(queue.Name))),
+            "s",
+            "How long the next run of a queue has been due.");
+    }
+
+    /// <summary>The queues, as they were at the last survey.</summary>
+    internal IReadOnlyList<QueueStatus> Queues => _queues;
+
+    public void Dispose() => _meter.Dispose();
+
+    /// <summary>Drops figures that this process cannot renew.</summary>
+    internal void Forget()
+    {
+        _queues = [];
+        _progress.Rest();
+    }
+
+    /// <summary>Does what is due.</summary>
+    /// <returns>Whether the queues were surveyed.</returns>
+    internal async Task<bool> KeepAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        await _history.TrimGrownAsync(now, cancellationToken).ConfigureAwait(false);
+        if ((now - _surveyedAt).Duration() < SurveyInterval)
+            return false;
+
+        (_queues, _surveyedAt) = (await _survey.ReadAsync(cancellationToken).ConfigureAwait(false), now);
+        Report(string.Join(' ', _queues.Select(queue => queue.Problem).OfType<string>()));
+
+        // Ids expire, and a history can have grown in many small steps.
+        bool trims = ++_surveys % SurveysBetweenTrims == 0;
+        foreach (QueueStatus queue in _queues)
+        {
+            if (queue.Blocked > 0)
+                await _keys.RepairAsync(queue.Name, cancellationToken).ConfigureAwait(false);
+            if (trims)
+                await _history.TrimQueueAsync(queue.Name, now, cancellationToken).ConfigureAwait(false);
+        }
+
+        return true;
+    }
+
+    private static IEnumerable<Measurement<long>> MeasureLength(QueueStatus queue) =>
+        from each in ((string State, long Count)[])
+        [
+            ("waiting", queue.Waiting),
+            ("retried", queue.Retried),
+            ("running", queue.Running),
+            ("failed", queue.Failed),
+            ("due", queue.Due), ("blocked", queue.Blocked),
+        ]
+        select new Measurement<long>(
+            each.Count,
+            RunMetrics.QueueTag(queue.Name),
+            KeyValuePair.Create<string, object?>(CatgaTelemetry.RunState, each.State));
+
+    private void Report(string problems)
+    {
+        if (problems.Length > 0 && problems != _progress.Reason)
+            JobLog.StandsStill(_logger, problems);
+        _progress.Reason = problems.Length > 0 ? problems : null;
+        if (problems.Length > 0)
+            _progress.Begin();
+        else
+            _progress.Rest();
+    }
+}

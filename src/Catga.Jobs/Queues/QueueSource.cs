@@ -1,0 +1,136 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Takes the runs of one queue for this process.</summary>
+internal sealed class QueueSource(
+    string queue,
+    int places,
+    QueueDesk desk,
+    StoreAccess access,
+    RunRules rules,
+    ActiveRuns process,
+    JobSignals signals,
+    WorkMonitor monitor,
+    TimeProvider clock,
+    ILogger<QueueSource> logger) : IRunSource
+{
+    private const int MostTakenAtOnce = 100;
+
+    // A request to the leader is limited in size, and an end can have a stack trace.
+    private const int MostEndsInRequest = 15;
+
+    private static readonly TimeSpan PollingInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ComparingInterval = TimeSpan.FromSeconds(5);
+
+    // Without the attribute, a follower would ask the leader for work in applications that never enqueue any.
+    private readonly string[] _ofLeader =
+    [
+        .. rules.All.Where(rule => rule.NeedsLeader || (access.NeedsLeader && !rule.IsMarked))
+            .Select(rule => rule.Target.Name),
+    ];
+
+    private readonly int _commands = rules.All.Count();
+    private readonly List<string> _unknown = [];
+    private DateTimeOffset _nextLook;
+    private DateTimeOffset _nextPoll;
+    private DateTimeOffset _nextComparison;
+    private bool _hasKeys;
+
+    public JobSignal Signal { get; } = signals.Of(queue);
+
+    public WorkProgress Progress { get; } = monitor.Watch($"queue {queue}");
+
+    public TimeSpan TimeToFinish => TimeSpan.Zero;
+
+    // A leadership that is over refuses the command, and the run goes back to its queue.
+    public LeadershipTerm? FindLeadership(JobRun run) =>
+        rules.Find(run.Message)!.NeedsLeader ? access.Leadership ?? new(0, new(canceled: true)) : null;
+
+    public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
+    {
+        int most = access.IsHere ? MostTakenAtOnce : MostEndsInRequest;
+        foreach (AttemptOutcome[] some in ended.Where(IsUnsaved).Chunk(most))
+            await SendAsync(new(process.Worker, access.Node, queue, some), cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<TakenRuns> ExchangeAsync(
+        IReadOnlyList<AttemptOutcome> ended, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
+    {
+        await EndAsync(ended, cancellationToken).ConfigureAwait(false);
+        DateTimeOffset now = clock.GetUtcNow();
+        string[] except = access.Leadership is null ? _ofLeader : [];
+        int free = int.Min(places - running.Count, MostTakenAtOnce);
+        bool isWoken = Signal.TakeStoreChanged() || ended.Count > 0;
+        if (free <= 0 || except.Length == _commands || (access.NeedsLeader && !access.KnowsLeader))
+            return new([], now + PollingInterval);
+        if (!isWoken && now < _nextLook)
+            return new([], _nextLook);
+
+        _hasKeys |= ended.Any(outcome => outcome.Run.HoldsKey);
+        ExchangeRuns request = new(process.Worker, access.Node, queue, [])
+        {
+            Free = free,
+            IsSure = isWoken && !_hasKeys && now < _nextPoll,
+            Except = [.. except, .. _unknown],
+            Known =
+                running.Count + ended.Count > 0 && now >= _nextComparison ? [.. running.Select(run => run.Id)] : null,
+        };
+        _nextPoll = request.IsSure ? _nextPoll : now + PollingInterval;
+        _nextComparison = request.Known is null ? _nextComparison : now + ComparingInterval;
+        ExchangedRuns answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        _hasKeys |= answer.HasKeys;
+        _nextLook = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
+        return new(await ChooseAsync(answer.Runs, running, cancellationToken).ConfigureAwait(false), _nextLook);
+    }
+
+    private static bool IsUnsaved(AttemptOutcome outcome) => outcome.End != AttemptEnd.Committed;
+
+    // If a process has ended twice during some runs, one of them may be the reason. A process then has only one of them
+    // at a time, so that only this one has too many starts.
+    private static bool IsSuspect(JobRun run) => run.Starts - run.Failures > 2;
+
+    /// <summary>Gives back the runs that this process must not begin, and returns the others.</summary>
+    private async Task<List<JobRun>> ChooseAsync(
+        IReadOnlyList<JobRun> taken, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
+    {
+        (List<JobRun> kept, List<AttemptOutcome> returned) = ([], []);
+        foreach (JobRun run in taken)
+        {
+            if (rules.Find(run.Message) is null)
+            {
+                returned.Add(new(run, AttemptEnd.Interrupted));
+                if (_unknown.Contains(run.Message))
+                    continue;
+
+                _unknown.Add(run.Message);
+                JobLog.UnknownCommand(logger, run.Message);
+            }
+            else if (IsSuspect(run) && running.Concat(kept).Any(IsSuspect))
+            {
+                returned.Add(new(run, AttemptEnd.Postponed));
+            }
+            else
+            {
+                kept.Add(run);
+            }
+        }
+
+        await EndAsync(returned, cancellationToken).ConfigureAwait(false);
+        return kept;
+    }
+
+    private Task<ExchangedRuns> SendAsync(ExchangeRuns request, CancellationToken cancellationToken) => access.IsHere
+        ? desk.ExchangeAsync(request, mustRead: false, cancellationToken)
+        : access.AskLeaderAsync(
+            request with
+            {
+                Ended =
+                    [.. request.Ended.Select(end => end with { Run = end.Run with { Content = "", Headers = null } })],
+            },
+            cancellationToken);
+}

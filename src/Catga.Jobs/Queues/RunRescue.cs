@@ -1,0 +1,90 @@
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Gives the runs of a worker back to their queues when its heartbeat has ended.</summary>
+/// <remarks>
+/// A process counts how long it has itself seen the same heartbeat. So no clocks are compared, and a run can last for
+/// days. It adds that time to the heartbeat's record, so that the count survives if this process ends too.
+/// </remarks>
+internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns process, ILogger<RunRescue> logger)
+{
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(10);
+
+    // A worker that lives is never silent for as long as this.
+    private static readonly TimeSpan NotableSilence = TimeSpan.FromSeconds(3);
+
+    // If this process or the store has stood still, the other worker may have had no chance to beat either.
+    private static readonly TimeSpan LongestStep = TimeSpan.FromSeconds(2);
+
+    private Dictionary<WorkMark, TimeSpan> _watched = [];
+    private HashSet<WorkMark> _seen = [];
+
+    /// <summary>Drops what this process has counted, because it could not watch.</summary>
+    internal void Forget() => _watched = [];
+
+    /// <summary>Looks at the workers that have runs.</summary>
+    /// <param name="elapsed">The time since the last look.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="cancellationToken">Cancelled when the process stops.</param>
+    internal async Task LookAsync(TimeSpan elapsed, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<RunClaim> claims = await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+        ILookup<string, RunClaim> workers =
+            claims.Where(claim => claim.Worker != process.Worker)
+                .ToLookup(claim => claim.Worker, StringComparer.Ordinal);
+        IReadOnlyList<WorkMark> marks =
+            workers.Count == 0 ? [] : await store.Queues.ReadMarksAsync(cancellationToken).ConfigureAwait(false);
+        TimeSpan step = elapsed < LongestStep ? elapsed : LongestStep;
+        Dictionary<WorkMark, TimeSpan> before = _watched;
+        _watched = [];
+        foreach (IGrouping<string, RunClaim> worker in workers)
+        {
+            WorkMark mark = marks.FirstOrDefault(each => each.Name == worker.Key) ?? new(worker.Key, Version: 0);
+            TimeSpan watched = before.TryGetValue(mark, out TimeSpan time) ? time + step : TimeSpan.Zero;
+            TimeSpan silence = TimeSpan.FromMilliseconds(mark.SilentMilliseconds) + watched;
+            if (watched == TimeSpan.Zero || silence < NotableSilence)
+            {
+                _watched[mark] = watched;
+                continue;
+            }
+
+            // This fails if the worker has just beaten, or if another process has counted the same time. A worker that
+            // goes on after its rescue gets a whole new time.
+            bool isOver = silence >= LongestSilence;
+            mark = mark with { SilentMilliseconds = isOver ? 0 : (int)silence.TotalMilliseconds };
+            if (!await store.SaveAsync(new() { Mark = mark }, cancellationToken).ConfigureAwait(false))
+                continue;
+
+            _watched[mark with { Version = mark.Version + 1 }] = TimeSpan.Zero;
+            if (isOver)
+                await RescueAsync([.. worker], now, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Removes the heartbeats of idle workers that have not changed since the last call.</summary>
+    internal async Task RemoveIdleWorkersAsync(CancellationToken cancellationToken)
+    {
+        HashSet<WorkMark> before = _seen;
+        IReadOnlyList<WorkMark> marks = await store.Queues.ReadMarksAsync(cancellationToken).ConfigureAwait(false);
+        _seen = [.. marks.Where(WorkMarks.IsOfWorker)];
+        foreach (WorkMark idle in _seen.Where(mark => before.Contains(mark) && !_watched.ContainsKey(mark)))
+            await store.SaveAsync(new() { RemovedMark = idle }, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RescueAsync(RunClaim[] claims, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<JobRun> runs =
+            await store.FindRunsAsync([.. claims.Select(claim => claim.Id)], cancellationToken).ConfigureAwait(false);
+        IEnumerable<JobRun> repeated = runs
+            .IntersectBy(claims.Select(claim => (claim.Id, claim.Version)), run => (run.Id, run.Version))
+            .Select(run => JobPlanner.Repeat(run, JobPlanner.EndedInTheMiddle, now));
+        IReadOnlyList<JobRun> saved = await writer
+            .SaveAsync([.. repeated.Select(run => new JobChanges { Runs = [run] })], cancellationToken)
+            .ConfigureAwait(false);
+        if (saved is [var first, ..])
+            JobLog.Rescued(logger, first.Node, saved.Count);
+    }
+}

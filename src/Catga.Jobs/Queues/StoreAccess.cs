@@ -1,0 +1,32 @@
+using Catga.Cluster;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Knows whether this process can use the store itself, or has to ask the leader.</summary>
+internal sealed class StoreAccess(IRunStore store, IServiceProvider services, IClusterCoordinator? cluster = null)
+{
+    /// <summary>Whether only the leader of a cluster can use the store.</summary>
+    internal bool NeedsLeader { get; } = cluster is not null && store is not ISharedJobStore;
+
+    internal bool IsHere => !NeedsLeader || cluster!.Status.IsSelf;
+
+    internal bool KnowsLeader => cluster?.Status.LeaderEndpoint is not null;
+
+    /// <summary>The leadership of this node; null if it has none, or is about to hand it over.</summary>
+    internal LeadershipTerm? Leadership =>
+        cluster?.Status.LeadershipTerm is { Ending.IsCancellationRequested: false } leadership ? leadership : null;
+
+    internal string Node => cluster?.NodeId ?? Environment.MachineName;
+
+    // The mediator collects the routes of all messages when it is created, and some of them need this class.
+    internal ISender Sender => services.GetRequiredService<ISender>();
+
+    /// <summary>Sends a request of a worker to the leader.</summary>
+    /// <exception cref="CatgaException">The leader has not answered it.</exception>
+    internal async Task<T> AskLeaderAsync<T>(IRequest<T> request, CancellationToken cancellationToken)
+    {
+        CatgaResult<T> answer = await Sender.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        return answer.IsSuccess ? answer.Value : throw new CatgaException(answer.Error);
+    }
+}

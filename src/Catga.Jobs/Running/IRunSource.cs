@@ -1,0 +1,36 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Jobs.Planning;
+
+namespace Catga.Jobs.Running;
+
+/// <summary>Where a loop gets its runs, and stores their ends: a queue, or the scheduler of one process.</summary>
+internal interface IRunSource
+{
+    JobSignal Signal { get; }
+
+    WorkProgress Progress { get; }
+
+    /// <summary>How long handlers can go on after the loop was told to end.</summary>
+    TimeSpan TimeToFinish { get; }
+
+    /// <summary>Stores ends, and takes runs. After an exception, the same ends come again.</summary>
+    /// <param name="ended">The attempts that have ended.</param>
+    /// <param name="running">The other runs of the loop.</param>
+    /// <param name="cancellationToken">Cancelled when the loop has to end.</param>
+    /// <returns>The runs, which are stored as running, and when to call again at the latest.</returns>
+    Task<TakenRuns> ExchangeAsync(
+        IReadOnlyList<AttemptOutcome> ended, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken);
+
+    /// <summary>Only stores ends.</summary>
+    Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken);
+
+    /// <summary>The leadership under which a run has to take place; null if it needs none.</summary>
+    LeadershipTerm? FindLeadership(JobRun run);
+}
+
+/// <summary>What a source gives to a loop.</summary>
+/// <param name="Runs">The runs, which are stored as running.</param>
+/// <param name="Next">When to ask again, unless a signal comes or a run ends before.</param>
+/// <param name="HasBacklog">Whether something is due that the health check should watch.</param>
+internal sealed record TakenRuns(IReadOnlyList<JobRun> Runs, DateTimeOffset Next, bool HasBacklog = false);

@@ -1,0 +1,67 @@
+using Catga.Jobs.Planning;
+
+namespace Catga.Jobs.Running;
+
+/// <summary>Stores how attempts have ended, unless their runs belong to another process by now.</summary>
+internal sealed class RunEnds(IRunStore store, JobWriter writer, RunRules rules, TimeProvider clock)
+{
+    /// <summary>Plans the changes, as if nobody had changed the runs since they began.</summary>
+    internal async Task<JobChanges[]> PlanAsync(
+        IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
+    {
+        string[] failed =
+        [
+            .. ended.Where(outcome => outcome is { End: AttemptEnd.Failed, Run.Job.Length: > 0 })
+                .Select(outcome => outcome.Run.Job),
+        ];
+        Dictionary<string, JobRecord> jobs = failed.Length == 0
+            ? []
+            : (await store.FindJobsAsync(failed, cancellationToken).ConfigureAwait(false))
+                .ToDictionary(job => job.Name, StringComparer.Ordinal);
+        DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
+        return
+        [
+            .. ended.Select(outcome => new JobChanges
+            {
+                Runs = [JobPlanner.End(outcome, jobs.GetValueOrDefault(outcome.Run.Job), SettingsOf(outcome.Run), now)],
+            }),
+        ];
+    }
+
+    /// <summary>Stores ends.</summary>
+    /// <param name="ended">The ends.</param>
+    /// <param name="mustRead">Whether the runs of the outcomes are incomplete, or known to be out of date.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    internal async Task SaveAsync(
+        IReadOnlyList<AttemptOutcome> ended, bool mustRead, CancellationToken cancellationToken)
+    {
+        for (; ended.Count > 0; mustRead = true)
+        {
+            if (mustRead)
+                ended = await ReadAgainAsync(ended, cancellationToken).ConfigureAwait(false);
+            JobChanges[] changes = await PlanAsync(ended, cancellationToken).ConfigureAwait(false);
+            ended = Unsaved(ended, await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false));
+        }
+    }
+
+    internal static AttemptOutcome[] Unsaved(IEnumerable<AttemptOutcome> ended, IEnumerable<JobRun> saved) =>
+        [.. ended.ExceptBy(saved.Select(run => (run.Id, run.Version - 1)), end => (end.Run.Id, end.Run.Version))];
+
+    private BackgroundAttribute? SettingsOf(JobRun run) => run.Queue is null ? null : rules.SettingsOf(run);
+
+    // A request to stop is the only change that leaves a run with its worker.
+    private async Task<AttemptOutcome[]> ReadAgainAsync(
+        IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<JobRun> stored = await store
+            .FindRunsAsync([.. ended.Select(outcome => outcome.Run.Id)], cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. from outcome in ended
+               join run in stored on outcome.Run.Id equals run.Id
+               where run.State == JobRunState.Running && run.Worker == outcome.Run.Worker
+                   && (run.Version == outcome.Run.Version || (run.IsStopping && run.Version == outcome.Run.Version + 1))
+               select outcome with { Run = run },
+        ];
+    }
+}

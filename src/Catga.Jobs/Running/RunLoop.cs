@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using Catga.Background;
+using Catga.Jobs.Planning;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Running;
+
+/// <summary>Starts the runs of one source, and hands it their ends. All kinds of runs have this loop.</summary>
+/// <remarks>
+/// A run is stored as running before its command is sent. If the process ends in the middle, another one therefore
+/// finds the run and repeats it. The loop makes many changes together, and goes on after a failure of the store.
+/// </remarks>
+internal sealed class RunLoop(
+    IRunSource source, JobAttempt attempt, ActiveRuns process, TimeProvider clock, ILogger logger)
+{
+    private static readonly TimeSpan LastSaveLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<ActiveRun, Task> _running = [];
+    private readonly ConcurrentQueue<(ActiveRun Active, AttemptOutcome Outcome)> _justEnded = new();
+    private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsaved = [];
+
+    /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource handlers = new();
+        CancellationTokenRegistration ending =
+            cancellationToken.Register(() => handlers.CancelAfter(source.TimeToFinish));
+        try
+        {
+            for (int failures = 0; ;)
+            {
+                try
+                {
+                    await TakeTurnAsync(handlers.Token, cancellationToken).ConfigureAwait(false);
+                    failures = 0;
+                }
+                catch (Exception failure)
+                    when (_running.Count + _unsaved.Count > 0 && !cancellationToken.IsCancellationRequested)
+                {
+                    TimeSpan pause = Pauses.After(++failures, FirstPause, LongestPause);
+                    source.Progress.Fail(failure);
+                    JobLog.StoreFailed(logger, failure, pause);
+                    await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(_running.Values).ConfigureAwait(false);
+            await ending.DisposeAsync().ConfigureAwait(false);
+            await SaveLastEndsAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task TakeTurnAsync(CancellationToken handlers, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        source.Progress.Begin();
+        Task change = source.Signal.Changed.Next;
+        AttemptOutcome[] ended = TakeEnded();
+        TakenRuns taken = new([], clock.GetUtcNow() + LongestPause);
+        if (process.IsStopping)
+            await source.EndAsync(ended, handlers).ConfigureAwait(false);
+        else
+            taken = await source.ExchangeAsync(ended, [.. _running.Keys.Select(each => each.Run)], handlers)
+                .ConfigureAwait(false);
+
+        foreach (ActiveRun active in taken.Runs.Select(run => new ActiveRun(run)))
+        {
+            process.Add(active);
+            _running.Add(active, Task.Run(() => AttemptAsync(active, handlers), CancellationToken.None));
+        }
+
+        ForgetSaved();
+        if (!taken.HasBacklog)
+            source.Progress.Rest();
+        else if (ended.Length > 0)
+            source.Progress.Move();
+
+        // Timers count whole milliseconds. Rounding up prevents a wake-up just before the time.
+        double pause = Math.Ceiling((taken.Next - clock.GetUtcNow()).TotalMilliseconds);
+        if (pause > 0)
+        {
+            await change.WaitAsync(TimeSpan.FromMilliseconds(pause), clock, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task AttemptAsync(ActiveRun active, CancellationToken cancellationToken)
+    {
+        using (cancellationToken.Register(active.Cancel))
+            _justEnded.Enqueue((active, await attempt.RunAsync(active, source.FindLeadership).ConfigureAwait(false)));
+        source.Signal.Changed.Fire();
+    }
+
+    private AttemptOutcome[] TakeEnded()
+    {
+        while (_justEnded.TryDequeue(out (ActiveRun Active, AttemptOutcome Outcome) ended))
+        {
+            _running.Remove(ended.Active);
+            _unsaved.Add(ended);
+        }
+
+        return [.. _unsaved.Select(each => each.Outcome)];
+    }
+
+    private void ForgetSaved()
+    {
+        _unsaved.ForEach(each => process.Remove(each.Active));
+        _unsaved.Clear();
+    }
+
+    private async Task SaveLastEndsAsync()
+    {
+        using CancellationTokenSource limit = new(LastSaveLimit);
+        try
+        {
+            await source.EndAsync(TakeEnded(), limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            // Another process finds these runs and repeats them.
+            JobLog.OutcomesNotStored(logger, failure);
+        }
+
+        ForgetSaved();
+    }
+}

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Cluster.Commands;
+using Catga.Jobs.Planning;
+using Catga.Messaging;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Running;
+
+/// <summary>Reads the command of a run.</summary>
+internal sealed class StoredCommands(
+    MessageSerializer serializer, IOptions<MessageSerializerOptions> options, ILogger<StoredCommands> logger)
+{
+    private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
+
+    /// <summary>Reads the content, and gives the run of a job its own id for the inbox.</summary>
+    /// <exception cref="JsonException">The command does not arrive as it was stored.</exception>
+    internal object Read(JobRun run, CommandTarget target, byte[] content)
+    {
+        object command = serializer.Deserialize(content, target.Type);
+        JsonTypeInfo contract = options.Value.Json.GetTypeInfo(target.Type);
+        byte[] again = run.Content == "{}" ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
+        if (!again.AsSpan().SequenceEqual(content)
+            && RenamedMembers.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
+        {
+            throw new JsonException(renamed);
+        }
+
+        return run.Job.Length > 0 && target.IsHandledOnce ? WithOwnId(run, command, contract) : command;
+    }
+
+    // All runs of a job have the same content, so the inbox would take all but the first one for repeats.
+    private object WithOwnId(JobRun run, object command, JsonTypeInfo contract)
+    {
+        Guid id = RunIds.OfMessage(run);
+        if (JsonSerializer.SerializeToNode(command, contract) is JsonObject members
+            && members.Select(member => member.Key).FirstOrDefault(IsId) is { } name)
+        {
+            members[name] = id.ToString();
+            if (members.Deserialize(contract) is IIdentified changed && changed.MessageId == id)
+                return changed;
+        }
+
+        if (_warned.TryAdd(run.Job, true))
+            JobLog.KeepsItsId(logger, run.Job);
+        return command;
+    }
+
+    private static bool IsId(string name) => name.Replace("_", "", StringComparison.Ordinal)
+        .Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase);
+}

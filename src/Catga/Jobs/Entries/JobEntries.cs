@@ -1,0 +1,75 @@
+namespace Catga.Jobs.Entries;
+
+/// <summary>Reads and changes jobs and runs together with their indexes.</summary>
+internal static class JobEntries
+{
+    internal static JobRun? FindRun(this IJobEntries entries, Guid id) =>
+        entries.Get<JobRun>(JobKeys.OfRun(id, isQueued: true)) ?? entries.Get<JobRun>(JobKeys.OfRun(id, false));
+
+    /// <summary>Reads the run of an entry of an index.</summary>
+    internal static JobRun RunOf(this IJobEntries entries, string indexKey, bool isQueued) =>
+        entries.Get<JobRun>(JobKeys.OfRun(JobKeys.IdIn(indexKey), isQueued))!;
+
+    /// <summary>Makes all changes, or none if a record has another version.</summary>
+    internal static bool TryApply(this IJobEntries entries, JobChanges changes)
+    {
+        (JobRecord Job, JobRecord? Stored)[] jobs =
+        [
+            .. changes.Jobs.Concat(changes.RemovedJobs)
+                .Select(job => (job, entries.Get<JobRecord>(JobKeys.Jobs + job.Name))),
+        ];
+        (JobRun Run, JobRun? Stored)[] runs =
+            [.. changes.Runs.Concat(changes.RemovedRuns).Select(run => (run, entries.Get<JobRun>(KeyOf(run))))];
+        WorkMark? mark = changes.Mark ?? changes.RemovedMark;
+        if (Array.Exists(jobs, each => (each.Stored?.Version ?? 0) != each.Job.Version)
+            || Array.Exists(runs, each => (each.Stored?.Version ?? 0) != each.Run.Version)
+            || (mark is not null && (entries.Get<WorkMark>(JobKeys.Marks + mark.Name)?.Version ?? 0) != mark.Version))
+        {
+            return false;
+        }
+
+        foreach (JobRecord stored in jobs.Select(each => each.Stored).OfType<JobRecord>())
+            Remove(entries, stored);
+        foreach (JobRun stored in runs.Select(each => each.Stored).OfType<JobRun>())
+            Remove(entries, stored);
+        foreach (JobRecord job in changes.Jobs)
+            Put(entries, job with { Version = job.Version + 1 });
+        foreach (JobRun run in changes.Runs)
+            Put(entries, run with { Version = run.Version + 1 });
+        if (changes.Mark is { } kept)
+            entries.Put(JobKeys.Marks + kept.Name, kept with { Version = kept.Version + 1 });
+        else if (mark is not null)
+            entries.Delete(JobKeys.Marks + mark.Name);
+        return true;
+    }
+
+    private static string KeyOf(JobRun run) => JobKeys.OfRun(run.Id, run.Queue is not null);
+
+    private static void Put(IJobEntries entries, JobRecord job)
+    {
+        entries.Put(JobKeys.Jobs + job.Name, job);
+        if (job.NextRun is { } next)
+            entries.Put(JobKeys.OfNext(job.Name, next), job.Name);
+    }
+
+    private static void Put(IJobEntries entries, JobRun run)
+    {
+        entries.Put(KeyOf(run), run);
+        foreach ((string key, string value) in JobKeys.IndexesOf(run))
+            entries.Put(key, value);
+    }
+
+    private static void Remove(IJobEntries entries, JobRecord job)
+    {
+        entries.Delete(JobKeys.Jobs + job.Name);
+        if (job.NextRun is { } next)
+            entries.Delete(JobKeys.OfNext(job.Name, next));
+    }
+
+    private static void Remove(IJobEntries entries, JobRun run)
+    {
+        entries.Delete(KeyOf(run));
+        foreach ((string key, _) in JobKeys.IndexesOf(run))
+            entries.Delete(key);
+    }
+}

@@ -1,0 +1,59 @@
+namespace Catga.Jobs.Entries;
+
+/// <summary>The queues of an <see cref="OrderedJobStore"/>.</summary>
+internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
+{
+    private const int MostRemovedAtOnce = 200;
+
+    public ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken) =>
+        store.SaveAsync(new() { Runs = [run] }, cancellationToken);
+
+    public ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken) =>
+        store.ReadAsync(
+            entries => KeysOf(entries, line).Take(line.Max).Select(key => entries.RunOf(key, isQueued: true)),
+            cancellationToken);
+
+    public ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
+        string queue, IReadOnlyList<string> except, CancellationToken cancellationToken) => store.ReadAsync(
+            entries => RunLine.NeedWorker.SelectMany(stage =>
+                KeysOf(entries, new(queue, stage, 1) { Except = stage == RunStage.Ready ? except : [] })
+                    .Take(1).Select(key => (stage, JobKeys.TimeIn(key)))),
+            cancellationToken);
+
+    public ValueTask<bool> TryEndAsync(JobRun ended) => store.SaveAsync(new() { Runs = [ended] });
+
+    public ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) => store.ReadAsync(
+        entries => entries.Scan<string>(JobKeys.OfStage(RunStage.Running))
+            .Select(entry => entries.RunOf(entry.Key, isQueued: true))
+            .Select(run => new RunClaim(run.Id, run.Worker!, run.Version, run.Queue!)),
+        cancellationToken);
+
+    public ValueTask<IReadOnlyList<WorkMark>> ReadMarksAsync(CancellationToken cancellationToken) => store.ReadAsync(
+        entries => entries.Scan<WorkMark>(JobKeys.Marks).Select(entry => entry.Value), cancellationToken);
+
+    public async ValueTask RemoveAsync(RunLine line, int kept, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<Guid> old = await store
+            .ReadAsync(entries => KeysOf(entries, line).SkipLast(kept).Select(JobKeys.IdIn), cancellationToken)
+            .ConfigureAwait(false);
+        foreach (Guid[] some in old.Chunk(MostRemovedAtOnce))
+        {
+            IReadOnlyList<JobRun> runs = await store.FindRunsAsync(some, cancellationToken).ConfigureAwait(false);
+            await store
+                .SaveAsync(new() { RemovedRuns = [.. runs.Where(run => run.Stage == line.Stage)] }, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private static IEnumerable<string> KeysOf(IJobEntries entries, RunLine line)
+    {
+        HashSet<string> except = new(line.Except, StringComparer.Ordinal);
+        return line.Stages
+            .SelectMany(stage => line.Keys?.Select(key => JobKeys.OfLine(line.Queue, stage, key))
+                ?? [JobKeys.OfLine(line.Queue, stage)])
+            .SelectMany(prefix =>
+                entries.Scan<string>(prefix).TakeWhile(entry => !(JobKeys.TimeIn(entry.Key) > line.Until)))
+            .Where(entry => !except.Contains(entry.Value))
+            .Select(entry => entry.Key);
+    }
+}

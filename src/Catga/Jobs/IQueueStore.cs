@@ -1,0 +1,109 @@
+namespace Catga.Jobs;
+
+/// <summary>
+/// Keeps the runs that any replica can take. Other changes go through <see cref="IJobStore.SaveAsync"/>.
+/// </summary>
+/// <remarks>
+/// The version of a run is the fence against a worker that was given up: each claim, rescue and stop raises it.
+/// </remarks>
+internal interface IQueueStore
+{
+    /// <summary>Whether the transaction of a handler holds up all other writers, and so also the heartbeat.</summary>
+    bool WaitsForHandlers => false;
+
+    /// <summary>Adds a run in the transaction of the caller, if there is one.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="scope">
+    /// The services of the caller, who can have begun a transaction; null if there are none.
+    /// </param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>False if there is a run with this id.</returns>
+    ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken);
+
+    /// <summary>Finds the first runs of a line, in the order of <see cref="JobRun.StartAt"/>.</summary>
+    ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken);
+
+    /// <summary>Finds the time of the first run in each of the stages that need a worker.</summary>
+    ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
+        string queue, IReadOnlyList<string> except, CancellationToken cancellationToken);
+
+    /// <summary>Takes the first runs of a line in one step, and skips those that another process is taking.</summary>
+    /// <returns>The runs; null if the store has no such step, so that the caller has to compare versions.</returns>
+    ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
+        RunLine line, string worker, string node, CancellationToken cancellationToken) => default;
+
+    /// <summary>
+    /// Stores a success in the transaction of its handler, unless the run was changed after its claim.
+    /// </summary>
+    ValueTask<bool> TryEndAsync(JobRun ended);
+
+    /// <summary>Reads who has the runs that are running.</summary>
+    ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken);
+
+    ValueTask<IReadOnlyList<WorkMark>> ReadMarksAsync(CancellationToken cancellationToken);
+
+    /// <summary>Removes the runs of a line, except for its newest ones.</summary>
+    ValueTask RemoveAsync(RunLine line, int kept, CancellationToken cancellationToken);
+}
+
+/// <summary>What a run in a queue needs next. Stores keep the numbers, and have an index on them.</summary>
+internal enum RunStage
+{
+    /// <summary>A worker can take the run when its time has come.</summary>
+    Ready = 0,
+
+    /// <summary>Nobody has looked yet whether its key is free.</summary>
+    AsksForKey = 1,
+
+    /// <summary>Another run has its key.</summary>
+    Blocked = 2,
+
+    Running = 3,
+
+    /// <summary>The run has ended, and its key has to go to the next one.</summary>
+    ReturnsKey = 4,
+
+    /// <summary>The run has ended, and is removed when there are enough newer ones.</summary>
+    History = 5,
+
+    /// <summary>The run has ended, and is removed when its id has been kept for long enough.</summary>
+    Remembered = 6,
+
+    /// <summary>The run has failed, or belongs to the history of a job.</summary>
+    Kept = 7,
+}
+
+/// <summary>Describes runs of one queue and one stage.</summary>
+/// <param name="Queue">The name of the queue.</param>
+/// <param name="Stage">The stage.</param>
+/// <param name="Max">The maximum number of runs.</param>
+internal sealed record RunLine(string Queue, RunStage Stage, int Max)
+{
+    /// <summary>The stages that <see cref="IQueueStore.PeekAsync"/> looks at.</summary>
+    internal static readonly IReadOnlyList<RunStage> NeedWorker =
+        [RunStage.Ready, RunStage.AsksForKey, RunStage.ReturnsKey];
+
+    /// <summary>The only keys; null for all runs. Different queues never have the same key.</summary>
+    internal IReadOnlyList<string>? Keys { get; init; }
+
+    /// <summary>Whether the runs of the stage <see cref="RunStage.Ready"/> stand for all that hold their key.</summary>
+    internal bool IsOfHolders { get; init; }
+
+    internal DateTimeOffset? Until { get; init; }
+
+    /// <summary>The names of commands that are left out.</summary>
+    internal IReadOnlyList<string> Except { get; init; } = [];
+
+    internal IReadOnlyList<RunStage> Stages =>
+        IsOfHolders ? [RunStage.Ready, RunStage.Running, RunStage.ReturnsKey] : [Stage];
+}
+
+/// <summary>A run that a worker has taken.</summary>
+internal sealed record RunClaim(Guid Id, string Worker, long Version, string Queue);
+
+/// <summary>A record whose version only tells that something has happened: a heartbeat, or a turn in a queue.</summary>
+/// <param name="Name">The id of a worker, or <c>queue/</c> and the name of a queue.</param>
+/// <param name="Version">The number of changes; 0 if the mark is not stored yet.</param>
+/// <param name="Progress">What the handlers of a worker have reported, as JSON.</param>
+/// <param name="SilentMilliseconds">How long other processes have watched a worker without seeing a heartbeat.</param>
+internal sealed record WorkMark(string Name, long Version, string? Progress = null, int SilentMilliseconds = 0);

@@ -1,0 +1,49 @@
+namespace Catga.Jobs;
+
+/// <summary>What the stores of Catga can do beyond the public interface.</summary>
+internal interface IRunStore : IJobStore
+{
+    /// <summary>
+    /// Says why the store has no queues, and how it gets them; null if it is an <see cref="IQueueStore"/>.
+    /// </summary>
+    string? WhyNoQueues { get; }
+
+    /// <summary>The queues. They exist only if <see cref="WhyNoQueues"/> is null.</summary>
+    IQueueStore Queues { get; }
+
+    /// <summary>Finds the runs of one state. The search has a state, and no id.</summary>
+    ValueTask<IReadOnlyList<JobRun>> SearchAsync(RunSearch search, CancellationToken cancellationToken);
+
+    /// <summary>Counts the runs that wait, run or have failed.</summary>
+    ValueTask<IReadOnlyList<RunCount>> CountAsync(DateTimeOffset now, CancellationToken cancellationToken);
+
+    /// <summary>Wakes the loops of a queue in all processes, as soon as the caller's transaction has ended.</summary>
+    /// <param name="queue">The name of the queue; empty for the scheduler.</param>
+    void Announce(string queue);
+
+    /// <summary>Returns why the store has refused a call, such as its size; null for other exceptions.</summary>
+    CatgaError? FindRefusal(Exception failure) => null;
+}
+
+/// <summary>The number of runs that are alike.</summary>
+/// <param name="Queue">The name of the queue; empty for the scheduler.</param>
+/// <param name="State">Their state.</param>
+/// <param name="IsRetried">Whether they wait after a failure.</param>
+/// <param name="IsBlocked">Whether they wait for their key.</param>
+/// <param name="IsDue">Whether their time has come.</param>
+/// <param name="Count">How many there are.</param>
+internal sealed record RunCount(string Queue, JobRunState State, bool IsRetried, bool IsBlocked, bool IsDue, long Count)
+{
+    internal static readonly IReadOnlyList<JobRunState> States =
+        [JobRunState.Waiting, JobRunState.Running, JobRunState.Failed];
+
+    /// <summary>Adds up the counts of runs that are alike.</summary>
+    internal static IReadOnlyList<RunCount> Sum(IEnumerable<RunCount> counts) =>
+    [
+        .. counts.AggregateBy(each => each with { Count = 0 }, 0L, (sum, each) => sum + each.Count)
+            .Select(sum => sum.Key with { Count = sum.Value }),
+    ];
+
+    internal static RunCount Of(JobRun run, DateTimeOffset now) =>
+        new(run.Queue ?? "", run.State, run.IsRetried, run.IsBlocked, run.StartAt <= now, 1);
+}

@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+
+namespace Catga.Jobs;
+
+/// <summary>Wakes the loops of this process when there may be something to do.</summary>
+internal sealed class JobSignals
+{
+    private readonly ConcurrentDictionary<string, JobSignal> _queues = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the signal of a queue, or of the scheduler if the name is empty.</summary>
+    internal JobSignal Of(string queue) => _queues.GetOrAdd(queue, static _ => new());
+
+    /// <summary>Tells the loop of a queue to look into the store, if this process has one.</summary>
+    internal void Wake(string queue) => _queues.GetValueOrDefault(queue)?.SetStoreChanged();
+
+    internal void WakeAll()
+    {
+        foreach (JobSignal signal in _queues.Values)
+            signal.SetStoreChanged();
+    }
+}
+
+/// <summary>Wakes one loop.</summary>
+internal sealed class JobSignal
+{
+    private int _isStoreChanged;
+
+    internal ChangeSignal Changed { get; } = new();
+
+    /// <summary>Wakes the loop, and tells it to look into the store.</summary>
+    internal void SetStoreChanged()
+    {
+        Volatile.Write(ref _isStoreChanged, 1);
+        Changed.Fire();
+    }
+
+    /// <summary>Returns whether the store was changed since the last call.</summary>
+    internal bool TakeStoreChanged() => Interlocked.Exchange(ref _isStoreChanged, 0) == 1;
+}

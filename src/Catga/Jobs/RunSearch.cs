@@ -1,0 +1,76 @@
+using System.Text.Encodings.Web;
+
+namespace Catga.Jobs;
+
+/// <summary>Describes the runs to find. A run must meet all conditions that have a value.</summary>
+public sealed record RunSearch
+{
+    /// <summary>The id of the run.</summary>
+    public Guid? Id { get; init; }
+
+    /// <summary>The state of the runs.</summary>
+    public JobRunState? State { get; init; }
+
+    /// <summary>Whether the runs wait for another attempt after a failure.</summary>
+    public bool? IsRetried { get; init; }
+
+    /// <summary>The name of the queue; empty for the jobs and delayed commands that are in no queue.</summary>
+    public string? Queue { get; init; }
+
+    /// <summary>The whole name of the command, or of the job.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>
+    /// A part of the name, the content or the error, such as the number of a customer. Case is ignored.
+    /// </summary>
+    public string? Text { get; init; }
+
+    /// <summary>How many runs are left out at the beginning, to get the next page.</summary>
+    /// <value>0 to 10,000. Default: 0.</value>
+    public int Skip { get; init; }
+
+    /// <summary>The maximum number of runs.</summary>
+    /// <value>1 to 1,000. Default: 50.</value>
+    public int Max { get; init; } = 50;
+
+    internal bool? IsOfJob { get; init; }
+
+    /// <summary>Runs with a later <see cref="JobRun.StartAt"/> are left out.</summary>
+    internal DateTimeOffset? Until { get; init; }
+
+    /// <summary>The names of commands that are left out.</summary>
+    internal IReadOnlyList<string> Except { get; init; } = [];
+
+    /// <summary>Whether the search is one of those that together find the runs of all states.</summary>
+    internal bool IsPart { get; init; }
+
+    internal bool IsNewestFirst => IsPart || State is not (JobRunState.Waiting or JobRunState.Running);
+
+    /// <summary>The text as it stands in JSON, which escapes letters such as ü, and signs such as +.</summary>
+    internal string? EscapedText => Text is null ? null : JavaScriptEncoder.Default.Encode(Text);
+
+    internal bool Matches(JobRun run) =>
+        (Id is null || Id == run.Id)
+        && (State is null || State == run.State)
+        && (IsRetried is null || IsRetried == run.IsRetried)
+        && (Queue is null || Queue == (run.Queue ?? ""))
+        && (Name is null || Name == run.Message || Name == run.Job)
+        && (IsOfJob is null || IsOfJob == run.Job.Length > 0)
+        && !(run.StartAt > Until)
+        && !Except.Contains(run.Message)
+        && (Text is null || Has(run.Message, Text) || Has(run.Job, Text) || Has(run.Error, Text)
+            || Has(run.Content, Text) || Has(run.Content, EscapedText!));
+
+    /// <summary>Puts what several places have found into the order of the search, and cuts the page out.</summary>
+    internal IReadOnlyList<JobRun> Page(IEnumerable<JobRun> runs) =>
+    [
+        .. (IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt))
+            .Skip(Skip).Take(Max),
+    ];
+
+    /// <summary>How many runs each place has to find for <see cref="Page"/>.</summary>
+    internal int Reach => (int)long.Min((long)Skip + Max, int.MaxValue);
+
+    private static bool Has(string? text, string part) =>
+        text?.Contains(part, StringComparison.OrdinalIgnoreCase) == true;
+}
