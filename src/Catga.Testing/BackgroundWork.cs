@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Catga.Jobs;
-using Microsoft.Extensions.DependencyInjection;
+using Catga.Testing.Clusters;
 
 namespace Catga.Testing;
 
