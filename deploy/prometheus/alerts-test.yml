@@ -16,6 +16,9 @@ tests:
       - { series: 'catga_cluster_outbox_dead_letters', values: '0x240' }
       - { series: 'catga_work_standstill_seconds', values: '0.01x240' }
       - { series: 'catga_cluster_store_utilization_ratio', values: '0.5x240' }
+      - { series: 'catga_queue_length{catga_run_state="failed"}', values: '0x240' }
+      - { series: 'catga_queue_delay_seconds', values: '3x240' }
+      - { series: 'catga_run_given_up_total{catga_run_state="skipped"}', values: '2x240' }
     promql_expr_test:
       - { expr: 'ALERTS', eval_time: 1h, exp_samples: [] }
 
@@ -35,6 +38,9 @@ tests:
       - { series: 'catga_cluster_outbox_dead_letters', values: '1x240' }
       - { series: 'catga_work_standstill_seconds', values: '0+15x240' }
       - { series: 'catga_cluster_store_utilization_ratio', values: '0.85x240' }
+      - { series: 'catga_queue_length{catga_run_state="failed"}', values: '1x240' }
+      - { series: 'catga_queue_delay_seconds', values: '0+15x240' }
+      - { series: 'catga_run_given_up_total{catga_run_state="skipped"}', values: '0+1x240' }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 1h
@@ -47,6 +53,9 @@ tests:
           - { labels: '{alertname="MessagesNotPublished"}', value: 1 }
           - { labels: '{alertname="WorkStandsStill"}', value: 1 }
           - { labels: '{alertname="DeadLetters"}', value: 1 }
+          - { labels: '{alertname="RunsFailed"}', value: 1 }
+          - { labels: '{alertname="QueueIsBehind"}', value: 1 }
+          - { labels: '{alertname="JobDoesNotRun"}', value: 1 }
           - { labels: '{alertname="StoreNearlyFull"}', value: 1 }
 
   - name: Metrics that are exported once a minute raise the same alerts
@@ -65,7 +74,10 @@ tests:
       - { series: 'catga_cluster_outbox_dead_letters', values: '1x60' }
       - { series: 'catga_work_standstill_seconds', values: '0+60x60' }
       - { series: 'catga_cluster_store_utilization_ratio', values: '0.85x60' }
+      - { series: 'catga_queue_length{catga_run_state="failed"}', values: '1x60' }
+      - { series: 'catga_queue_delay_seconds', values: '0+60x60' }
+      - { series: 'catga_run_given_up_total{catga_run_state="skipped"}', values: '0+1x60' }
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [ { labels: '{}', value: 9 } ]
+        exp_samples: [ { labels: '{}', value: 12 } ]

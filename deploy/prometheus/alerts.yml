@@ -64,6 +64,29 @@ groups:
         annotations:
           summary: "{{ $value }} messages could not be published."
 
+      - alert: RunsFailed
+        expr: max by (job, catga_queue_name) (catga_queue_length{catga_run_state="failed"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} runs of {{ $labels.catga_queue_name }} have failed, and wait for a decision."
+
+      - alert: QueueIsBehind
+        expr: max by (job, catga_queue_name) (catga_queue_delay_seconds) > 900
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The next run of {{ $labels.catga_queue_name }} has been due for {{ $value | humanizeDuration }}."
+
+      - alert: JobDoesNotRun
+        # A counter that has just appeared has no increase yet, so its first value counts too.
+        expr: >-
+          increase(catga_run_given_up_total{catga_run_state!="failed"}[15m]) > 0
+          or (catga_run_given_up_total{catga_run_state!="failed"}
+          unless catga_run_given_up_total{catga_run_state!="failed"} offset 15m)
+        labels: { severity: warning }
+        annotations:
+          summary: "Runs of {{ $labels.catga_request_name }} were {{ $labels.catga_run_state }}."
+
       - alert: StoreNearlyFull
         expr: max by (job) (catga_cluster_store_utilization_ratio) > 0.8
         for: 5m

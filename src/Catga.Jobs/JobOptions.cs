@@ -31,7 +31,7 @@ public sealed class JobOptions
     /// <value>At least 1. Default: 262,144 (256 KiB).</value>
     public int MaxCommandBytes { get; set; } = 256 * 1024;
 
-    /// <summary>How long a queue keeps a run whose id the caller has chosen, from the time when it was due.</summary>
+    /// <summary>How long a queue keeps a run whose id the caller has chosen, after its end.</summary>
     /// <value>Zero to 365 days. Default: 1 day.</value>
     public TimeSpan IdWindow { get; set; } = TimeSpan.FromDays(1);
 

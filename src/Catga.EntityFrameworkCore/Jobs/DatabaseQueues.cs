@@ -60,6 +60,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
             [
                 (nameof(WorkRow.State), (int)ended.State),
                 (nameof(WorkRow.Stage), (int)ended.Stage),
+                (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
                 (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
                 (nameof(WorkRow.Version), ended.Version + 1),
                 .. ended.Starts > 1 || ended.Failures > 0

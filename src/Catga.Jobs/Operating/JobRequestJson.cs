@@ -22,7 +22,6 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(ExchangedRuns))]
 [JsonSerializable(typeof(Beat))]
 [JsonSerializable(typeof(IReadOnlyList<RunClaim>))]
-[JsonSerializable(typeof(WorkMark))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 

@@ -78,8 +78,17 @@ internal static class JobPlanner
         };
     }
 
-    internal static JobRun Succeed(JobRun run, DateTimeOffset now) =>
-        run with { State = JobRunState.Succeeded, EndedAt = now, Error = null, StackTrace = null };
+    /// <summary>
+    /// Ends a run. In a queue, its time is its place in the history, so a long run does not leave first.
+    /// </summary>
+    internal static JobRun Succeed(JobRun run, DateTimeOffset now) => run with
+    {
+        State = JobRunState.Succeeded,
+        StartAt = run.Queue is null ? run.StartAt : now,
+        EndedAt = now,
+        Error = null,
+        StackTrace = null,
+    };
 
     /// <summary>Ends a run that somebody has stopped. Its time is its place in the history.</summary>
     internal static JobRun Cancel(JobRun run, DateTimeOffset now) =>

@@ -28,7 +28,7 @@ public sealed record JobRun
     /// <summary>When the run was due.</summary>
     public required DateTimeOffset DueAt { get; init; }
 
-    /// <summary>The earliest time of the next attempt.</summary>
+    /// <summary>The earliest time of the next attempt. After the end, it gives the order of the history.</summary>
     public required DateTimeOffset StartAt { get; init; }
 
     /// <summary>What has become of the run.</summary>

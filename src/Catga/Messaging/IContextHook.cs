@@ -1,7 +1,7 @@
 namespace Catga.Messaging;
 
 /// <summary>
-/// Lets values of a scope, such as the tenant or the culture, travel with forwarded commands and with messages.
+/// Lets values of a scope, such as the tenant or the culture, travel with commands and with messages.
 /// <c>AddContextHook</c> registers it for each scope.
 /// </summary>
 public interface IContextHook

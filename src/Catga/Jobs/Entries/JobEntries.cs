@@ -21,9 +21,10 @@ internal static class JobEntries
         (JobRun Run, JobRun? Stored)[] runs =
             [.. changes.Runs.Concat(changes.RemovedRuns).Select(run => (run, entries.Get<JobRun>(KeyOf(run))))];
         WorkMark? mark = changes.Mark ?? changes.RemovedMark;
+        string? storedMark = mark is null ? null : entries.Get<string>(JobKeys.Marks + mark.Name);
         if (Array.Exists(jobs, each => (each.Stored?.Version ?? 0) != each.Job.Version)
             || Array.Exists(runs, each => (each.Stored?.Version ?? 0) != each.Run.Version)
-            || (mark is not null && (entries.Get<WorkMark>(JobKeys.Marks + mark.Name)?.Version ?? 0) != mark.Version))
+            || (mark is not null && ReadMark(mark.Name, storedMark).Version != mark.Version))
         {
             return false;
         }
@@ -37,11 +38,21 @@ internal static class JobEntries
         foreach (JobRun run in changes.Runs)
             Put(entries, run with { Version = run.Version + 1 });
         if (changes.Mark is { } kept)
-            entries.Put(JobKeys.Marks + kept.Name, kept with { Version = kept.Version + 1 });
+            entries.Put(JobKeys.Marks + kept.Name, $"{kept.Version + 1} {kept.SilentMilliseconds} {kept.Progress}");
         else if (mark is not null)
             entries.Delete(JobKeys.Marks + mark.Name);
         return true;
     }
+
+    /// <summary>Reads a mark. It is stored as a text, which every serializer of an application can write.</summary>
+    internal static WorkMark ReadMark(string name, string? text) =>
+        text?.Split(' ', 3) is [var version, var silence, var progress]
+        ? new(
+            name,
+            long.Parse(version, provider: null),
+            progress.Length > 0 ? progress : null,
+            int.Parse(silence, provider: null))
+        : new(name, Version: 0);
 
     private static string KeyOf(JobRun run) => JobKeys.OfRun(run.Id, run.Queue is not null);
 

@@ -29,7 +29,9 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         cancellationToken);
 
     public ValueTask<IReadOnlyList<WorkMark>> ReadMarksAsync(CancellationToken cancellationToken) => store.ReadAsync(
-        entries => entries.Scan<WorkMark>(JobKeys.Marks).Select(entry => entry.Value), cancellationToken);
+        entries => entries.Scan<string>(JobKeys.Marks)
+            .Select(entry => JobEntries.ReadMark(entry.Key[JobKeys.Marks.Length..], entry.Value)),
+        cancellationToken);
 
     public async ValueTask RemoveAsync(RunLine line, int kept, CancellationToken cancellationToken)
     {

@@ -1,0 +1,2 @@
+// The tests start database servers.
+[assembly: Trait("Kind", "Slow")]

@@ -1,0 +1,182 @@
+using System.Collections.Concurrent;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using WorkNode;
+
+namespace Catga.Work.Tests.Harness;
+
+/// <summary>Two replicas of a service on one store. With a database, their clocks move only on command.</summary>
+internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposable
+{
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+
+    private readonly LogLines _log = new();
+    private readonly List<IHost> _hosts = [];
+    private readonly string _database = $"work_{Guid.NewGuid():N}";
+    private readonly DateTimeOffset _start = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);
+    private TestCluster? _cluster;
+
+    internal static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    internal Func<Call, Task> Act { get; set; } = static _ => Task.CompletedTask;
+
+    /// <summary>Changes the options of a replica, by its number.</summary>
+    internal Action<int, JobOptions>? Configure { get; init; }
+
+    internal ConcurrentQueue<Call> Calls { get; } = [];
+
+    /// <summary>Handlers can wait for this.</summary>
+    internal TaskCompletionSource Gate { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The services of the replicas. With the replicated store, the first one leads.</summary>
+    internal List<IServiceProvider> Replicas { get; } = [];
+
+    internal TestCluster Cluster => _cluster!;
+
+    /// <summary>The scheduler of the last replica, which is a follower.</summary>
+    internal IJobScheduler Jobs => Replicas[^1].GetRequiredService<IJobScheduler>();
+
+    internal string Log => string.Join('\n', _log.Lines);
+
+    internal async Task<Site> StartAsync(int replicas = 2)
+    {
+        if (store == StoreKind.Replicated)
+        {
+            int number = 0;
+            _cluster =
+                await TestCluster.StartAsync(services => Register(services, number++, null), replicas, Cancelled);
+            Replicas.AddRange(_cluster.Nodes.Select(node => node.Services));
+        }
+
+        while (Replicas.Count < replicas)
+            await AddReplicaAsync();
+        return this;
+    }
+
+    internal async Task<IHost> AddReplicaAsync()
+    {
+        HostApplicationBuilder builder = Host.CreateApplicationBuilder(["--environment=Production"]);
+        builder.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(_start));
+        Register(builder.Services, Replicas.Count, Connect);
+        IHost host = builder.Build();
+        _hosts.Add(host);
+        await using (AsyncServiceScope scope = host.Services.CreateAsyncScope())
+            await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.EnsureCreatedAsync(Cancelled);
+        await host.StartAsync(Cancelled);
+        Replicas.Add(host.Services);
+        return host;
+    }
+
+    internal Task StopAsync(int replica) => _hosts[replica].StopAsync(Cancelled);
+
+    internal async Task<T> InScopeAsync<T>(Func<IServiceProvider, Task<T>> work)
+    {
+        await using AsyncServiceScope scope = Replicas[^1].CreateAsyncScope();
+        return await work(scope.ServiceProvider);
+    }
+
+    internal async Task<Guid> EnqueueAsync(ICommand command, Guid? id = null) =>
+        (await Jobs.EnqueueAsync(command, id, Cancelled)).GetValueOrThrow();
+
+    internal async Task<JobRun> FindAsync(Guid id) => (await Jobs.FindRunAsync(id, Cancelled)).GetValueOrThrow();
+
+    internal async Task<IReadOnlyList<JobRun>> FindAsync(RunSearch search) =>
+        (await Jobs.FindRunsAsync(search, Cancelled)).GetValueOrThrow();
+
+    internal async Task<QueueStatus> ReadQueueAsync(string name) =>
+        (await Jobs.ReadQueuesAsync(Cancelled)).GetValueOrThrow().Single(queue => queue.Name == name);
+
+    internal async Task<string[]> ReadEffectsAsync()
+    {
+        Effect[] effects = await InScopeAsync(services => services.GetRequiredService<IEffects>().ReadAsync());
+        return [.. effects.OrderBy(effect => effect.Began).Select(effect => effect.Text)];
+    }
+
+    /// <summary>
+    /// Waits until the queues are idle. Only PostgreSQL wakes other replicas, so these get some time.
+    /// </summary>
+    internal async Task<IReadOnlyList<JobRun>> RunUntilIdleAsync()
+    {
+        Task<IReadOnlyList<JobRun>> idle = Replicas[^1].RunUntilIdleAsync(TimeSpan.FromMinutes(1));
+        await UntilAsync("idle queues", () => Task.FromResult(idle.IsCompleted));
+        return await idle;
+    }
+
+    internal Task WaitForCallsAsync(int count) =>
+        UntilAsync($"{count} calls", () => Task.FromResult(Calls.Count >= count));
+
+    internal Task WaitForStateAsync(Guid id, JobRunState state, int? only = null) =>
+        AdvanceUntilAsync($"the state {state}", async () => (await FindAsync(id)).State == state, only);
+
+    /// <summary>Moves the clocks until a condition holds.</summary>
+    /// <param name="what">What is awaited.</param>
+    /// <param name="condition">The condition.</param>
+    /// <param name="only">The only replica whose clock moves. To it, the other one looks frozen.</param>
+    internal Task AdvanceUntilAsync(string what, Func<Task<bool>> condition, int? only = null) => UntilAsync(what, () =>
+    {
+        IEnumerable<TimeProvider> clocks = Replicas.Where((_, number) => only is null || number == only)
+            .Select(replica => replica.GetRequiredService<TimeProvider>());
+        foreach (FakeTimeProvider clock in _cluster is null ? clocks.Cast<FakeTimeProvider>() : [_cluster.Clock])
+            clock.Advance(Step);
+        return condition();
+    });
+
+    internal async Task UntilAsync(string what, Func<Task<bool>> condition)
+    {
+        try
+        {
+            await Poll.UntilAsync(what, condition);
+        }
+        catch (TimeoutException late)
+        {
+            throw new TimeoutException($"{late.Message}\n{string.Join('\n', _log.Lines.TakeLast(10))}", late);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Gate.TrySetResult();
+        foreach (IHost host in _hosts)
+        {
+            await host.StopAsync(CancellationToken.None);
+            host.Dispose();
+        }
+
+        await (_cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask);
+        _log.Dispose();
+    }
+
+    private void Connect(DbContextOptionsBuilder options) => _ = store switch
+    {
+        StoreKind.Postgres => options.UseNpgsql(
+            $"{servers.Postgres};Database={_database};Connection Idle Lifetime=2;Connection Pruning Interval=1"),
+        StoreKind.MariaDb =>
+            options.UseMySql($"{servers.MariaDb};Database={_database}", new MariaDbServerVersion("10.11")),
+        _ => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, _database)}"),
+    };
+
+    private void Register(IServiceCollection services, int number, Action<DbContextOptionsBuilder>? database) =>
+        services
+        .AddLogging(logging => logging.ClearProviders().AddProvider(_log).SetMinimumLevel(LogLevel.Warning))
+        .AddSingleton(new Script($"replica {number}") { Act = ActAsync })
+        .AddWorkshop(database)
+        .AddJobs(options => Configure?.Invoke(number, options));
+
+    private Task ActAsync(Call call)
+    {
+        Calls.Enqueue(call);
+        return Act(call);
+    }
+}
+
+/// <summary>The stores that can keep queues for several replicas.</summary>
+public enum StoreKind
+{
+    Sqlite,
+    Postgres,
+    MariaDb,
+    Replicated,
+}
