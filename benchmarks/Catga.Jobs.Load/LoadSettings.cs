@@ -9,10 +9,20 @@ namespace Catga.Jobs.Load;
 /// <param name="IdleSeconds">How long the idle scheduler is measured. Default: 10.</param>
 /// <param name="Limit">How many seconds a library has for the jobs that are due. Default: 180.</param>
 /// <param name="Rounds">How often; the table has the medians. Default: 1.</param>
-/// <param name="Libraries">What is measured. Default: all.</param>
+/// <param name="Libraries">Whose scheduled jobs are measured. Default: all.</param>
 internal sealed record LoadSettings(
     int Due, int Waiting, double IdleSeconds, double Limit, int Rounds, IReadOnlyList<string> Libraries)
 {
+    private const string AllQueues =
+        "catga,loop,wolverine,hangfire,other-replica,replicas-1,replicas-4,"
+        + "backlog-30000,backlog-300000,key-5000,key-50000";
+
+    /// <summary>Which cases of the queues are measured. Default: all.</summary>
+    public required IReadOnlyList<string> Queues { get; init; }
+
+    /// <summary>How long the rate of a queue is measured. Default: 6.</summary>
+    public required double Seconds { get; init; }
+
     public static LoadSettings Read(string[] arguments)
     {
         Dictionary<string, string> given = CommandLineOptions.Read(arguments);
@@ -22,6 +32,11 @@ internal sealed record LoadSettings(
             double.Parse(given.GetValueOrDefault("idle-seconds", "10"), CultureInfo.InvariantCulture),
             double.Parse(given.GetValueOrDefault("limit", "180"), CultureInfo.InvariantCulture),
             int.Parse(given.GetValueOrDefault("rounds", "1"), CultureInfo.InvariantCulture),
-            given.GetValueOrDefault("libraries", "catga,quartz,hangfire").Split(','));
+            given.GetValueOrDefault("libraries", "catga,quartz,hangfire")
+                .Split(',', StringSplitOptions.RemoveEmptyEntries))
+        {
+            Queues = given.GetValueOrDefault("queues", AllQueues).Split(',', StringSplitOptions.RemoveEmptyEntries),
+            Seconds = double.Parse(given.GetValueOrDefault("seconds", "6"), CultureInfo.InvariantCulture),
+        };
     }
 }

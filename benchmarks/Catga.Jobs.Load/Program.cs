@@ -1,13 +1,21 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Catga.Jobs.Load;
+using Catga.Jobs.Load.Queues;
 using Catga.Outbox.Load;
 
-// "library <name> <connection>" measures one library, and writes a line of JSON. Otherwise, the program starts a
-// database, runs itself for each library, and writes the table.
+// "library <name> <connection>" and "queue <name> <connection>" measure one case, and write a line of JSON. Otherwise,
+// the program starts a database, runs itself for each case, and writes the tables.
 if (args is ["library", string name, string connection, .. string[] rest])
 {
     await new LibraryRun(name, connection, LoadSettings.Read(rest), Console.Out).RunAsync();
+    return;
+}
+
+if (args is ["queue", string queue, string address, .. string[] options])
+{
+    Console.WriteLine(
+        JsonSerializer.Serialize(await new QueueRun(address, LoadSettings.Read(options)).RunAsync(queue)));
     return;
 }
 
@@ -17,26 +25,36 @@ try
 {
     await using PostgresServer server = await PostgresServer.StartAsync(folder);
     List<Measurement> measurements = [];
+    List<(string Name, QueueFigures Figures)> queues = [];
     for (int round = 1; round <= settings.Rounds; round++)
     {
         foreach (string library in settings.Libraries)
         {
-            measurements.Add(await MeasureAsync(library, await server.CreateDatabaseAsync()));
+            measurements.Add(await MeasureAsync<Measurement>("library", library, await server.CreateDatabaseAsync()));
             await Console.Error.WriteLineAsync($"round {round}: {measurements[^1]}");
+        }
+
+        foreach (string each in settings.Queues)
+        {
+            queues.Add((each, await MeasureAsync<QueueFigures>("queue", each, await server.CreateDatabaseAsync())));
+            await Console.Error.WriteLineAsync($"round {round}: {queues[^1]}");
         }
     }
 
-    JobTable.Write(Console.Out, settings, measurements);
+    if (measurements.Count > 0)
+        JobTable.Write(Console.Out, settings, measurements);
+    Console.WriteLine();
+    QueueFigures.Write(Console.Out, queues.ToLookup(each => each.Name, each => each.Figures, StringComparer.Ordinal));
 }
 finally
 {
     Directory.Delete(folder, recursive: true);
 }
 
-async Task<Measurement> MeasureAsync(string library, string database)
+async Task<T> MeasureAsync<T>(string kind, string library, string database)
 {
     using Process process = Process.Start(new ProcessStartInfo(
-        Environment.ProcessPath!, ["exec", typeof(LibraryRun).Assembly.Location, "library", library, database, .. args])
+        Environment.ProcessPath!, ["exec", typeof(LibraryRun).Assembly.Location, kind, library, database, .. args])
     {
         UseShellExecute = false,
         RedirectStandardOutput = true,
@@ -51,6 +69,6 @@ async Task<Measurement> MeasureAsync(string library, string database)
     process.Kill();
     await process.WaitForExitAsync();
     return measured is not null
-        ? JsonSerializer.Deserialize<Measurement>(measured)!
+        ? JsonSerializer.Deserialize<T>(measured)!
         : throw new InvalidOperationException($"The process for {library} has ended without a result.");
 }

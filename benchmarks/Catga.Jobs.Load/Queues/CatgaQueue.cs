@@ -1,0 +1,67 @@
+using Catga.EntityFrameworkCore;
+using Catga.Service;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Catga.Jobs.Load.Queues;
+
+/// <summary>Catga as one call sets it up. The transaction of a handler ends its run.</summary>
+internal sealed class CatgaQueue : IQueueLibrary
+{
+    private readonly IHost _host;
+
+    internal CatgaQueue(string connection, Tally tally, int places = QueueHosts.Workers)
+    {
+        HostApplicationBuilder builder = QueueHosts.Create(tally);
+        builder.Services.AddSingleton<Runs>().AddCatga()
+            .AddDbContextPool<QueueContext>(options => options.UseNpgsql(connection))
+            .UseDatabase<QueueContext>()
+            .AddJobs(jobs => jobs.AddQueue(BackgroundAttribute.DefaultQueue, places));
+        _host = builder.Build();
+    }
+
+    internal IJobScheduler Jobs => _host.Services.GetRequiredService<IJobScheduler>();
+
+    public async Task StartAsync()
+    {
+        await using (AsyncServiceScope scope = _host.Services.CreateAsyncScope())
+            await scope.ServiceProvider.GetRequiredService<QueueContext>().Database.EnsureCreatedAsync();
+        await _host.StartAsync();
+    }
+
+    public async Task EnqueueAsync(int number) => (await Jobs.EnqueueAsync(new AddReceipt(number))).GetValueOrThrow();
+
+    public ValueTask DisposeAsync() => _host.EndAsync();
+}
+
+public sealed class QueueContext(DbContextOptions<QueueContext> options) : DbContext(options)
+{
+    protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+        modelBuilder.AddCatgaModel(version: 2).Entity<Receipt>();
+}
+
+internal sealed record AddReceipt(int Number, int Milliseconds = 0) : ICommand;
+
+internal sealed record AddReceiptInTurn(int Number) : ICommand;
+
+// The scheduled jobs are measured without this context, so the handlers ask for it when they run.
+internal sealed class AddReceiptHandler(IServiceProvider services) : IRequestHandler<AddReceipt>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(AddReceipt request, CancellationToken cancellationToken)
+    {
+        await Task.Delay(request.Milliseconds, cancellationToken);
+        services.GetRequiredService<Tally>().Handle(services.GetRequiredService<QueueContext>(), request.Number);
+        return Unit.Value;
+    }
+}
+
+[OneAtATime(nameof(AddReceiptInTurn.Number))]
+internal sealed class AddReceiptInTurnHandler(IServiceProvider services) : IRequestHandler<AddReceiptInTurn>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(AddReceiptInTurn request, CancellationToken cancellationToken)
+    {
+        services.GetRequiredService<Tally>().Handle(services.GetRequiredService<QueueContext>(), request.Number);
+        return new(Unit.Value);
+    }
+}

@@ -1,0 +1,147 @@
+using System.Diagnostics;
+using System.Globalization;
+using Npgsql;
+
+namespace Catga.Jobs.Load.Queues;
+
+/// <summary>Measures one case of the queues, in a process and a database of its own.</summary>
+internal sealed class QueueRun(string connection, LoadSettings settings)
+{
+    private const int Producers = 4;
+    private const int MostWaiting = 500;
+    private const int IdleCommands = 21;
+
+    private readonly Tally _tally = new();
+
+    private TimeSpan Duration => TimeSpan.FromSeconds(settings.Seconds);
+
+    internal async Task<QueueFigures> RunAsync(string name) => name.Split('-') switch
+    {
+        ["replicas", var count] => await ScaleAsync(int.Parse(count, provider: null)),
+        [var kind and ("backlog" or "key"), var count] =>
+            await DrainAsync(kind == "key", int.Parse(count, provider: null)),
+        ["other", "replica"] => await MeasureOtherReplicaAsync(),
+        _ => await CompareAsync(name switch
+        {
+            "catga" => new CatgaQueue(connection, _tally),
+            "loop" => new LoopQueue(connection, _tally),
+            "wolverine" => new WolverineQueue(connection, _tally),
+            "hangfire" => new HangfireQueue(connection, _tally),
+            _ => throw new InvalidOperationException($"There is no case {name}."),
+        }),
+    };
+
+    // Producers and workers share the processors, so the rate contains the cost of both.
+    private async Task<QueueFigures> CompareAsync(IQueueLibrary library)
+    {
+        await library.StartAsync();
+        using CancellationTokenSource stop = new();
+        int enqueued = 0;
+        Task producing = Task.WhenAll(Enumerable.Range(0, Producers).Select(_ => Task.Run(async () =>
+        {
+            while (!stop.IsCancellationRequested)
+            {
+                await (Volatile.Read(ref enqueued) - _tally.Count > MostWaiting
+                    ? Task.Delay(TimeSpan.FromMilliseconds(10))
+                    : library.EnqueueAsync(Interlocked.Increment(ref enqueued)));
+            }
+        })));
+        await _tally.WaitForAsync(MostWaiting);
+        double rate = await MeasureRateAsync();
+        await stop.CancelAsync();
+        await producing;
+        await _tally.WaitForAsync(enqueued);
+        return new(rate, await MeasureDelayAsync(library));
+    }
+
+    private async Task<QueueFigures> MeasureOtherReplicaAsync()
+    {
+        await using CatgaQueue producer = new(connection, _tally, places: 0);
+        await using CatgaQueue worker = new(connection, _tally);
+        await producer.StartAsync();
+        await worker.StartAsync();
+        return new(Rate: 0, await MeasureDelayAsync(producer));
+    }
+
+    private async Task<QueueFigures> ScaleAsync(int replicas)
+    {
+        await FillAsync(new AddReceipt(0, Milliseconds: 100), settings.Due);
+        await Task.WhenAll(Enumerable.Range(0, replicas).Select(_ => new CatgaQueue(connection, _tally).StartAsync()));
+        return new(await MeasureRateAsync());
+    }
+
+    private async Task<QueueFigures> DrainAsync(bool hasKey, int count)
+    {
+        await FillAsync(hasKey ? new AddReceiptInTurn(7) : new AddReceipt(0), count);
+        CatgaQueue worker = new(connection, _tally);
+        await worker.StartAsync();
+
+        // Runs that arrive one by one are put behind their key at once. These have all come together.
+        while (hasKey && (await worker.Jobs.ReadQueuesAsync()).Value.Sum(queue => queue.Due) > 1)
+            await Task.Delay(TimeSpan.FromSeconds(1));
+        return new(await MeasureRateAsync(), Megabytes: GC.GetTotalMemory(forceFullCollection: true) / 1e6);
+    }
+
+    private async Task FillAsync(ICommand command, int count)
+    {
+        await using CatgaQueue producer = new(connection, _tally, places: 0);
+        await producer.StartAsync();
+        (await producer.Jobs.EnqueueAsync(command)).GetValueOrThrow();
+        await using NpgsqlConnection database = new($"{connection};Pooling=false;Command Timeout=300");
+        await database.OpenAsync();
+        await new JobRows(database, count).CopyAsync(
+            "\"CatgaWork\"",
+            "true",
+            "\"Id\" = md5(copy::text)::uuid, \"StartAt\" = \"StartAt\" - copy * interval '1 us'");
+    }
+
+    /// <summary>Returns the commands per second, after some time to warm up.</summary>
+    private async Task<double> MeasureRateAsync()
+    {
+        await Task.Delay(Duration / 2);
+        (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
+        await Task.Delay(Duration);
+        return (_tally.Count - before) / Stopwatch.GetElapsedTime(start).TotalSeconds;
+    }
+
+    /// <summary>Returns the median of the milliseconds from the call that enqueues a command to its handler.</summary>
+    private async Task<double> MeasureDelayAsync(IQueueLibrary library)
+    {
+        List<double> delays = [];
+        for (int command = 0; command < IdleCommands; command++)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(130));
+            (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
+            await library.EnqueueAsync(command);
+            await _tally.WaitForAsync(before + 1);
+            delays.Add(Stopwatch.GetElapsedTime(start, _tally.LastStart).TotalMilliseconds);
+        }
+
+        return delays.Order().ElementAt(IdleCommands / 2);
+    }
+}
+
+/// <summary>What was measured of one case. Zero means that the case does not measure it.</summary>
+/// <param name="Rate">Commands per second.</param>
+/// <param name="Delay">Milliseconds until the handler of an idle queue begins.</param>
+/// <param name="Megabytes">The size of the heap.</param>
+internal sealed record QueueFigures(double Rate, double Delay = 0, double Megabytes = 0)
+{
+    /// <summary>Writes the medians of all rounds as Markdown.</summary>
+    internal static void Write(TextWriter writer, ILookup<string, QueueFigures> cases)
+    {
+        writer.WriteLine("| queue | commands per second | delay when idle, ms | heap, MB |");
+        writer.WriteLine("|---|---:|---:|---:|");
+        foreach (IGrouping<string, QueueFigures> rounds in cases)
+        {
+            string Median(Func<QueueFigures, double> figure, string format) =>
+                rounds.Select(figure).Order().ElementAt(rounds.Count() / 2) is > 0 and var median
+                    ? median.ToString(format, CultureInfo.InvariantCulture)
+                    : "";
+
+            writer.WriteLine(
+                $"| {rounds.Key} | {Median(each => each.Rate, "N0")} | {Median(each => each.Delay, "0.0")} "
+                + $"| {Median(each => each.Megabytes, "0")} |");
+        }
+    }
+}
