@@ -35,6 +35,7 @@ internal static class MembershipRegistration
             .AddRequestHandler<ReplayDeadLetter, Unit, ReplayDeadLetterHandler>()
             .AddRequestHandler<DiscardDeadLetter, Unit, DeadLettersHandler>()
             .AddRequestHandler<ReplayDeadLetters, Unit, DeadLettersHandler>()
+            .AddRequestHandler<ChangeWaitingMessage, Unit, ChangeWaitingMessageHandler>()
             .AddRequestHandler<GetReport, string, GetReportHandler>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, OperationsJson.Default));

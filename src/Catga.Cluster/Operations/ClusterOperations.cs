@@ -95,6 +95,7 @@ internal sealed class GetReportHandler(NodeReports reports) : IRequestHandler<Ge
 [JsonSerializable(typeof(ReplayDeadLetter))]
 [JsonSerializable(typeof(DiscardDeadLetter))]
 [JsonSerializable(typeof(ReplayDeadLetters))]
+[JsonSerializable(typeof(ChangeWaitingMessage))]
 [JsonSerializable(typeof(GetReport))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(Unit))]

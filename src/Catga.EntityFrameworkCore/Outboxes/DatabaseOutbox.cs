@@ -17,11 +17,13 @@ internal sealed class DatabaseOutbox(
     OutboxWatch watch,
     ServedDatabase served,
     TimeProvider clock)
-    : IOutboxStore, IOutboxOperations, IRelayedOutbox
+    : IOutboxStore, IOutboxOperations, IRelayedOutbox, IListedOutbox
 {
     private volatile RelayQueue? _queue;
 
     ChangeSignal IRelayedOutbox.Changed => watch.Changed;
+
+    IOutboxList IListedOutbox.List => new DatabaseOutboxList(database, this, Wake, clock);
 
     private DateTime Now => clock.GetUtcNow().UtcDateTime;
 

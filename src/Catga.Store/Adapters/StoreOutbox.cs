@@ -17,13 +17,15 @@ internal sealed class StoreOutbox(
     SenderCheck watch,
     IOptions<StoreOptions> options,
     TimeProvider clock)
-    : IOutboxStore, IOutboxOperations, IOutboxStatistics, IDisposable
+    : IOutboxStore, IOutboxOperations, IOutboxStatistics, IListedOutbox, IDisposable
 {
     // Timers support at most 49 days, but a message can have a longer delay.
     private static readonly TimeSpan MaxSleep = TimeSpan.FromDays(1);
 
     /// <summary>Held while messages are claimed, or while a dead letter is discarded.</summary>
     private readonly SemaphoreSlim _claim = new(1);
+
+    IOutboxList IListedOutbox.List => new StoreOutboxList(log, options.Value.DeadLetterCapacity);
 
     public void Dispose() => _claim.Dispose();
 

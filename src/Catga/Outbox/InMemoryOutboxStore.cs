@@ -14,7 +14,7 @@ namespace Catga.Outbox;
 /// </remarks>
 internal sealed class InMemoryOutboxStore(
     IOptions<InMemoryOutboxOptions> options, TimeProvider clock, ILogger<InMemoryOutboxStore>? logger = null)
-    : IOutboxStore, IOutboxOperations, IRelayedOutbox
+    : IOutboxStore, IOutboxOperations, IRelayedOutbox, IListedOutbox
 {
     // Timers support at most 49 days. Waking up once a day for a message that is due much later costs nothing.
     private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(1);
@@ -22,12 +22,15 @@ internal sealed class InMemoryOutboxStore(
     private readonly Lock _lock = new();
     private readonly PendingMessages _pending = new();
     private readonly HashSet<Guid> _claimed = [];
-    private readonly List<OutboxMessage> _dead = [];
+    private readonly List<ListedMessage> _dead = [];
     private readonly ChangeSignal _change = new();
     private readonly InMemoryOutboxOptions _options = options.Value;
     private FencingToken _newestToken = new(long.MinValue);
+    private long _lastDeadLetter;
 
     ChangeSignal IRelayedOutbox.Changed => _change;
+
+    IOutboxList IListedOutbox.List => new InMemoryOutboxList(_lock, _pending, _dead, Remove, _change, clock);
 
     // The cancellation token is ignored on purpose: the handler has done its work, and storing takes no time.
     public ValueTask<CatgaResult<Unit>> AppendAsync(
@@ -153,20 +156,20 @@ internal sealed class InMemoryOutboxStore(
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
         lock (_lock)
-            return ValueTask.FromResult<IReadOnlyList<OutboxMessage>>([.. _dead.Take(max)]);
+            return new([.. _dead.Take(max).Select(dead => dead.Message)]);
     }
 
     public ValueTask<CatgaResult<Unit>> ReplayAsync(Guid messageId, CancellationToken cancellationToken = default)
     {
         lock (_lock)
         {
-            int place = _dead.FindIndex(message => message.Id == messageId);
+            int place = _dead.FindIndex(dead => dead.Message.Id == messageId);
             if (place < 0)
                 return ValueTask.FromResult<CatgaResult<Unit>>(CatgaError.NotFound($"dead letter {messageId}"));
             if (_pending.Count >= _options.Capacity)
                 return ValueTask.FromResult<CatgaResult<Unit>>(Full());
 
-            OutboxMessage message = _dead[place];
+            OutboxMessage message = _dead[place].Message;
             _dead.RemoveAt(place);
             _pending.Add(message with
             {
@@ -183,7 +186,7 @@ internal sealed class InMemoryOutboxStore(
     {
         lock (_lock)
         {
-            return ValueTask.FromResult(_dead.RemoveAll(message => message.Id == messageId) == 0
+            return ValueTask.FromResult(_dead.RemoveAll(dead => dead.Message.Id == messageId) == 0
                 ? CatgaError.NotFound($"dead letter {messageId}")
                 : CatgaResult.Success());
         }
@@ -261,11 +264,11 @@ internal sealed class InMemoryOutboxStore(
         if (_dead.Count == _options.DeadLetterCapacity)
         {
             if (logger is not null)
-                OutboxLog.DeadLetterDropped(logger, _dead[0].Name, _dead[0].Id);
+                OutboxLog.DeadLetterDropped(logger, _dead[0].Message.Name, _dead[0].Message.Id);
             _dead.RemoveAt(0);
         }
 
-        _dead.Add(message);
+        _dead.Add(new(message, MessageState.Failed, ++_lastDeadLetter));
     }
 
     private static TimeSpan SleepUntil(DateTimeOffset? due, DateTimeOffset now) => due switch

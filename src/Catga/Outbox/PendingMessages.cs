@@ -45,11 +45,21 @@ internal sealed class PendingMessages
         return message is not null;
     }
 
+    internal ListedMessage? Find(Guid messageId) =>
+        _byId.TryGetValue(messageId, out Entry? entry) ? ListedMessage.Pending(entry.Message, entry.Position) : null;
+
+    /// <summary>Lists the messages with a state that stand behind a position, in any order.</summary>
+    internal IEnumerable<ListedMessage> ListAfter(long position, MessageState state) => _byId.Values
+        .Where(entry => entry.Position > position && (entry.Message.Attempts > 0) == (state == MessageState.Retried))
+        .Select(entry => ListedMessage.Pending(entry.Message, entry.Position));
+
     /// <summary>Lets a failed message wait. It keeps its position, and later ones with the same key wait too.</summary>
     internal void Hold(OutboxMessage failed)
     {
         Entry entry = _byId[failed.Id];
         LeaveLine(entry);
+        if (entry.Message.DueAt is { } earlier)
+            _waiting.Remove((earlier, entry.Position));
         entry.Message = failed;
         JoinLine(entry, isHeld: true);
         _waiting[(failed.DueAt!.Value, entry.Position)] = entry;

@@ -19,6 +19,8 @@ public abstract class OutboxOperationsContract
 
     private IOutboxOperations Operations => Assert.IsType<IOutboxOperations>(Store, exactMatch: false);
 
+    private IOutboxList List => Assert.IsType<IListedOutbox>(Store, exactMatch: false).List;
+
     [Fact]
     public async Task A_replayed_dead_letter_is_published_last_and_marked_as_replayed()
     {
@@ -92,6 +94,55 @@ public abstract class OutboxOperationsContract
         Assert.Equal((2, 1, Minute), (status.Pending, status.Dead, status.OldestAge));
     }
 
+    [Fact]
+    public async Task Each_message_is_in_the_list_of_its_state()
+    {
+        await Append(Message("failed"), Message("retried", "a"), Message("behind", "a"));
+        await Append(Message("later", delay: Minute));
+        await FailFirst(retryAfter: null);
+        await FailFirst(Minute);
+        Assert.Empty(await Claim(First));
+
+        ListedMessage retried = Assert.Single(await List.ReadAsync(MessageState.Retried, after: 0, 10, Cancelled));
+
+        Assert.Equal(("retried", "The bus is full."), (retried.Message.Name, retried.Message.LastError));
+        Assert.Equal(MessageState.Retried, (await List.FindAsync(retried.Message.Id, Cancelled))?.State);
+        Assert.Equal(1, await List.CountRetriedAsync(Cancelled));
+        Assert.Equal(["behind", "later"], await ListOneByOne(MessageState.Waiting));
+        Assert.Equal(["failed"], await ListOneByOne(MessageState.Failed));
+    }
+
+    [Fact]
+    public async Task An_operator_can_end_the_pause_of_a_retried_message_but_not_that_of_a_delayed_one()
+    {
+        EnqueuedMessage[] messages = [Message("a1", "a"), Message("a2", "a"), Message("later", delay: Minute)];
+        await Append(messages);
+        await FailFirst(Minute);
+
+        CatgaResult<Unit> retried = await List.RetryNowAsync(messages[0].Envelope.Id, Cancelled);
+        CatgaResult<Unit> delayed = await List.RetryNowAsync(messages[2].Envelope.Id, Cancelled);
+
+        Assert.Equal((true, CatgaErrorCodes.NotFound), (retried.IsSuccess, delayed.Error?.Code));
+        Assert.Equal("a1", (await Claim(First))[0]);
+    }
+
+    [Fact]
+    public async Task The_others_with_its_key_go_on_only_when_the_retried_message_itself_is_stopped()
+    {
+        EnqueuedMessage[] messages = [Message("a1", "a"), Message("a2", "a"), Message("a3", "a")];
+        await Append(messages);
+        await FailFirst(Minute);
+        Assert.Empty(await Claim(First));
+
+        await List.StopAsync(messages[1].Envelope.Id, Cancelled);
+        string[] behindTheRetried = await Claim(First);
+        await List.StopAsync(messages[0].Envelope.Id, Cancelled);
+
+        Assert.Empty(behindTheRetried);
+        Assert.Equal(["a3"], await Claim(First));
+        Assert.Equal(CatgaErrorCodes.NotFound, (await List.StopAsync(messages[0].Envelope.Id, Cancelled)).Error?.Code);
+    }
+
     protected async Task Append(params EnqueuedMessage[] messages) =>
         Assert.True((await Store.AppendAsync(messages, Cancelled)).IsSuccess);
 
@@ -109,4 +160,12 @@ public abstract class OutboxOperationsContract
 
     protected static EnqueuedMessage Message(string name, string? key = null, TimeSpan delay = default) =>
         OutboxMessages.New(name, key, delay);
+
+    private async Task<List<string>> ListOneByOne(MessageState state)
+    {
+        List<string> names = [];
+        for (long after = 0; await List.ReadAsync(state, after, 1, Cancelled) is [var next]; after = next.Position)
+            names.Add(next.Message.Name);
+        return names;
+    }
 }
