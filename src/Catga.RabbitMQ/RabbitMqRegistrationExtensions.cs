@@ -64,6 +64,7 @@ public static class RabbitMqRegistrationExtensions
         services.AddSingleton<Lanes>();
         services.AddSingleton<IStartCheck, LaneCheck>();
         services.AddSingleton<MessageAttempts>();
+        services.AddSingleton<RetriedMessages>();
         services.AddSingleton<MessageHandling>();
         services.AddSingleton<MessageMoves>();
         services.AddSingleton<ISessionPart, MessageConsumer>();

@@ -4,7 +4,9 @@ using Catga.RabbitMQ.Connecting;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Shows the failed messages to operators, and does what they decide.</summary>
-internal sealed class FailedMessages(BrokerConnection connection, FailedQueue queue) : IFailedDeliveries, IDisposable
+internal sealed class FailedMessages(
+    BrokerConnection connection, FailedQueue queue, QueueTopology queues, Lanes lanes, RetriedMessages retried)
+    : IFailedDeliveries, IListedDeliveries, IDisposable
 {
     // While one caller holds messages, another one would not see them.
     private readonly SemaphoreSlim _turn = new(1);
@@ -23,13 +25,13 @@ internal sealed class FailedMessages(BrokerConnection connection, FailedQueue qu
             async token =>
             {
                 int count = await queue.CountAsync(token).ConfigureAwait(false);
-                if (_knownFor != (count, max))
+                if (_knownFor.Count != count || _knownFor.Max < int.Min(max, count))
                 {
                     _known = await ReadAsync(max, token).ConfigureAwait(false);
                     _knownFor = (count, max);
                 }
 
-                return _known;
+                return _known.Count <= max ? _known : [.. _known.Take(max)];
             },
             cancellationToken);
     }
@@ -45,6 +47,27 @@ internal sealed class FailedMessages(BrokerConnection connection, FailedQueue qu
 
     public ValueTask<int> DiscardAllAsync(CancellationToken cancellationToken = default) =>
         DecideAsync(int.MaxValue, static _ => FailureDecision.Discard, cancellationToken);
+
+    public ValueTask<int> DecideAsync(IReadOnlySet<Guid> failureIds, bool discards, CancellationToken cancellationToken)
+    {
+        FailureDecision decision = discards ? FailureDecision.Discard : FailureDecision.SendAgain;
+        return DecideAsync(
+            failureIds.Count,
+            message => failureIds.Contains(message.FailureId) ? decision : FailureDecision.Keep,
+            cancellationToken);
+    }
+
+    public async ValueTask<(int Waiting, int Retried)> CountWaitingAsync(CancellationToken cancellationToken)
+    {
+        (int waiting, int delayed) = (0, retried.WaitingHere);
+        foreach (Lane lane in lanes.All)
+            waiting += await queue.CountAsync(lane.Queue, cancellationToken).ConfigureAwait(false);
+        foreach (TimeSpan delay in queues.Delays)
+            delayed += await queue.CountAsync(queues.RetryQueue(delay), cancellationToken).ConfigureAwait(false);
+        return (waiting, delayed);
+    }
+
+    public IReadOnlyList<RetriedDelivery> ListRetried() => retried.List();
 
     public void Dispose() => _turn.Dispose();
 
@@ -78,7 +101,7 @@ internal sealed class FailedMessages(BrokerConnection connection, FailedQueue qu
         TakeTurnAsync(
             token =>
             {
-                _knownFor = default;
+                (_known, _knownFor) = ([], default);
                 int decided = 0;
                 return queue.OfferAsync(
                     message =>

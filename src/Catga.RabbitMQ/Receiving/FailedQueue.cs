@@ -22,14 +22,18 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     private const int MostTakenBytes = 16 * 1024 * 1024;
 
     /// <summary>Counts the messages that nobody has taken.</summary>
-    internal async Task<int> CountAsync(CancellationToken cancellationToken)
+    internal Task<int> CountAsync(CancellationToken cancellationToken) =>
+        CountAsync(queues.FailedQueue, cancellationToken);
+
+    /// <summary>Counts the messages that nobody has taken from any queue of the service.</summary>
+    internal async Task<int> CountAsync(string queue, CancellationToken cancellationToken)
     {
         BrokerSession session = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         uint count = 0;
         try
         {
             await session.UseChannelAsync(
-                async channel => count = await channel.MessageCountAsync(queues.FailedQueue, cancellationToken)
+                async channel => count = await channel.MessageCountAsync(queue, cancellationToken)
                     .ConfigureAwait(false),
                 cancellationToken).ConfigureAwait(false);
         }

@@ -15,6 +15,7 @@ internal sealed class MessageHandling(
     IMessageFormat format,
     QueueTopology queues,
     Lanes lanes,
+    RetriedMessages retried,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock,
     ILogger<MessageHandling> logger)
@@ -126,6 +127,8 @@ internal sealed class MessageHandling(
                 return new(MessageCopy.Create(arrival, queues.FailedQueue, note), causes);
             }
 
+            if (pause > TimeSpan.Zero)
+                retried.Add(arrival, failure.Envelope, note, pause);
             if (!await WaitHereAsync(arrival, failure, pause, cancellationToken).ConfigureAwait(false))
                 return new(MessageCopy.Create(arrival, queues.RetryQueue(pause), note));
             if (arrival.ChannelEnd.IsCompleted)
@@ -164,7 +167,9 @@ internal sealed class MessageHandling(
         if (!_options.KeepsOrder || arrival.Key is null)
             return false;
 
+        retried.CountWaitingHere(1);
         await Task.WhenAny(arrival.ChannelEnd, Task.Delay(pause, clock, cancellationToken)).ConfigureAwait(false);
+        retried.CountWaitingHere(-1);
         return true;
     }
 }

@@ -25,6 +25,11 @@ internal sealed class QueueTopology(
 
     internal string FailedQueue => $"{Queue}{format.FailedQueueSuffix}";
 
+    /// <summary>The delays that have a queue.</summary>
+    internal IEnumerable<TimeSpan> Delays => _options.Queues.Values.SelectMany(queue => queue.RetryDelays ?? [])
+        .Union(_options.RetryDelays)
+        .Where(delay => delay > TimeSpan.Zero);
+
     /// <summary>The queue in which a message waits for its next attempt.</summary>
     internal string RetryQueue(TimeSpan delay) => delay == TimeSpan.Zero
         ? Queue
@@ -60,8 +65,7 @@ internal sealed class QueueTopology(
         if (_options.DeclaresTopology)
             await UnbindMovedAsync(channel, messages, cancellationToken).ConfigureAwait(false);
 
-        IEnumerable<TimeSpan> delays = _options.Queues.Values.SelectMany(queue => queue.RetryDelays ?? []);
-        foreach (TimeSpan delay in delays.Union(_options.RetryDelays).Where(delay => delay > TimeSpan.Zero))
+        foreach (TimeSpan delay in Delays)
         {
             await DeclareAsync(
                 session,

@@ -1,0 +1,53 @@
+using System.Security.Cryptography;
+using System.Text;
+using Catga.Messaging;
+
+namespace Catga.RabbitMQ.Receiving;
+
+/// <summary>Remembers the last messages that have failed in this process, until their next attempt is due.</summary>
+/// <remarks>
+/// The broker cannot show them: a look into the queue of a delay would count as a delivery, or begin the delay again.
+/// </remarks>
+internal sealed class RetriedMessages(TimeProvider clock)
+{
+    private const int MostMessages = 100;
+    private const int MostBytesEach = 128 * 1024;
+
+    private readonly Lock _lock = new();
+    private readonly List<RetriedDelivery> _messages = [];
+    private int _waitingHere;
+
+    /// <summary>How many messages wait in this process, where the broker does not count them.</summary>
+    internal int WaitingHere => Volatile.Read(ref _waitingHere);
+
+    internal void CountWaitingHere(int change) => Interlocked.Add(ref _waitingHere, change);
+
+    internal void Add(Arrival arrival, MessageEnvelope envelope, FailureNote note, TimeSpan pause)
+    {
+        byte[] content = envelope.Payload[..int.Min(envelope.Payload.Length, MostBytesEach)].ToArray();
+        FailedDelivery message = new(envelope with { Payload = content })
+        {
+            FailureId = new(SHA256.HashData(Encoding.UTF8.GetBytes($"{envelope.Id} {arrival.Queue}")).AsSpan(0, 16)),
+            Queue = arrival.Queue,
+            Sender = arrival.Delivery.BasicProperties.AppId,
+            Attempts = note.FailedAttempts,
+            LastError = note.Error,
+            FailedAt = note.FailedAt,
+        };
+        lock (_lock)
+        {
+            _messages.RemoveAll(
+                each => each.Message.FailureId == message.FailureId || each.NextAttempt <= note.FailedAt);
+            if (_messages.Count == MostMessages)
+                _messages.RemoveAt(0);
+            _messages.Add(new(message, note.FailedAt + pause));
+        }
+    }
+
+    internal IReadOnlyList<RetriedDelivery> List()
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        lock (_lock)
+            return _messages.FindAll(each => each.NextAttempt > now);
+    }
+}
