@@ -1,83 +1,64 @@
-using Catga.Cluster;
-using Catga.Cluster.Operations;
 using Catga.Dashboard.Asking;
+using Catga.Dashboard.Lists;
+using Catga.Dashboard.Messages;
 using Catga.Jobs;
 using Catga.Messaging;
 
 namespace Catga.Dashboard;
 
-/// <summary>Does what the buttons of the page say.</summary>
-internal static class Buttons
+/// <summary>Maps the buttons of jobs, and the released routes that repeat or discard what has failed.</summary>
+internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
 {
-    private static readonly TimeSpan LongestConnect = TimeSpan.FromSeconds(5);
+    public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
 
-    public static void MapButtons(this RouteGroupBuilder page, IServiceProvider services)
+    public void MapJobs(IJobScheduler jobs)
     {
-        page.MapDeadLetters(services);
-        if (services.GetService<IFailedDeliveries>() is { } received)
-            page.MapReceived(received, ActivatorUtilities.CreateInstance<NodeQuestions>(services));
-        if (services.GetService<IJobScheduler>() is not { } jobs)
-            return;
-        page.MapButton("jobs/run", (context, token) => jobs.RunNowAsync(JobIn(context), token));
-        page.MapButton("jobs/pause", (context, token) => jobs.PauseAsync(JobIn(context), token));
-        page.MapButton("jobs/resume", (context, token) => jobs.ResumeAsync(JobIn(context), token));
-        page.MapButton("runs/{id:guid}/retry", (context, token) => jobs.RetryRunAsync(IdIn(context), token));
-        page.MapButton("runs/{id:guid}/discard", (context, token) => jobs.DiscardRunAsync(IdIn(context), token));
+        Map("jobs/run", (context, token) => jobs.RunNowAsync(JobIn(context), token));
+        Map("jobs/pause", (context, token) => jobs.PauseAsync(JobIn(context), token));
+        Map("jobs/resume", (context, token) => jobs.ResumeAsync(JobIn(context), token));
+        Map("runs/{id:guid}/retry", (context, token) => jobs.RetryRunAsync(IdIn(context), token));
+        Map("runs/{id:guid}/discard", (context, token) => jobs.DiscardRunAsync(IdIn(context), token));
     }
 
-    private static void MapDeadLetters(this RouteGroupBuilder page, IServiceProvider services)
+    public void MapDeadLetters(OutboxChanges outbox)
     {
-        IClusterMessenger? messenger = services.GetService<IClusterMessenger>();
-        ReplayDeadLetterHandler one = ActivatorUtilities.CreateInstance<ReplayDeadLetterHandler>(services);
-        DeadLettersHandler others = ActivatorUtilities.CreateInstance<DeadLettersHandler>(services);
-        Map("{id:guid}/replay", context => new ReplayDeadLetter(IdIn(context)), one);
-        Map("{id:guid}/discard", context => new DiscardDeadLetter(IdIn(context)), others);
-        Map("replay", _ => new ReplayDeadLetters(), others);
-
-        // In a cluster, only the leader may change the outbox.
-        void Map<TCommand>(string path, Func<HttpContext, TCommand> read, IRequestHandler<TCommand, Unit> handler)
-            where TCommand : ICommand =>
-            page.MapButton($"dead-letters/{path}", async (context, token) => messenger is null
-                ? await handler.HandleAsync(read(context), token).ConfigureAwait(false)
-                : (await messenger.SendToLeaderAsync(read(context), token).ConfigureAwait(false)).Result);
+        Map("dead-letters/{id:guid}/replay", (context, token) =>
+            outbox.ChangeAsync(Act.Retry, IdIn(context), isDead: true, token));
+        Map("dead-letters/{id:guid}/discard", (context, token) =>
+            outbox.ChangeAsync(Act.Discard, IdIn(context), isDead: true, token));
+        Map("dead-letters/replay", (_, token) => outbox.ReplayAllAsync(token));
     }
 
-    private static void MapReceived(
-        this RouteGroupBuilder page, IFailedDeliveries received, NodeQuestions questions)
+    public void MapReceived(IFailedDeliveries received, ReceivedList list, NodeQuestions questions)
     {
-        Map("{id:guid}/replay", (context, token) => received.SendAgainAsync(IdIn(context), token));
-        Map("{id:guid}/discard", (context, token) => received.DiscardAsync(IdIn(context), token));
-        Map("replay", async (_, token) =>
+        MapOne("{id:guid}/replay", (context, token) => received.SendAgainAsync(IdIn(context), token));
+        MapOne("{id:guid}/discard", (context, token) => received.DiscardAsync(IdIn(context), token));
+        MapOne("replay", async (_, token) =>
         {
             await received.SendAgainAsync(cancellationToken: token).ConfigureAwait(false);
             return Unit.Value;
         });
-        Map("discard", async (_, token) =>
+        MapOne("discard", async (_, token) =>
         {
             await received.DiscardAllAsync(token).ConfigureAwait(false);
             return Unit.Value;
         });
 
         // Without a connection to the broker, a call waits for it. With one, thousands of messages can take their time.
-        void Map(string path, Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
-            page.MapButton($"received/{path}", async (context, token) =>
-            {
-                CatgaResult<int> answer = await questions.TryAsync(
-                    async limited => CatgaResult.Success(await received.CountAsync(limited).ConfigureAwait(false)),
-                    LongestConnect,
-                    token).ConfigureAwait(false);
-                return answer.Error ?? await questions.TryAsync(
-                    limited => press(context, limited), Timeout.InfiniteTimeSpan, token).ConfigureAwait(false);
-            });
+        void MapOne(string path, Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
+            Map($"received/{path}", async (context, token) =>
+                (await list.CountAsync(token).ConfigureAwait(false)).Error ?? await questions.TryAsync(
+                    limited => press(context, limited), Timeout.InfiniteTimeSpan, token).ConfigureAwait(false));
     }
 
-    private static void MapButton(
-        this RouteGroupBuilder page,
-        string path,
-        Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
+    // The name of a job can contain every character, so it is not part of the path.
+    private static string JobIn(HttpContext context) => context.Request.Query["name"].ToString();
+
+    private void Map(string path, Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
         page.MapPost($"dashboard/{path}", async context =>
         {
             CatgaResult<Unit> result = await press(context, context.RequestAborted).ConfigureAwait(false);
+            figures.Forget();
             context.Response.StatusCode = result.Error?.Code switch
             {
                 null => StatusCodes.Status204NoContent,
@@ -90,9 +71,4 @@ internal static class Buttons
             if (result.Error is { } error)
                 await context.Response.WriteAsync(error.Message, context.RequestAborted).ConfigureAwait(false);
         });
-
-    public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
-
-    // The name of a job can contain every character, so it is not part of the path.
-    private static string JobIn(HttpContext context) => context.Request.Query["name"].ToString();
 }

@@ -1,8 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster;
 using Catga.Dashboard.Asking;
+using Catga.Dashboard.Jobs;
+using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Requests;
+using Catga.Jobs;
+using Catga.Messaging;
+using Catga.Outbox;
 using Catga.Telemetry;
 
 namespace Catga.Dashboard;
@@ -10,7 +15,7 @@ namespace Catga.Dashboard;
 /// <summary>Maps the dashboard.</summary>
 public static class DashboardEndpointExtensions
 {
-    /// <summary>Maps a live page that shows the nodes, the commands, the jobs and the outbox.</summary>
+    /// <summary>Maps a live page that shows runs, messages, jobs, requests and nodes.</summary>
     /// <remarks>
     /// In Development, everybody can open the page. Elsewhere, it refuses everybody until you call
     /// <c>RequireAuthorization</c> on the result. Endpoints that you add to the result are protected in the same way.
@@ -33,8 +38,10 @@ public static class DashboardEndpointExtensions
         DashboardServices services = new(endpoints.ServiceProvider);
         DashboardGuard guard = ActivatorUtilities.CreateInstance<DashboardGuard>(services);
         DashboardPage page = new(services.GetService<IClusterCoordinator>(), panels);
+        NodeQuestions questions = ActivatorUtilities.CreateInstance<NodeQuestions>(services);
+        WorkFigures figures = ActivatorUtilities.CreateInstance<WorkFigures>(services, questions);
         EventStream events = ActivatorUtilities.CreateInstance<EventStream>(
-            services, ActivatorUtilities.CreateInstance<LeaderHistory>(services));
+            services, ActivatorUtilities.CreateInstance<LeaderHistory>(services), figures);
         StartCounting(services);
 
         RouteGroupBuilder group = endpoints.MapGroup(pattern);
@@ -42,19 +49,43 @@ public static class DashboardEndpointExtensions
         group.MapGet("", page.WritePageAsync);
         group.MapGet("dashboard/{file}", DashboardPage.WriteFileAsync);
         group.MapGet("dashboard/events", events.WriteAsync);
-        MapContents(group, services);
-        group.MapButtons(services);
+        MapWork(group, services, questions, figures);
         return group;
     }
 
-    private static void MapContents(RouteGroupBuilder page, IServiceProvider services)
+    private static void MapWork(
+        RouteGroupBuilder page, IServiceProvider services, NodeQuestions questions, WorkFigures figures)
     {
-        NodeQuestions questions = ActivatorUtilities.CreateInstance<NodeQuestions>(services);
-        OutboxReader outbox = ActivatorUtilities.CreateInstance<OutboxReader>(services, questions);
-        ReceivedReader received = ActivatorUtilities.CreateInstance<ReceivedReader>(services, questions);
-        page.MapGet(
-            "dashboard/dead-letters/{id:guid}", context => MessageContent.WriteAsync(context, outbox.FindAsync));
-        page.MapGet("dashboard/received/{id:guid}", context => MessageContent.WriteAsync(context, received.FindAsync));
+        Buttons buttons = new(page, figures);
+        if (services.GetService<IJobScheduler>() is { } scheduler)
+        {
+            buttons.MapJobs(scheduler);
+            MapList("runs", new RunList(scheduler));
+        }
+
+        OutboxChanges changes = ActivatorUtilities.CreateInstance<OutboxChanges>(services);
+        buttons.MapDeadLetters(changes);
+        if (DeadLetterList.Choose(services.GetService<IOutboxOperations>(), services.GetService<IOutboxDeadLetters>())
+            is { } outbox)
+        {
+            MapList("outbox", new OutboxList(outbox, changes, services.GetRequiredService<TimeProvider>()));
+            page.MapGet("dashboard/dead-letters/{id:guid}", context => MessageContent.WriteAsync(
+                context,
+                async (id, token) => await outbox.FindAsync(id, token).ConfigureAwait(false)
+                    is { State: MessageState.Failed } dead ? dead.Message : null));
+        }
+
+        if (services.GetService<IFailedDeliveries>() is { } deliveries)
+        {
+            ReceivedList received = new(deliveries, questions);
+            buttons.MapReceived(deliveries, received, questions);
+            MapList("received", received);
+            page.MapGet(
+                "dashboard/received/{id:guid}",
+                context => MessageContent.WriteAsync(context, new ReceivedReader(deliveries).FindAsync));
+        }
+
+        void MapList(string name, IWorkList list) => new ListEndpoints(list, questions, figures.Forget).Map(page, name);
     }
 
     // The page shows the last hour, so the requests are also counted while nobody has it open.

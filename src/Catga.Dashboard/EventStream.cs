@@ -1,14 +1,16 @@
 using System.Text.Json;
 using Catga.Dashboard.Asking;
-using Catga.Dashboard.Jobs;
-using Catga.Dashboard.Messages;
 using Catga.Dashboard.Requests;
 
 namespace Catga.Dashboard;
 
 /// <summary>Sends a new snapshot of the cluster to the page every second, as server-sent events.</summary>
 internal sealed class EventStream(
-    IServiceProvider services, LeaderHistory history, IHostApplicationLifetime lifetime, TimeProvider clock)
+    IServiceProvider services,
+    LeaderHistory history,
+    WorkFigures work,
+    IHostApplicationLifetime lifetime,
+    TimeProvider clock)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -23,11 +25,7 @@ internal sealed class EventStream(
 
         NodeQuestions questions = ActivatorUtilities.CreateInstance<NodeQuestions>(services);
         SnapshotReader reader = ActivatorUtilities.CreateInstance<SnapshotReader>(
-            services, history, questions,
-            ActivatorUtilities.CreateInstance<RequestReader>(services, questions),
-            ActivatorUtilities.CreateInstance<JobReader>(services, questions),
-            ActivatorUtilities.CreateInstance<OutboxReader>(services, questions),
-            ActivatorUtilities.CreateInstance<ReceivedReader>(services, questions));
+            services, history, questions, work, ActivatorUtilities.CreateInstance<RequestReader>(services, questions));
         using PeriodicTimer timer = new(Interval, clock);
         try
         {

@@ -38,6 +38,20 @@ internal sealed record Snapshot
     /// <summary>Why the jobs cannot be read, such as a missing table; null if they can.</summary>
     public required string? JobsFailure { get; init; }
 
+    public required QueuesState? Runs { get; init; }
+
+    /// <summary>Why the runs cannot be counted; null if they can.</summary>
+    public required string? RunsFailure { get; init; }
+
+    /// <summary>Why the received messages cannot be read; null if they can.</summary>
+    public required string? ReceivedFailure { get; init; }
+
+    /// <summary>The parts that the application has, and whose figures are missing or old, such as "outbox".</summary>
+    public required IReadOnlyList<string> Unknown { get; init; }
+
+    /// <summary>The age of the oldest figure of runs and messages. Large tables are counted less often.</summary>
+    public required double CountedSecondsAgo { get; init; }
+
     /// <summary>Why the outbox cannot be read; null if it can.</summary>
     public required string? OutboxFailure { get; init; }
 

@@ -11,9 +11,7 @@ internal sealed class SnapshotReader(
     LeaderHistory history,
     NodeQuestions questions,
     RequestReader requests,
-    JobReader jobs,
-    OutboxReader outbox,
-    ReceivedReader received,
+    WorkFigures work,
     TimeProvider clock,
     IClusterCoordinator? coordinator = null,
     IClusterOperations? operations = null)
@@ -27,17 +25,23 @@ internal sealed class SnapshotReader(
         ClusterStatus? status = coordinator?.Status;
         IReadOnlyList<ClusterMember> members = NodeAddress.FindServers(coordinator);
         Task<IReadOnlyList<HeldLock>?> locks = ReadLocksAsync(status, cancellationToken);
-        Task<IReadOnlyList<DeadLetter>?> dead = outbox.ReadDeadLettersAsync(cancellationToken);
         Task<(Traffic All, Traffic Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<NamedRequests>?> byName = requests.ReadNamesAsync(members, cancellationToken);
-        Task<JobsState?> jobsState = jobs.ReadAsync(cancellationToken);
-        Task<ReceivedState?> receivedState = received.ReadAsync(cancellationToken);
+        var readings = (
+            Jobs: GetAsync(work.Jobs, cancellationToken),
+            Runs: GetAsync(work.Queues, cancellationToken),
+            Outbox: GetAsync(work.Outbox, cancellationToken),
+            Received: GetAsync(work.Received, cancellationToken));
         NodeStatus?[] answers = await Task
             .WhenAll(members.Select(member => AskAsync(member, cancellationToken))).ConfigureAwait(false);
-
-        // The number of dead letters is read after them, so that it is not older.
-        IReadOnlyList<DeadLetter>? deadLetters = await dead.ConfigureAwait(false);
-        OutboxState? outboxState = await outbox.ReadStateAsync(cancellationToken).ConfigureAwait(false);
+        Reading<JobsState> jobs = await readings.Jobs.ConfigureAwait(false);
+        Reading<QueuesState> runs = await readings.Runs.ConfigureAwait(false);
+        Reading<OutboxFigures> outbox = await readings.Outbox.ConfigureAwait(false);
+        Reading<ReceivedState> received = await readings.Received.ConfigureAwait(false);
+        (string Name, bool IsKnown)[] parts =
+        [
+            ("jobs", jobs.IsKnown), ("runs", runs.IsKnown), ("outbox", outbox.IsKnown), ("received", received.IsKnown),
+        ];
 
         long newest = answers.Max(answer => answer?.CommitIndex) ?? 0;
         (Traffic all, Traffic forwarded) = await traffic.ConfigureAwait(false);
@@ -56,18 +60,28 @@ internal sealed class SnapshotReader(
             Requests = all,
             Forwarded = forwarded,
             RequestsByName = await byName.ConfigureAwait(false),
-            Jobs = await jobsState.ConfigureAwait(false),
+            Jobs = jobs.Value,
             JobsFailure = jobs.Failure,
+            Runs = runs.Value,
+            RunsFailure = runs.Failure,
+            ReceivedFailure = received.Failure,
+            Unknown = [.. parts.Where(part => !part.IsKnown).Select(part => part.Name)],
+            CountedSecondsAgo = new[] { jobs.Age, runs.Age, outbox.Age, received.Age }.Max().TotalSeconds,
             OutboxFailure = outbox.Failure,
             IsStateLost = status?.IsStateLost ?? false,
             HasLostMajority = HasLostMajority(status, members, answers),
             MissingMembers = status?.MissingMembers,
-            Outbox = outboxState,
-            DeadLetters = deadLetters,
-            Received = await receivedState.ConfigureAwait(false),
+            Outbox = outbox.Value?.State,
+            DeadLetters = work.Outbox is null ? null : outbox.Value?.DeadLetters ?? [],
+            Received = received.Value,
             Locks = await locks.ConfigureAwait(false),
         };
     }
+
+    private static Task<Reading<T>> GetAsync<T>(KeptReading<T>? figure, CancellationToken cancellationToken)
+        where T : class =>
+        figure?.GetAsync(cancellationToken)
+        ?? Task.FromResult(new Reading<T>(Value: null, Failure: null, IsKnown: true, TimeSpan.Zero));
 
     // An engine without a log, such as a database, elects a leader without a majority of the nodes.
     private static bool HasLostMajority(

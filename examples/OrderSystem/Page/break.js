@@ -1,5 +1,5 @@
 // Adds a panel that places orders without pause, and compares those that were answered with those that are stored.
-export default function ({ addPanel, element, send, watch }) {
+export default function ({ addNodePanel, element, send, watch }) {
   const clients = 4;
   const leastPatience = 1000;
   const mostPatience = 5000;
@@ -20,7 +20,7 @@ export default function ({ addPanel, element, send, watch }) {
     "Meanwhile, stop, pause and start nodes. No answered order gets lost, and none is placed twice. "
     + "Orders on their way can be stored already.");
   const headline = element("div", { className: "headline" }, answeredFigure, storedFigure, longestFigure);
-  addPanel("Try to break it", headline, element("div", { className: "buttons" }, button), hint)
+  addNodePanel("Try to break it", headline, element("div", { className: "buttons" }, button), hint)
     .className = "large";
 
   watch(({ members }) => {

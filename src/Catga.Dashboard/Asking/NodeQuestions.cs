@@ -38,10 +38,6 @@ internal sealed class NodeQuestions(NodeReports reports, TimeProvider clock, ICl
                 StringComparer.Ordinal);
     }
 
-    /// <summary>Returns why a store has failed; null if it has answered, or was only slow.</summary>
-    public static string? FindFailure(CatgaError? error) =>
-        error?.Code == CatgaErrorCodes.HandlerFailed ? error.Message : null;
-
     /// <summary>Waits for an answer, but only for a short time.</summary>
     public Task<CatgaResult<T>> TryAsync<T>(
         Func<CancellationToken, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken) =>
@@ -60,7 +56,7 @@ internal sealed class NodeQuestions(NodeReports reports, TimeProvider clock, ICl
         {
             // A slow answer, for example during an election, is no reason to call a person.
             return failure is OperationCanceledException
-                ? CatgaError.Unavailable(failure.Message)
+                ? CatgaError.Unavailable(limit.HasPassed ? "There was no answer in time." : failure.Message)
                 : new CatgaError(CatgaErrorCodes.HandlerFailed, failure.Message);
         }
     }

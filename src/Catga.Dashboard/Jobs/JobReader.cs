@@ -1,38 +1,18 @@
-using Catga.Dashboard.Asking;
+using Catga.Dashboard.Lists;
 using Catga.Jobs;
 
 namespace Catga.Dashboard.Jobs;
 
-/// <summary>Reads the jobs and their last runs.</summary>
-internal sealed class JobReader(NodeQuestions questions, IServiceProvider services)
+/// <summary>Reads the jobs with their last runs, and the figures of the queues.</summary>
+internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider services)
 {
     private const int MostJobs = 100;
     private const int MostFailedRuns = 50;
 
-    private JobsState? _last;
-
-    /// <summary>Why the last read has failed; null if it has not.</summary>
-    public string? Failure { get; private set; }
-
-    /// <summary>Reads the jobs; null if the application has none. If there is no answer, the last one counts.</summary>
-    public async Task<JobsState?> ReadAsync(CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<JobsState>> ReadAsync(CancellationToken cancellationToken)
     {
-        if (services.GetService<IJobScheduler>() is not { } scheduler)
-            return null;
-
-        // Without jobs, a database has no tables for them, and its store cannot be created.
-        IJobStore store = services.GetRequiredService<IJobStore>();
-        CatgaResult<JobsState> read = await questions.TryAsync(
-            token => ReadAsync(scheduler, store, token), cancellationToken).ConfigureAwait(false);
-        Failure = NodeQuestions.FindFailure(read.Error);
-        return read.TryGetValue(out JobsState? now, out _) ? _last = now : _last;
-    }
-
-    private static async ValueTask<CatgaResult<JobsState>> ReadAsync(
-        IJobScheduler scheduler, IJobStore store, CancellationToken cancellationToken)
-    {
-        CatgaResult<IReadOnlyList<JobRecord>> jobs =
-            await scheduler.ReadJobsAsync(max: MostJobs, cancellationToken: cancellationToken).ConfigureAwait(false);
+        CatgaResult<IReadOnlyList<JobRecord>> jobs = await scheduler
+            .ReadJobsAsync(max: MostJobs + 1, cancellationToken: cancellationToken).ConfigureAwait(false);
         if (!jobs.IsSuccess)
             return jobs.Error;
         CatgaResult<IReadOnlyList<JobRun>> failed =
@@ -43,13 +23,52 @@ internal sealed class JobReader(NodeQuestions questions, IServiceProvider servic
         Guid[] lastRuns = [.. jobs.Value.Select(job => job.LastRunId).OfType<Guid>()];
         IReadOnlyList<JobRun> runs = lastRuns.Length == 0
             ? []
-            : await store.FindRunsAsync(lastRuns, cancellationToken).ConfigureAwait(false);
-        return new JobsState(
-            [
-                .. jobs.Value.Select(job => new JobState(
-                    job.Name, job.Message, job.Schedule, job.TimeZone, job.IsPaused, job.NextRun,
-                    runs.FirstOrDefault(run => run.Id == job.LastRunId) is { } run ? RunState.Of(run) : null)),
-            ],
-            [.. failed.Value.Select(RunState.Of)]);
+            : await services.GetRequiredService<IJobStore>().FindRunsAsync(lastRuns, cancellationToken)
+                .ConfigureAwait(false);
+        List<JobState> states = [];
+        foreach (JobRecord job in jobs.Value.Take(MostJobs))
+        {
+            RunState? last = runs.Where(run => run.Id == job.LastRunId).Select(RunState.Of).FirstOrDefault();
+            CatgaResult<IReadOnlyList<JobRun>> unended = last?.State == JobRunState.Skipped
+                ? await FindUnendedAsync(job, cancellationToken).ConfigureAwait(false)
+                : CatgaResult.Success<IReadOnlyList<JobRun>>([]);
+            if (!unended.IsSuccess)
+                return unended.Error;
+            states.Add(new(job.Name, job.Message, job.Schedule, job.TimeZone, job.IsPaused, job.NextRun, last)
+            {
+                SkippedFor = unended.Value.Where(run => run.Job == job.Name).Select(RunState.Of).FirstOrDefault(),
+            });
+        }
+
+        return new JobsState(states, [.. failed.Value.Select(RunState.Of)]) { HasMore = jobs.Value.Count > MostJobs };
+    }
+
+    public async ValueTask<CatgaResult<QueuesState>> ReadQueuesAsync(CancellationToken cancellationToken)
+    {
+        CatgaResult<IReadOnlyList<QueueStatus>> queues =
+            await scheduler.ReadQueuesAsync(cancellationToken).ConfigureAwait(false);
+        if (!queues.IsSuccess)
+            return queues.Error;
+        if (queues.Value.All(queue => queue.Retried == 0))
+            return new QueuesState(queues.Value, RetriedExample: null);
+
+        CatgaResult<IReadOnlyList<JobRun>> retried = await scheduler
+            .FindRunsAsync(new() { State = JobRunState.Waiting, IsRetried = true, Max = 1 }, cancellationToken)
+            .ConfigureAwait(false);
+        return new QueuesState(
+            queues.Value,
+            retried is { IsSuccess: true, Value: [var run] } ? new(run.Message, ContentText.Shorten(run.Error)) : null);
+    }
+
+    private async Task<CatgaResult<IReadOnlyList<JobRun>>> FindUnendedAsync(
+        JobRecord job, CancellationToken cancellationToken)
+    {
+        RunSearch search = new() { State = JobRunState.Running, Name = job.Name };
+        CatgaResult<IReadOnlyList<JobRun>> running =
+            await scheduler.FindRunsAsync(search, cancellationToken).ConfigureAwait(false);
+        return !running.IsSuccess || running.Value.Any(run => run.Job == job.Name)
+            ? running
+            : await scheduler.FindRunsAsync(search with { State = JobRunState.Waiting }, cancellationToken)
+                .ConfigureAwait(false);
     }
 }

@@ -1,3 +1,4 @@
+using Catga.Dashboard.Lists;
 using Catga.Jobs;
 
 namespace Catga.Dashboard.Jobs;
@@ -5,7 +6,14 @@ namespace Catga.Dashboard.Jobs;
 /// <summary>What the page shows about jobs and delayed commands.</summary>
 /// <param name="Jobs">The first jobs, in the order of their names.</param>
 /// <param name="FailedRuns">The runs that have failed, oldest first.</param>
-internal sealed record JobsState(IReadOnlyList<JobState> Jobs, IReadOnlyList<RunState> FailedRuns);
+internal sealed record JobsState(IReadOnlyList<JobState> Jobs, IReadOnlyList<RunState> FailedRuns)
+{
+    /// <summary>Whether there are further jobs, which the page does not show.</summary>
+    public bool HasMore { get; init; }
+}
+
+/// <summary>How many runs each queue has.</summary>
+internal sealed record QueuesState(IReadOnlyList<QueueStatus> Queues, Example? RetriedExample);
 
 /// <summary>A job.</summary>
 /// <param name="Name">The name of the job.</param>
@@ -17,7 +25,11 @@ internal sealed record JobsState(IReadOnlyList<JobState> Jobs, IReadOnlyList<Run
 /// <param name="LastRun">The newest run; null if there was none.</param>
 internal sealed record JobState(
     string Name, string Command, string Schedule, string TimeZone, bool IsPaused, DateTimeOffset? NextRun,
-    RunState? LastRun);
+    RunState? LastRun)
+{
+    /// <summary>The run that has not ended, if the last one was skipped because of it.</summary>
+    public RunState? SkippedFor { get; init; }
+}
 
 /// <summary>One run of a job, or a delayed command.</summary>
 /// <param name="Id">The id of the run.</param>

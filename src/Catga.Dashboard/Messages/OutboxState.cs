@@ -1,3 +1,5 @@
+using Catga.Dashboard.Lists;
+
 namespace Catga.Dashboard.Messages;
 
 /// <summary>The state of the outbox.</summary>
@@ -7,7 +9,13 @@ namespace Catga.Dashboard.Messages;
 /// <param name="OldestSeconds">The age of the oldest waiting message; null when no message waits.</param>
 /// <param name="HasNoSender">Whether messages wait and nothing sends them.</param>
 internal sealed record OutboxState(
-    int Pending, long? Published, int Dead, double? OldestSeconds, bool HasNoSender);
+    int Pending, long? Published, int Dead, double? OldestSeconds, bool HasNoSender)
+{
+    /// <summary>How many of the waiting messages have failed before; null if the store cannot tell it.</summary>
+    public int? Retried { get; init; }
+
+    public Example? RetriedExample { get; init; }
+}
 
 /// <summary>A message that could not be delivered.</summary>
 /// <param name="Id">The id of the message.</param>

@@ -1,44 +1,36 @@
-using Catga.Dashboard.Asking;
+using Catga.Dashboard.Lists;
 using Catga.Messaging;
 
 namespace Catga.Dashboard.Messages;
 
-/// <summary>Reads the received messages that could not be handled.</summary>
-internal sealed class ReceivedReader(
-    NodeQuestions questions, IFailedDeliveries? deliveries = null, IMessageReceiver? receiver = null)
+/// <summary>Counts the received messages, and reads the first ones that could not be handled.</summary>
+internal sealed class ReceivedReader(IFailedDeliveries deliveries)
 {
     private const int MostMessages = 50;
 
-    private Task<ReceivedState>? _reading;
-    private ReceivedState? _last;
-
-    /// <summary>
-    /// Reads the messages; null if the application receives none. If there is no answer in time, the last one counts.
-    /// </summary>
-    public async Task<ReceivedState?> ReadAsync(CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<ReceivedState>> ReadAsync(CancellationToken cancellationToken)
     {
-        if (deliveries is null || receiver is { Messages.Count: 0 })
-            return null;
+        ReceivedState state = await ReadFailedAsync(cancellationToken).ConfigureAwait(false);
+        if (deliveries is not IListedDeliveries listed)
+            return state;
 
-        // A broker can need longer than the page waits. The next snapshot then waits for the same answer.
-        Task<ReceivedState> reading = _reading ??= ReadAsync(deliveries, cancellationToken);
-        CatgaResult<ReceivedState> read = await questions.TryAsync(
-            async token => CatgaResult.Success(await reading.WaitAsync(token).ConfigureAwait(false)),
-            cancellationToken).ConfigureAwait(false);
-        if (reading.IsCompleted)
-            _reading = null;
-        return read.TryGetValue(out ReceivedState? now, out _) ? _last = now : _last;
+        (int waiting, int retried) = await listed.CountWaitingAsync(cancellationToken).ConfigureAwait(false);
+        return state with
+        {
+            Waiting = waiting,
+            Retried = retried,
+            RetriedExample = listed.ListRetried() is [{ Message: var one }, ..]
+                ? new(one.Name, ContentText.Shorten(one.LastError))
+                : null,
+        };
     }
 
-    /// <summary>Finds one of the messages that the page shows; null if it is no longer there.</summary>
+    /// <summary>Finds one of the messages that a snapshot has; null if it is no longer there.</summary>
     public async Task<MessageEnvelope?> FindAsync(Guid id, CancellationToken cancellationToken) =>
-        deliveries is null
-            ? null
-            : (await deliveries.GetFailedAsync(MostMessages, cancellationToken).ConfigureAwait(false))
-                .FirstOrDefault(message => message.FailureId == id || message.Id == id);
+        (await deliveries.GetFailedAsync(MostMessages, cancellationToken).ConfigureAwait(false))
+        .FirstOrDefault(message => message.FailureId == id || message.Id == id);
 
-    private static async Task<ReceivedState> ReadAsync(
-        IFailedDeliveries deliveries, CancellationToken cancellationToken)
+    private async Task<ReceivedState> ReadFailedAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<FailedDelivery> oldest =
             await deliveries.GetFailedAsync(MostMessages, cancellationToken).ConfigureAwait(false);

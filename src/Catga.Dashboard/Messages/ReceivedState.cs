@@ -1,9 +1,20 @@
+using Catga.Dashboard.Lists;
+
 namespace Catga.Dashboard.Messages;
 
 /// <summary>The messages that a bus has brought, and that could not be handled.</summary>
 /// <param name="Count">The number of these messages.</param>
 /// <param name="Oldest">The oldest ones.</param>
-internal sealed record ReceivedState(int Count, IReadOnlyList<FailedMessage> Oldest);
+internal sealed record ReceivedState(int Count, IReadOnlyList<FailedMessage> Oldest)
+{
+    /// <summary>How many other messages wait in the queues of the service; null if the bus cannot tell it.</summary>
+    public int? Waiting { get; init; }
+
+    /// <summary>How many wait for another attempt; null if the bus cannot tell it.</summary>
+    public int? Retried { get; init; }
+
+    public Example? RetriedExample { get; init; }
+}
 
 /// <summary>A message that could not be handled.</summary>
 /// <param name="Id">The id of the message.</param>

@@ -1,34 +1,52 @@
 // Says at the top of the page, and in the title of its tab, what needs a person.
-import { byId, count, element, list, setText } from "./elements.js";
+import { byId, duration, element, list, setText } from "./elements.js";
+import { findUnreadable, findWorkProblems } from "./problems.js";
 
 const longestElectionSeconds = 10;
 const and = new Intl.ListFormat("en", { type: "conjunction" });
 const or = new Intl.ListFormat("en", { type: "disjunction" });
 
 // Shows the problems, the worst one first, and returns the title of the tab.
-export const showAttention = snapshot =>
-  showProblems([findClusterProblem(snapshot), ...findWorkProblems(snapshot)].filter(Boolean));
+export function showAttention(snapshot) {
+  const cluster = findClusterProblem(snapshot);
+  const problems = [
+    ...cluster ? [{ ...cluster, target: "#nodes" }] : [],
+    ...cluster?.isDown ? [] : findUnreadable(snapshot), // A cluster that is down is the reason for these.
+    ...findWorkProblems(snapshot).map(problem => ({ ...problem, isWork: true })),
+  ];
+  const heading = problems.length > 1 ? `${problems.length} things need your attention`
+    : problems.length === 1 ? "One thing needs your attention"
+    : snapshot.unknown.length > 0 ? "Counting the work …" : "Nothing needs your attention";
+  setText(byId("heading"), heading);
+  setText(byId("counted"), snapshot.countedSecondsAgo > 5
+    ? `Some figures were counted ${duration(Math.round(snapshot.countedSecondsAgo))} ago.` : "");
+  return showProblems(problems) ?? heading;
+}
 
 // Says that the page gets no snapshots, and from when the last one is. Returns the title of the tab.
-export const showNoAnswer = lastAt => showProblems([{
-  text: "No node answers",
-  advice: "All nodes have stopped, or the network is interrupted."
-    + (lastAt ? ` The grey figures are from ${lastAt.toLocaleTimeString()}.` : ""),
-  isDown: true,
-}]);
+export function showNoAnswer(lastAt) {
+  setText(byId("heading"), "The state of the work is not known");
+  return showProblems([{
+    text: "No node answers",
+    advice: "All nodes have stopped, or the network is interrupted."
+      + (lastAt ? ` The grey figures are from ${lastAt.toLocaleTimeString()}.` : ""),
+    isDown: true,
+  }]);
+}
 
 function showProblems(problems) {
-  list(byId("attention"), problems, problem => problem.text.replace(/\d+/g, ""), createProblem, (row, problem) => {
-    row.className = problem.isDown ? "down" : "";
+  const keyOf = ({ target, text }) => `${target} ${text.replace(/[\d,]+/g, "")}`;
+  list(byId("attention"), problems, keyOf, createProblem, (row, problem) => {
+    row.className = problem.isDown ? "down" : problem.isFailure ? "work failure" : problem.isWork ? "work" : "";
     setText(row.querySelector("strong"), problem.text);
-    setText(row.querySelector("span"), problem.advice ?? "");
+    setText(row.querySelector("span"), problem.advice || "");
   });
   return problems[0]?.text;
 }
 
 function createProblem({ target }) {
   const text = element("strong");
-  return element("li", {}, target ? element("a", { href: `#${target}` }, text) : text, " ", element("span"));
+  return element("li", {}, target ? element("a", { href: target }, text) : text, " ", element("span"));
 }
 
 function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajority, missingMembers }) {
@@ -62,23 +80,4 @@ function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajo
     text: `${and.format(silent)} ${silent.length === 1 ? "does" : "do"} not answer`,
     advice: "The other nodes do the work. Start it again, before one more node fails.",
   };
-}
-
-function findWorkProblems({ jobs, jobsFailure, outbox, outboxFailure, deadLetters, received }) {
-  const dead = Math.max(outbox?.dead ?? 0, deadLetters?.length ?? 0);
-  const failedRuns = jobs?.failedRuns.length ?? 0;
-  return [
-    jobsFailure && { text: "The jobs cannot be read", advice: jobsFailure, isDown: true },
-    outboxFailure && { text: "The outbox cannot be read", advice: outboxFailure, isDown: true },
-    outbox?.hasNoSender && {
-      text: "Nothing sends the messages of the outbox",
-      advice: "Call AddOutboxProcessor() where you register the services, or AddOutboxRelay() without a cluster.",
-      target: "messages",
-    },
-    dead > 0 && { text: `${count(dead, "message")} could not be delivered`, target: "messages" },
-    received?.count > 0 && {
-      text: `${count(received.count, "received message")} could not be handled`, target: "received-messages",
-    },
-    failedRuns > 0 && { text: `${count(failedRuns, "job run")} failed`, target: "jobs" },
-  ];
 }

@@ -4,6 +4,9 @@ import { byId, setText } from "./elements.js";
 const patience = 4000;
 const longestSearch = 2500;
 const usualTimeout = 15000;
+const longestRead = 35000; // The node gives up before that, and says why.
+const loggedOut = "You are no longer logged in. Load the page again.";
+const noAnswer = "The node did not answer. Look whether it was done, before you try again.";
 const folder = new URL(".", import.meta.url).pathname;
 const names = new Map();
 const sources = new Set();
@@ -35,7 +38,7 @@ function open(address) {
   source.onmessage = event => {
     [...sources].filter(other => other !== source).forEach(close);
     origin = address;
-    receive(addNames(addAddress(JSON.parse(event.data))));
+    receive(addNames(addAddress({ unknown: [], ...JSON.parse(event.data) }))); // Earlier versions do not send it.
   };
   source.onerror = () => {
     close(source);
@@ -108,14 +111,14 @@ function addNames(snapshot) {
 
 // Sends a request to the node that the page is connected to, or to another address. It returns null if the node has
 // failed, or if the whole answer has not arrived within the timeout, which is in milliseconds.
-export async function send(path, { method = "POST", body, address = origin, headers, timeout } = {}) {
+export async function send(path, { method = "POST", body, address = origin, headers, timeout, signal } = {}) {
   const limit = new AbortController();
   const timer = timeout && setTimeout(() => limit.abort(), timeout);
   try {
     const answer = await fetch(new URL(path, address), {
       method,
       credentials: "include",
-      signal: limit.signal,
+      signal: signal ? AbortSignal.any([signal, limit.signal]) : limit.signal,
       headers: { ...body && { "Content-Type": "application/json" }, ...headers },
       body: body && JSON.stringify(body),
     });
@@ -137,20 +140,28 @@ export function tell(text) {
 }
 
 // Does what a button of the page says, and shows the result.
-export async function press(button, path, done, timeout = usualTimeout) {
+export async function press(button, path, done) {
   button.disabled = true;
-  const answer = await send(`${folder}${path}`, { timeout });
-  tell(answer?.status === 204 ? done
-    : answer?.ok ? "You are no longer logged in. Load the page again."
-    : await answer?.text() || "The node did not answer. Look whether it was done, before you try again.");
+  const answer = await send(`${folder}${path}`, { timeout: usualTimeout });
+  tell(answer?.status === 204 ? done : answer?.ok ? loggedOut : await answer?.text() || noAnswer);
   button.disabled = false;
 }
 
 // The address of the page on another node.
 export const pageOf = address => new URL(folder.replace(/dashboard\/$/, ""), address);
 
-// Reads a text of the page's own endpoints.
-export async function read(path) {
-  const answer = await send(`${folder}${path}`, { method: "GET", timeout: usualTimeout });
-  return await answer?.text() ?? "The node did not answer. Try again.";
+// Asks one of the page's own endpoints for JSON. It returns the value, or a sentence that says why there is none.
+export async function ask(path, { method = "GET", timeout = longestRead, signal } = {}) {
+  const answer = await send(`${folder}${path}`, { method, timeout, signal });
+  if (!answer)
+    return { failure: method === "GET" ? "The node did not answer." : noAnswer };
+  if (answer.status === 204)
+    return { value: null };
+  if (answer.ok && answer.headers.get("Content-Type")?.startsWith("application/json"))
+    return { value: await answer.json() };
+  return {
+    failure: answer.ok || answer.status === 401 ? loggedOut
+      : answer.status === 404 ? "This node has no such list. It may run an earlier version."
+      : await answer.text() || `The node has answered with the status ${answer.status}.`,
+  };
 }

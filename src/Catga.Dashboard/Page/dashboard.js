@@ -3,9 +3,11 @@ import { showAttention, showNoAnswer } from "./attention.js";
 import { connect, send, tell } from "./connection.js";
 import { byId, element } from "./elements.js";
 import { showJobs } from "./jobs.js";
-import { showMessages } from "./messages.js";
+import { showCounts } from "./lists.js";
 import { addNodeButton, showCluster, showSilentCluster } from "./nodes.js";
 import { showRequests } from "./requests.js";
+import { showLinks, showView } from "./views.js";
+import { showWork } from "./work.js";
 
 const watchers = [];
 let shownAt;
@@ -16,20 +18,25 @@ const dashboard = {
   tell,
   addNodeButton,
   watch: watcher => watchers.push(watcher),
-  addPanel(title, ...children) {
-    const panel = element("section", {}, element("h2", {}, title), ...children);
-    byId("panels").prepend(panel);
-    return panel;
-  },
+  addPanel: (title, ...children) => addPanel("panels", title, children),
+  addNodePanel: (title, ...children) => addPanel("node-panels", title, children),
 };
+
+function addPanel(place, title, children) {
+  const panel = element("section", {}, element("h2", {}, title), ...children);
+  byId(place).prepend(panel);
+  return panel;
+}
 
 function show(snapshot) {
   shownAt = new Date();
-  const heading = showCluster(snapshot);
-  document.title = showAttention(snapshot) ?? heading;
+  showCluster(snapshot);
+  document.title = showAttention(snapshot);
+  showLinks(snapshot);
+  showWork(snapshot);
   showRequests(snapshot);
   showJobs(snapshot.jobs);
-  showMessages(snapshot);
+  showCounts(snapshot);
   watchers.forEach(watch => watch(snapshot));
 }
 
@@ -40,10 +47,12 @@ function showLoss() {
 
 // A double click presses a button once. The panels of the application decide that for their own buttons.
 document.addEventListener("click", event => {
-  if (event.detail > 1 && event.target.closest("button") && !event.target.closest("#panels"))
+  if (event.detail > 1 && event.target.closest("button") && !event.target.closest(".panels"))
     event.stopPropagation();
 }, { capture: true });
 
+addEventListener("hashchange", showView);
+showView();
 for (const panel of document.body.dataset.panels.split(" ").filter(Boolean))
   (await import(new URL(panel, location))).default(dashboard);
 connect(show, showLoss);

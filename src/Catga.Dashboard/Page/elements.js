@@ -28,6 +28,12 @@ export function setText(target, text) {
     target.textContent = text;
 }
 
+// Shows a text, or hides its element if there is none.
+export function showText(target, text) {
+  target.hidden = !text;
+  setText(target, text || "");
+}
+
 // Creates a cell of a table. On a phone, its label stands in front of it, because the table has no head there.
 export function cell(label, ...children) {
   const created = element("td", {}, ...children);

@@ -1,6 +1,7 @@
-// Shows the jobs and the runs that have failed. Operators can run, pause and resume a job, and repeat a failed run.
+// Shows the jobs. Operators can run, pause and resume a job.
+import { addressOf } from "./address.js";
 import { press } from "./connection.js";
-import { byId, cell, element, list, number, setText, shortName, showTime, time } from "./elements.js";
+import { byId, cell, element, list, setText, shortName, showTime, time } from "./elements.js";
 
 let latest;
 
@@ -11,10 +12,8 @@ export function showJobs(jobs) {
   latest = new Map(jobs.jobs.map(job => [job.name, job]));
   byId("no-jobs").hidden = jobs.jobs.length > 0;
   byId("jobs-table").hidden = jobs.jobs.length === 0;
-  byId("failed-runs-table").hidden = jobs.failedRuns.length === 0;
+  byId("more-jobs").hidden = !jobs.hasMore;
   list(byId("jobs-rows"), jobs.jobs, job => job.name, createJob, showJob);
-  list(byId("failed-runs"), jobs.failedRuns, run => run.id, createRun,
-    (row, run) => showTime(row.querySelector("time"), run.at));
 }
 
 // A job without a name of its own has that of its command.
@@ -29,9 +28,10 @@ function createJob({ name, command }) {
   pause.onclick = () => latest.get(name).isPaused
     ? press(pause, path("resume"), `${shown} runs again when it is due.`)
     : press(pause, path("pause"), `${shown} is paused.`);
+  const runs = element("a", { href: addressOf("runs", { state: "all", name }), title: `All runs of ${name}` }, shown);
   return element("tr", {},
-    element("td", { className: "wide" }, element("strong", { title: name }, shown), element("span")),
-    cell("Last run", element("span"), " ", time()),
+    element("td", { className: "wide" }, element("strong", {}, runs), element("span")),
+    cell("Last run", element("a"), " ", time()),
     cell("Next run", time()),
     element("td", {}, element("div", { className: "buttons" }, run, pause)));
 }
@@ -40,8 +40,11 @@ function showJob(row, { name, command, schedule, timeZone, isPaused, nextRun, la
   const [job, last, next, actions] = row.children;
   const interval = schedule.includes(":");
   setText(job.lastChild, interval ? `every ${schedule}` : `${schedule} (${timeZone})`);
-  setText(last.firstChild, lastRun?.state ?? "–");
-  last.firstChild.className = lastRun?.state === "Failed" ? "failed" : "";
+  const isRetried = lastRun?.state === "Waiting" && lastRun.attempts > 0;
+  setText(last.firstChild, isRetried ? "Being retried" : lastRun?.state.replace("Cancelled", "Stopped") ?? "–");
+  last.firstChild.className = lastRun?.state === "Failed" ? "failed" : isRetried ? "retried" : "";
+  if (lastRun)
+    last.firstChild.href = `#runs/${lastRun.id}`;
   last.firstChild.title = lastRun?.error ?? "";
   showOptionalTime(last.lastChild, lastRun?.at);
   showOptionalTime(next.lastChild, nextRun, isPaused ? "Paused" : "–");
@@ -55,18 +58,4 @@ function showOptionalTime(target, value, otherwise = "") {
     showTime(target, value);
   else
     setText(target, otherwise);
-}
-
-function createRun({ id, job, command, attempts, error }) {
-  const name = nameOf(job, command);
-  const retry = element("button", { type: "button", ariaLabel: `Retry ${name}` }, "Retry");
-  retry.onclick = () => press(retry, `runs/${id}/retry`, `${name} runs again.`);
-  const discard = element("button", { type: "button", ariaLabel: `Discard ${name}` }, "Discard");
-  discard.onclick = () => confirm(`Discard this run of ${name}?`)
-    && press(discard, `runs/${id}/discard`, "The run was discarded.");
-  return element("tr", {},
-    element("td", {}, element("strong", { title: job || command }, name), element("span", {}, time())),
-    cell("Attempts", number(attempts)),
-    element("td", { className: "wide" }, error ?? ""),
-    element("td", {}, element("div", { className: "buttons" }, retry, discard)));
 }

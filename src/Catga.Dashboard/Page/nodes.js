@@ -10,7 +10,6 @@ let latest;
 export const addNodeButton = (label, click, isUsable = member => member.role) =>
   buttons.push({ label, click, isUsable });
 
-// Shows the cluster, and returns a sentence about its leader.
 export function showCluster(snapshot) {
   latest = snapshot;
   const hasCluster = snapshot.members.length > 0;
@@ -23,7 +22,6 @@ export function showCluster(snapshot) {
   list(byId("nodes"), snapshot.members, member => member.name, createNode, showNode);
   showChanges(snapshot.changes);
   showLocks(snapshot.locks);
-  return heading;
 }
 
 // Without a connection, the last roles are not true any more. The nodes stay, because their buttons may start them.
@@ -35,7 +33,7 @@ export function showSilentCluster() {
 
 function showSummary({ node, members, term, changes, leader }) {
   if (members.length === 0) {
-    setText(byId("summary"), `The requests are those of one process, on ${node}.`);
+    setText(byId("summary"), `It has no cluster. This is the process on ${node}.`);
     return;
   }
 
@@ -81,7 +79,7 @@ function showNode(card, member) {
   const leads = member.name === latest.leader && member.role === "Leader";
   card.className = leads ? "leads" : "";
   setText(link, member.name);
-  link.href = pageOf(member.address);
+  link.href = `${pageOf(member.address)}#nodes`;
   link.title = `Open the page of ${member.name}`;
   setText(badge, leads ? "Leader" : member.role === "Leader" ? "Candidate" : member.role ?? "No answer");
   badge.className = `pill ${leads ? "leads" : !member.role ? "bad" : member.role === "Follower" ? "good" : ""}`;

@@ -6,8 +6,10 @@ const shownAtFirst = 10;
 const traffic = [];
 let showsAll = false;
 
-export function showRequests({ requests, forwarded, requestsByName }) {
+export function showRequests({ node, members, requests, forwarded, requestsByName }) {
   showTraffic(requests, forwarded);
+  setText(byId("forwarded"), members.length === 0 ? `in one process, on ${node}`
+    : `on all nodes, ${number(Math.round(forwarded.perSecond))} of them forwarded`);
   if (requestsByName)
     showNames(requestsByName);
 }
@@ -16,7 +18,6 @@ function showTraffic(requests, forwarded) {
   traffic.push({ requests, forwarded });
   traffic.splice(0, traffic.length - chartLength);
   setText(byId("rate"), number(Math.round(requests.perSecond)));
-  setText(byId("forwarded"), `on all nodes, ${number(Math.round(forwarded.perSecond))} of them forwarded`);
   const last = traffic.findLast(moment => moment.requests.medianMilliseconds !== null)?.requests;
   setText(byId("latency"), last ? milliseconds(last.medianMilliseconds) : "–");
   setText(byId("slowest"),

@@ -1,4 +1,5 @@
 using Catga.Dashboard.Tests.Browsing;
+using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,8 +19,12 @@ internal sealed class Bookkeeper : INotificationHandler<OrderPlaced>
 
     public const decimal Unreadable = 13;
 
+    /// <summary>The message of such an order is retried for ever.</summary>
+    public const decimal ForTheBank = 14;
+
     public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken) =>
-        notification.Total == Unreadable
+        notification.Total == ForTheBank ? throw new BusUnavailableException("The bank does not answer.")
+        : notification.Total == Unreadable
         && !File.Exists(Path.Combine(Environment.GetEnvironmentVariable(Folder)!, Glasses))
             ? throw new InvalidOperationException("The bookkeeper cannot read this order without glasses.")
             : ValueTask.CompletedTask;

@@ -12,7 +12,7 @@ public sealed class BreakingTheCluster(Browser browser)
     public async Task A_pause_that_is_ended_early_leaves_no_timer_that_could_undo_a_stop()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
-        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         await window.PressAsync("Pause node1");
         string timer = Assert.Single(nodes[1].AwaitPause());
 
@@ -26,9 +26,9 @@ public sealed class BreakingTheCluster(Browser browser)
     public async Task A_dead_cluster_looks_dead_and_comes_back_by_the_page_also_if_that_is_loaded_again()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
-        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         IPage page = window.Page;
-        ILocator figures = page.Locator("section:has(#rate)");
+        ILocator figures = page.Locator("#changes-panel");
         await Expect(page.Locator("#summary")).ToContainTextAsync("2 of 2 nodes answer");
 
         await Task.WhenAll(window.PressAsync("Stop node0"), window.PressAsync("Stop node1"));
@@ -52,7 +52,7 @@ public sealed class BreakingTheCluster(Browser browser)
     public async Task The_count_ends_with_the_orders_that_were_on_their_way_when_placing_was_stopped()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 1);
-        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         IPage page = window.Page;
         TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await page.RouteAsync("**/orders", async route =>

@@ -19,13 +19,13 @@ public sealed class Browser : IAsyncDisposable
     public Browser() => _browser = new(LaunchAsync);
 
     /// <summary>Opens an address in a new window, or skips the test if there is no browser.</summary>
-    internal async Task<BrowserWindow> OpenAsync(Uri address)
+    internal async Task<BrowserWindow> OpenAsync(Uri address, string? view = null)
     {
         Assert.SkipUnless(File.Exists(Chromium), "This test needs Chromium. Install it with eng/install-test-servers.");
         IPage page = await (await _browser.Value).NewPageAsync();
         page.SetDefaultTimeout(PatienceMilliseconds);
         BrowserWindow opened = new(page);
-        await page.GotoAsync(address.AbsoluteUri);
+        await page.GotoAsync(view is null ? address.AbsoluteUri : $"{address.AbsoluteUri}#{view}");
         return opened;
     }
 

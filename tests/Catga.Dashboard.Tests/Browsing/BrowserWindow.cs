@@ -31,6 +31,33 @@ internal sealed class BrowserWindow : IAsyncDisposable
     public ILocator Button(string name) =>
         Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
+    /// <summary>Finds a link by the words that a screen reader says.</summary>
+    public ILocator Link(string name) => Page.GetByRole(AriaRole.Link, new() { Name = name, Exact = true });
+
+    /// <summary>Finds the rows of the list that contain a text.</summary>
+    public ILocator Items(string text = "") => Page.Locator("#items li").Filter(new() { HasText = text });
+
+    /// <summary>Follows the link to a view, such as "nodes".</summary>
+    public Task ShowAsync(string view) => Page.Locator($"#views a[href='#{view}']").ClickAsync();
+
+    public async Task SearchAsync(string text)
+    {
+        await Page.GetByRole(AriaRole.Searchbox).FillAsync(text);
+        await Button("Search").ClickAsync();
+    }
+
+    /// <summary>Answers all further questions of the page with yes, and collects them.</summary>
+    public IReadOnlyList<string> AgreeToAll()
+    {
+        List<string> questions = [];
+        Page.Dialog += async (_, dialog) =>
+        {
+            questions.Add(dialog.Message);
+            await dialog.AcceptAsync();
+        };
+        return questions;
+    }
+
     /// <summary>Saves pictures of the page on a wide screen, and in dark mode on a phone.</summary>
     public async Task TakePicturesAsync(string name)
     {

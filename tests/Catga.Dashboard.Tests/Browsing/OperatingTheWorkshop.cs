@@ -103,25 +103,29 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_operator_reads_why_a_message_has_failed_and_delivers_or_discards_it()
+    public async Task An_operator_reads_why_a_message_has_failed_and_retries_or_discards_it()
     {
         await EnqueueAsync("lathe", "drill", "saw");
         await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
         await Expect(window.Page).ToHaveTitleAsync("3 messages could not be delivered");
-        await window.Page.GetByRole(AriaRole.Link, new() { Name = "3 messages could not be delivered" }).ClickAsync();
-        ILocator drill = window.Page.Locator("#dead-letters tr").Filter(new() { HasText = "The drill is still broken." });
+        await window.Link("3 messages could not be delivered").ClickAsync();
+        ILocator drill = window.Items("The drill is still broken.");
         await Expect(drill.GetByText(Workshop.Markup)).ToBeVisibleAsync();
-        await drill.GetByText("Content").ClickAsync();
-        await Expect(drill.Locator("pre")).ToContainTextAsync("\"drill\"");
         await window.TakePicturesAsync("failed-messages");
+        await drill.GetByRole(AriaRole.Link).ClickAsync();
+        await Expect(window.Page.Locator("#opened-content")).ToContainTextAsync("\"drill\"");
+        await Expect(window.Page.Locator("#opened-error")).ToContainTextAsync(Workshop.Markup);
 
-        window.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync();
-        await drill.GetByRole(AriaRole.Button, new() { Name = "Discard part-broken.v1" }).ClickAsync();
+        IReadOnlyList<string> questions = window.AgreeToAll();
+        await window.Button("Discard part-broken.v1").ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("2 messages could not be delivered");
+        await Expect(window.Page.GetByText("This message is not here any more.")).ToBeVisibleAsync();
         _workshop.Repairs.AreDone = true;
-        await window.Button("Deliver all").ClickAsync();
+        await window.Page.GoBackAsync();
+        await window.Button("Retry all").ClickAsync();
 
         await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        Assert.Equal(2, questions.Count);
         Assert.Empty(window.Errors);
     }
 

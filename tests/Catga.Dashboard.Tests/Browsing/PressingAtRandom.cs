@@ -33,8 +33,8 @@ public sealed class PressingAtRandom(Browser browser)
         };
         await using ClusterScript script = await ClusterScript.StartAsync(settings: settings, options: "--no-build");
         Uri[] nodes = [.. Enumerable.Range(script.BasePort, Nodes).Select(AddressOf)];
-        await using BrowserWindow first = await browser.OpenAsync(nodes[random.Next(Nodes)]);
-        await using BrowserWindow second = await browser.OpenAsync(nodes[random.Next(Nodes)]);
+        await using BrowserWindow first = await browser.OpenAsync(nodes[random.Next(Nodes)], "nodes");
+        await using BrowserWindow second = await browser.OpenAsync(nodes[random.Next(Nodes)], "nodes");
         BrowserWindow[] windows = [first, second];
         Microsoft.Playwright.IRequest count = await first.Page.RunAndWaitForRequestAsync(
             () => first.Button("Place orders without pause").ClickAsync(), "**/page/stored?*");

@@ -38,11 +38,13 @@ public sealed class Warehouse : IAsyncLifetime
             configure: services => services
                 .AddSingleton(Door)
                 .AddRequestHandler<StorePart, Unit, StorePartHandler>()
+                .AddRequestHandler<OrderPart, Unit, OrderPartHandler>()
                 .AddRabbitMq(bus =>
                 {
                     bus.Broker = _broker.AddressOf(BrokerServer.User);
                     bus.Queue = Name;
                     bus.RetryDelays = [];
+                    bus.ForQueue(OrderPart.Queue).RetryDelays = [TimeSpan.FromHours(1)];
                 }));
 
         // This waits for the connection, and so for the queue.
@@ -50,8 +52,9 @@ public sealed class Warehouse : IAsyncLifetime
     }
 
     /// <summary>Sends a message, as another service does.</summary>
-    internal async Task SendAsync(string part)
+    internal async Task SendAsync(ICommand message)
     {
+        (string queue, string name) = message is StorePart ? (Name, StorePart.Name) : (OrderPart.Queue, OrderPart.Name);
         CancellationToken cancelled = TestContext.Current.CancellationToken;
         ConnectionFactory factory = new() { Uri = _broker.AddressOf(BrokerServer.User) };
         await using IConnection connection = await factory.CreateConnectionAsync(cancelled);
@@ -59,10 +62,10 @@ public sealed class Warehouse : IAsyncLifetime
             new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), cancelled);
         await channel.BasicPublishAsync(
             exchange: "",
-            routingKey: Name,
+            routingKey: queue,
             mandatory: true,
-            new BasicProperties { MessageId = $"{Guid.NewGuid()}", Type = StorePart.Name, AppId = "factory" },
-            JsonSerializer.SerializeToUtf8Bytes(new StorePart(part)),
+            new BasicProperties { MessageId = $"{Guid.NewGuid()}", Type = name, AppId = "factory" },
+            JsonSerializer.SerializeToUtf8Bytes(message, message.GetType()),
             cancelled);
     }
 
@@ -91,4 +94,19 @@ internal sealed class StorePartHandler(Door door) : IRequestHandler<StorePart>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(StorePart request, CancellationToken cancellationToken) =>
         new(door.IsOpen ? Unit.Value : CatgaError.Unavailable($"The {request.Part} is outside. {Workshop.Markup}"));
+}
+
+[FromBus(Queue = Queue)]
+[MessageName(Name)]
+internal sealed record OrderPart(string Part) : ICommand
+{
+    public const string Name = "factory.part-needed.v1";
+
+    public const string Queue = "purchasing";
+}
+
+internal sealed class OrderPartHandler : IRequestHandler<OrderPart>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(OrderPart request, CancellationToken cancellationToken) =>
+        new(CatgaError.Unavailable("The supplier does not answer."));
 }

@@ -16,17 +16,42 @@ public sealed class WatchingTheCluster(Browser browser)
         await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address);
         IPage page = window.Page;
         await Expect(page).ToHaveTitleAsync("1 message could not be delivered");
-        await Expect(page.GetByText("without glasses")).ToBeVisibleAsync();
+        await Expect(page.Locator("#attention").GetByText("without glasses")).ToBeVisibleAsync();
+        await window.TakePicturesAsync("work-on-a-follower");
+        await window.ShowAsync("nodes");
         await window.TakePicturesAsync("three-nodes");
 
         await window.PressAsync($"Stop {leader.Name}");
         await Expect(page.Locator("#nodes .leads .name").Filter(new() { HasNotText = leader.Name })).ToBeVisibleAsync();
         await OrderWithoutAsync(window, leader);
         nodes.GiveGlasses();
-        await window.Button("Deliver OrderPlaced").ClickAsync();
+        await window.ShowAsync("outbox");
+        await window.Button("Retry OrderPlaced").ClickAsync();
 
         await Expect(page.GetByText("No message has failed.")).ToBeVisibleAsync();
         Assert.Empty(window.ErrorsWithout(leader.Address));
+    }
+
+    [Fact]
+    public async Task On_a_follower_an_operator_stops_a_retried_message_and_opens_a_run()
+    {
+        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
+        await nodes[0].OrderAsync(Bookkeeper.ForTheBank);
+        OrderNode leader = await nodes.AwaitLeaderAsync();
+        await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address);
+        window.AgreeToAll();
+
+        await window.Link("1 message is being retried").ClickAsync();
+        await Expect(window.Items()).ToContainTextAsync("The bank does not answer.");
+        await window.Button("Stop OrderPlaced").ClickAsync();
+        await Expect(window.Page).ToHaveTitleAsync("Nothing needs your attention");
+        await window.ShowAsync("work");
+        await window.Button("Run PurgeOrders now").ClickAsync();
+        await window.Link("PurgeOrders").ClickAsync();
+        await window.Items("Succeeded").GetByRole(AriaRole.Link).ClickAsync();
+
+        await Expect(window.Page.Locator("#opened-facts")).ToContainTextAsync("Replicanode");
+        Assert.Empty(window.Errors);
     }
 
     [Fact]
@@ -47,7 +72,7 @@ public sealed class WatchingTheCluster(Browser browser)
     public async Task A_lost_majority_is_red_and_says_which_nodes_to_start_also_on_a_node_that_has_not_met_them()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync();
-        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         ILocator banner = window.Page.Locator("#attention .down");
 
         await window.PressAsync("Stop node2", "Stop node1");
@@ -82,6 +107,7 @@ public sealed class WatchingTheCluster(Browser browser)
     {
         LocatorFilterOptions another = new() { HasNotText = failed.Name };
         await Expect(window.Page.GetByText("Live from ").Filter(another)).ToBeVisibleAsync();
+        await window.ShowAsync("work");
         await window.Button("Place an order").ClickAsync();
         await Expect(window.Page.GetByText("handled by ").Filter(another)).ToBeVisibleAsync();
     }

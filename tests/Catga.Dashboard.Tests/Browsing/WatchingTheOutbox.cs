@@ -18,22 +18,41 @@ public sealed class WatchingTheOutbox(Browser browser)
             "Development",
             configure: services => services.AddSingleton<IOutboxOperations, BrokenOutbox>());
         await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
-        ILocator messages = window.Page.Locator("#dead-letters td[data-label=Message] strong");
 
-        await Expect(messages).ToHaveTextAsync(["parcel-lost.v1", "OrderPlaced"]);
         await Expect(window.Page).ToHaveTitleAsync("Nothing sends the messages of the outbox");
         await Expect(window.Page.GetByText("Call AddOutboxProcessor()")).ToBeVisibleAsync();
+        await window.Link("2 messages could not be delivered").ClickAsync();
+        await Expect(window.Items().GetByRole(AriaRole.Link)).ToHaveTextAsync(["parcel-lost.v1", "OrderPlaced"]);
         Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task An_outbox_that_cannot_be_read_does_not_look_like_one_without_failures()
+    {
+        await using DashboardApplication application = await DashboardApplication.StartAsync(
+            "Development",
+            configure: services => services.AddSingleton<IOutboxOperations>(new BrokenOutbox { IsGone = true }));
+        await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
+
+        await Expect(window.Page).ToHaveTitleAsync("The outbox cannot be read");
+        await Expect(window.Page.Locator("#queues [data-label=Failed]")).ToHaveTextAsync("?");
+        await window.ShowAsync("outbox");
+        await Expect(window.Page.Locator("#list-failure"))
+            .ToHaveTextAsync("The list cannot be read. The table is gone.");
+        await Expect(window.Page.GetByText("No message has failed.")).ToHaveCountAsync(0);
+        await window.TakePicturesAsync("unreadable");
     }
 
     private sealed class BrokenOutbox : IOutboxOperations
     {
+        public bool IsGone { get; init; }
+
         public ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
-            new(new OutboxStatus { Pending = 1, Dead = 2, HasNoSender = true });
+            Answer(new OutboxStatus { Pending = 1, Dead = 2, HasNoSender = true });
 
         public ValueTask<IReadOnlyList<OutboxMessage>> GetDeadAsync(
             int max, CancellationToken cancellationToken = default) =>
-            new([Create("shop.parcel-lost.v1"), Create("Shop.Orders.OrderPlaced")]);
+            Answer<IReadOnlyList<OutboxMessage>>([Create("shop.parcel-lost.v1"), Create("Shop.Orders.OrderPlaced")]);
 
         public ValueTask<CatgaResult<Unit>> ReplayAsync(
             Guid messageId, CancellationToken cancellationToken = default) => new(CatgaResult.Success());
@@ -46,5 +65,8 @@ public sealed class WatchingTheOutbox(Browser browser)
             {
                 CreatedAt = TimeProvider.System.GetUtcNow(),
             };
+
+        private ValueTask<T> Answer<T>(T value) =>
+            IsGone ? throw new InvalidOperationException("The table is gone.") : new(value);
     }
 }

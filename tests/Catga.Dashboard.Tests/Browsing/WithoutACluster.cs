@@ -32,12 +32,14 @@ public sealed class WithoutACluster(Browser browser)
 
         await using BrowserWindow window = await browser.OpenAsync(new(address, "/catga"));
 
-        await Expect(window.Page.Locator("#leader")).ToHaveTextAsync("The service is running");
-        await Expect(window.Page.Locator("#nodes-panel")).ToBeHiddenAsync();
-        await Expect(window.Page.Locator("#dead-letters")).ToContainTextAsync("The axle is still broken.");
+        await Expect(window.Page.Locator("#views a:visible")).ToHaveTextAsync(["Work", "Outbox1"]);
+        await window.Link("1 message could not be delivered").ClickAsync();
+        await Expect(window.Items()).ToContainTextAsync("The axle is still broken.");
+        window.AgreeToAll();
         repairs.AreDone = true;
-        await window.Button("Deliver all").ClickAsync();
-        await Expect(window.Page.Locator("#no-dead-letters")).ToBeVisibleAsync();
+        await window.Button("Retry all").ClickAsync();
+        await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        await Expect(window.Page).ToHaveTitleAsync("Nothing needs your attention");
         Assert.Empty(window.Errors);
     }
 }

@@ -7,7 +7,8 @@ namespace Catga.Dashboard.Tests.Endpoints;
 [Collection(DashboardApplication.Collection)]
 public sealed class OpeningThePage
 {
-    private static readonly string[] Paths = ["/catga", "/catga/dashboard/dashboard.js", "/catga/dashboard/events"];
+    private static readonly string[] Paths =
+        ["/catga", "/catga/dashboard/dashboard.js", "/catga/dashboard/events", "/catga/dashboard/lists/outbox"];
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 

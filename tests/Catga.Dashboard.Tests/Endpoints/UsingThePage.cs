@@ -38,11 +38,30 @@ public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDa
         Assert.Equal(expected, response.StatusCode);
     }
 
-    [Fact]
-    public async Task Without_the_message_broker_a_button_says_why_it_does_nothing()
+    [Theory]
+    [InlineData("discard")]
+    [InlineData("discard?state=all")]
+    [InlineData("discard?state=waiting")]
+    [InlineData("discard?state=0")]
+    [InlineData("erase?state=failed")]
+    [InlineData("discard?state=failed&txet=Ann")]
+    [InlineData("discard?state=failed&text=Ann&text=Bob")]
+    [InlineData("discard?state=failed&id=12")]
+    [InlineData("discard?state=failed&queue=mail")]
+    public async Task A_mistake_in_a_search_is_refused_and_does_not_mean_all(string request)
     {
         using HttpResponseMessage response =
-            await Http.PostAsync("/catga/dashboard/received/replay", content: null, Cancelled);
+            await Http.PostAsync($"/catga/dashboard/lists/outbox/{request}", content: null, Cancelled);
+
+        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+    }
+
+    [Theory]
+    [InlineData("received/replay")]
+    [InlineData("lists/received/retry?state=failed")]
+    public async Task Without_the_message_broker_a_button_says_why_it_does_nothing(string path)
+    {
+        using HttpResponseMessage response = await Http.PostAsync($"/catga/dashboard/{path}", content: null, Cancelled);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         Assert.Equal(NoBroker.Reason, await response.Content.ReadAsStringAsync(Cancelled));

@@ -1,0 +1,146 @@
+using System.Text;
+using Catga.Dashboard.Lists;
+using Catga.Jobs;
+
+namespace Catga.Dashboard.Jobs;
+
+/// <summary>Searches, opens and changes the runs of jobs, and of enqueued and delayed commands.</summary>
+internal sealed class RunList(IJobScheduler scheduler) : IWorkList
+{
+    /// <summary>The limit of <see cref="RunSearch.Skip"/>.</summary>
+    private const int MostSkipped = 10_000;
+
+    public IReadOnlyList<Act> FindActs(ItemState state) => state switch
+    {
+        ItemState.Failed => [Act.Retry, Act.Discard],
+        ItemState.Retried => [Act.Retry, Act.Stop],
+        ItemState.Waiting or ItemState.Running => [Act.Stop],
+        _ => [],
+    };
+
+    public async ValueTask<CatgaResult<ListPart>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    {
+        RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
+        CatgaResult<IReadOnlyList<JobRun>> found =
+            await scheduler.FindRunsAsync(runs, cancellationToken).ConfigureAwait(false);
+        if (!found.IsSuccess)
+            return found.Error;
+
+        ListItem[] items = [.. found.Value.Take(IWorkList.PartSize).Select(Describe)];
+        long? next = found.Value.Count > IWorkList.PartSize ? runs.Skip + IWorkList.PartSize : null;
+        return new ListPart(items, next > MostSkipped ? null : next)
+        {
+            Limit = next > MostSkipped ? "There are more. Search for a text to find them." : null,
+        };
+    }
+
+    public async ValueTask<CatgaResult<OpenedItem>> OpenAsync(Guid id, CancellationToken cancellationToken)
+    {
+        CatgaResult<JobRun> found = await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false);
+        if (!found.TryGetValue(out JobRun? run, out CatgaError? error))
+            return error;
+        return new OpenedItem(
+            Describe(run),
+            [
+                new("Due", At: run.DueAt),
+                new("Began", At: run.BeganAt),
+                new("Ended", At: run.EndedAt),
+                new("Next attempt", At: StateOf(run) == ItemState.Retried ? run.StartAt : null),
+                new("Replica", run.Node),
+                new("Queue", run.Queue),
+                new("Job", run.Job),
+                new("Key", run.Key),
+                new("Caller", run.Caller),
+                new("Full name", run.Message),
+                new("Id", $"{run.Id}"),
+                new("Trace id", run.TraceId),
+            ],
+            ContentText.ForOpened(Encoding.UTF8.GetBytes(run.Content)),
+            run.Error,
+            run.StackTrace,
+            run.Headers);
+    }
+
+    public async ValueTask<CatgaResult<int>> ChangeAsync(
+        Act act, ListSearch search, CancellationToken cancellationToken)
+    {
+        RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
+        return act switch
+        {
+            Act.Retry => await scheduler.RetryRunsAsync(runs, cancellationToken).ConfigureAwait(false),
+            Act.Stop => await scheduler.StopRunsAsync(runs, cancellationToken).ConfigureAwait(false),
+            _ => await scheduler.DiscardRunsAsync(runs, cancellationToken).ConfigureAwait(false),
+        };
+    }
+
+    private static ItemState StateOf(JobRun run) => run.State switch
+    {
+        JobRunState.Waiting => run.Failures > 0 ? ItemState.Retried : ItemState.Waiting,
+        JobRunState.Running => ItemState.Running,
+        JobRunState.Succeeded => ItemState.Succeeded,
+        JobRunState.Failed => ItemState.Failed,
+        JobRunState.Skipped => ItemState.Skipped,
+        JobRunState.Missed => ItemState.Missed,
+        _ => ItemState.Stopped,
+    };
+
+    private async Task<RunSearch> TranslateAsync(ListSearch search, CancellationToken cancellationToken)
+    {
+        // A text in the form of an id can also be the id of a customer in the content.
+        bool isId = Guid.TryParse(search.Text, out Guid id)
+            && (await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false)).IsSuccess;
+        return new()
+        {
+            State = search.State switch
+            {
+                null => null,
+                ItemState.Waiting or ItemState.Retried => JobRunState.Waiting,
+                ItemState.Running => JobRunState.Running,
+                ItemState.Succeeded => JobRunState.Succeeded,
+                ItemState.Failed => JobRunState.Failed,
+                ItemState.Skipped => JobRunState.Skipped,
+                ItemState.Missed => JobRunState.Missed,
+                _ => JobRunState.Cancelled,
+            },
+            IsRetried = search.State switch { ItemState.Retried => true, ItemState.Waiting => false, _ => null },
+            Queue = search.Queue,
+            Name = search.Name,
+            Text = isId ? null : search.Text,
+            Id = search.Id ?? (isId ? id : null),
+            Skip = (int)long.Min(search.From, MostSkipped),
+            Max = IWorkList.PartSize + 1,
+        };
+    }
+
+    private ListItem Describe(JobRun run)
+    {
+        ItemState state = StateOf(run);
+        RunProgress? progress = state == ItemState.Running ? run.Progress : null;
+        return new()
+        {
+            Id = run.Id,
+            Name = run.Job.Length > 0 ? run.Job : run.Message,
+            State = state,
+            Place = state == ItemState.Running ? $"on {run.Node}"
+                : string.IsNullOrEmpty(run.Queue) ? null : $"queue {run.Queue}",
+            Time = state switch
+            {
+                ItemState.Waiting => new("due", At: run.StartAt),
+                ItemState.Retried => new("next attempt", At: run.StartAt),
+                ItemState.Running => new("began", At: run.BeganAt ?? run.StartAt),
+                _ => new("ended", At: run.EndedAt ?? run.DueAt),
+            },
+            Attempts = run.Starts,
+            Content = ContentText.ForList(Encoding.UTF8.GetBytes(run.Content)),
+            Error = ContentText.Shorten(run.Error),
+            Activity = (state, run) switch
+            {
+                (ItemState.Running, { IsStopping: true }) => "It was told to stop, and its handler has not ended yet.",
+                (ItemState.Waiting, { IsBlocked: true }) => "It waits for an earlier run with the same key.",
+                _ => ContentText.Shorten(progress?.Text),
+            },
+            Percent = progress?.Percent,
+            Acts = state == ItemState.Running && run.IsStopping ? [] : FindActs(state),
+        };
+    }
+}

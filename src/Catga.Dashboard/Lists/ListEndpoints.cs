@@ -1,0 +1,93 @@
+using System.Text.Json.Serialization.Metadata;
+using Catga.Dashboard.Asking;
+
+namespace Catga.Dashboard.Lists;
+
+/// <summary>Maps the routes that search, open and change the items of a list.</summary>
+/// <param name="list">The list.</param>
+/// <param name="questions">Turns exceptions into errors.</param>
+/// <param name="changed">Called after a button, so that the page counts again.</param>
+internal sealed class ListEndpoints(IWorkList list, NodeQuestions questions, Action changed)
+{
+    private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(30);
+
+    public void Map(RouteGroupBuilder page, string name)
+    {
+        page.MapGet($"dashboard/lists/{name}", FindAsync);
+        page.MapGet($"dashboard/lists/{name}/{{id:guid}}", OpenAsync);
+        page.MapPost($"dashboard/lists/{name}/{{act}}", ChangeAsync);
+    }
+
+    private Task FindAsync(HttpContext context) => AnswerAsync(
+        context,
+        ListJson.Default.ListPart,
+        LongestRead,
+        async token =>
+        {
+            if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
+                return error;
+            CatgaResult<ListPart> part = await list.FindAsync(search, token).ConfigureAwait(false);
+            return part.IsSuccess && search.State is { } state ? part.Value with { Acts = list.FindActs(state) } : part;
+        });
+
+    private Task OpenAsync(HttpContext context) => AnswerAsync(
+        context,
+        ListJson.Default.OpenedItem,
+        LongestRead,
+        token => list.OpenAsync(Guid.Parse((string)context.GetRouteValue("id")!), token));
+
+    private Task ChangeAsync(HttpContext context) => AnswerAsync(
+        context,
+        ListJson.Default.Int32,
+        Timeout.InfiniteTimeSpan,
+        async token =>
+        {
+            if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
+                return error;
+            if (ListSearch.ParseName<Act>((string?)context.GetRouteValue("act")) is not { } act
+                || search.State is not { } state
+                || !list.FindActs(state).Contains(act))
+            {
+                return CatgaError.Invalid("The request must name a state, and an act that is possible in this state.");
+            }
+
+            try
+            {
+                return await list.ChangeAsync(act, search with { From = 0 }, token).ConfigureAwait(false);
+            }
+            finally
+            {
+                changed();
+            }
+        });
+
+    private async Task AnswerAsync<T>(
+        HttpContext context,
+        JsonTypeInfo<T> type,
+        TimeSpan within,
+        Func<CancellationToken, ValueTask<CatgaResult<T>>> ask)
+    {
+        CatgaResult<T> result = await questions.TryAsync(ask, within, context.RequestAborted).ConfigureAwait(false);
+        HttpResponse response = context.Response;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.XContentTypeOptions = "nosniff"; // The content comes from users.
+        if (result.IsSuccess)
+        {
+            await response.WriteAsJsonAsync(result.Value, type, contentType: null, context.RequestAborted)
+                .ConfigureAwait(false);
+        }
+        else if (result.Error.Code == CatgaErrorCodes.NotFound && type.Type == typeof(OpenedItem))
+        {
+            // Each opened message ends like this when it is delivered. 404 means that the node has no lists.
+            response.StatusCode = StatusCodes.Status204NoContent;
+        }
+        else
+        {
+            response.StatusCode = result.Error.Code == CatgaErrorCodes.Invalid
+                ? StatusCodes.Status400BadRequest
+                : StatusCodes.Status503ServiceUnavailable;
+            response.ContentType = "text/plain; charset=utf-8";
+            await response.WriteAsync(result.Error.Message, context.RequestAborted).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Catga.Dashboard.Lists;
+
+/// <summary>Some of the items that a search finds.</summary>
+/// <param name="Items">The items.</param>
+/// <param name="Next">Where the list continues; null at its end.</param>
+internal sealed record ListPart(IReadOnlyList<ListItem> Items, long? Next)
+{
+    /// <summary>How many items the search has read, if it has stopped only because its time was over.</summary>
+    public int? Searched { get; init; }
+
+    /// <summary>What the list cannot show, as a sentence; null if it is complete.</summary>
+    public string? Limit { get; init; }
+
+    /// <summary>What operators can do with all items that the search finds.</summary>
+    public IReadOnlyList<Act> Acts { get; init; } = [];
+}
+
+/// <summary>A run or a message in a list.</summary>
+internal sealed record ListItem
+{
+    public required Guid Id { get; init; }
+
+    public required string Name { get; init; }
+
+    public required ItemState State { get; init; }
+
+    /// <summary>The queue, the replica or the sender, in a few words.</summary>
+    public string? Place { get; init; }
+
+    /// <summary>The time that matters in this state, such as that of the next attempt.</summary>
+    public required Fact? Time { get; init; }
+
+    public required int Attempts { get; init; }
+
+    /// <summary>The beginning of the content.</summary>
+    public required string Content { get; init; }
+
+    /// <summary>The beginning of the last error.</summary>
+    public required string? Error { get; init; }
+
+    /// <summary>What the item does or waits for now, such as the text of its progress.</summary>
+    public string? Activity { get; init; }
+
+    public int? Percent { get; init; }
+
+    public required IReadOnlyList<Act> Acts { get; init; }
+}
+
+/// <summary>All that is known about a run or a message.</summary>
+internal sealed record OpenedItem(
+    ListItem Item,
+    IReadOnlyList<Fact> Facts,
+    string Content,
+    string? Error,
+    string? StackTrace,
+    IReadOnlyDictionary<string, string>? Headers);
+
+/// <summary>A text or a time with its label. The page leaves out a fact that has neither.</summary>
+internal sealed record Fact(string Label, string? Text = null, DateTimeOffset? At = null);
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(ListPart))]
+[JsonSerializable(typeof(OpenedItem))]
+[JsonSerializable(typeof(int))]
+internal sealed partial class ListJson : JsonSerializerContext;

@@ -1,0 +1,60 @@
+using System.Globalization;
+
+namespace Catga.Dashboard.Lists;
+
+/// <summary>What an operator looks for. Null stands for any value.</summary>
+internal sealed record ListSearch
+{
+    private const int LongestText = 500;
+
+    private static readonly string[] Parameters = ["state", "text", "queue", "name", "id", "from"];
+
+    public ItemState? State { get; init; }
+
+    /// <summary>A part of the name, the content or the error; or the id.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>The queue of a run; empty for that of the leader.</summary>
+    public string? Queue { get; init; }
+
+    /// <summary>The whole name of a command or a job.</summary>
+    public string? Name { get; init; }
+
+    public Guid? Id { get; init; }
+
+    /// <summary>The value of <see cref="ListPart.Next"/>; 0 for the first part.</summary>
+    public long From { get; init; }
+
+    /// <summary>Reads a search. It refuses each mistake, because a button would otherwise change too much.</summary>
+    public static CatgaResult<ListSearch> Read(IQueryCollection query)
+    {
+        if (query.Keys.FirstOrDefault(key => !Parameters.Contains(key) || query[key].Count > 1) is { } unknown)
+            return CatgaError.Invalid($"The parameter '{unknown}' is unknown, or is there twice.");
+
+        (string? state, string? text, string? id, string? from) =
+            (query["state"], query["text"], query["id"], query["from"]);
+        ListSearch search = new()
+        {
+            State = ParseName<ItemState>(state),
+            Text = string.IsNullOrWhiteSpace(text) ? null : text.Trim(),
+            Queue = query["queue"],
+            Name = query["name"],
+            Id = Guid.TryParse(id, out Guid parsed) ? parsed : null,
+            From = long.TryParse(from ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out long at) ? at : -1,
+        };
+        return search switch
+        {
+            { State: null } when state is not (null or "all") => CatgaError.Invalid($"There is no state '{state}'."),
+            { Id: null } when id is not null => CatgaError.Invalid($"'{id}' is not an id."),
+            { From: < 0 } => CatgaError.Invalid($"'{from}' is not a place in a list."),
+            { Text.Length: > LongestText } => CatgaError.Invalid($"Search for at most {LongestText} characters."),
+            _ => search,
+        };
+    }
+
+    /// <summary>Finds a value by its name. <c>Enum.TryParse</c> would also accept numbers and lists.</summary>
+    public static T? ParseName<T>(string? name)
+        where T : struct, Enum =>
+        Enum.GetValues<T>().Cast<T?>()
+            .FirstOrDefault(value => string.Equals(value.ToString(), name, StringComparison.OrdinalIgnoreCase));
+}

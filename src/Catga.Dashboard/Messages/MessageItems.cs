@@ -1,0 +1,43 @@
+using System.Diagnostics;
+using Catga.Dashboard.Lists;
+using Catga.Messaging;
+
+namespace Catga.Dashboard.Messages;
+
+/// <summary>What the lists of the outbox and of received messages have in common.</summary>
+internal static class MessageItems
+{
+    /// <summary>Returns why no list of messages can answer a search; null if it can.</summary>
+    public static CatgaError? Check(ListSearch search) =>
+        search is { Queue: null, Name: null, State: ItemState.Failed or ItemState.Retried or ItemState.Waiting }
+            ? null
+            : CatgaError.Invalid("Messages can be found by a text, and by the states failed, retried and waiting.");
+
+    public static bool Matches(MessageEnvelope message, string? error, string? text) =>
+        text is null
+        || Has(message.Name, text) || Has(error, text) || Has(message.Key, text)
+        || (Guid.TryParse(text, out Guid id) && id == message.Id)
+        || ContentText.Contains(message.Payload, text);
+
+    public static OpenedItem Open(ListItem item, MessageEnvelope message, string? error, params Fact[] facts) => new(
+        item,
+        [
+            .. facts,
+            new("Key", message.Key),
+            new("Full name", message.Name),
+            new("Id", $"{message.Id}"),
+            new("Trace id", FindTraceId(message)),
+        ],
+        ContentText.ForOpened(message.Payload),
+        error,
+        StackTrace: null,
+        message.Headers);
+
+    private static bool Has(string? whole, string part) =>
+        whole?.Contains(part, StringComparison.OrdinalIgnoreCase) == true;
+
+    private static string? FindTraceId(MessageEnvelope message) =>
+        ActivityContext.TryParse(message.TraceParent, traceState: null, out ActivityContext trace)
+            ? trace.TraceId.ToHexString()
+            : null;
+}

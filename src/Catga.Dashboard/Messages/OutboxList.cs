@@ -1,0 +1,154 @@
+using System.Runtime.CompilerServices;
+using Catga.Dashboard.Lists;
+using Catga.Outbox;
+
+namespace Catga.Dashboard.Messages;
+
+/// <summary>Searches, opens and changes the messages of the outbox.</summary>
+/// <remarks>
+/// Stores keep the content as bytes and cannot search it. So this class reads the messages in batches, for one second
+/// in each request, and the page asks for the rest.
+/// </remarks>
+internal sealed class OutboxList(IOutboxList store, OutboxChanges changes, TimeProvider clock) : IWorkList
+{
+    private const int BatchSize = 2_000;
+
+    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(1);
+
+    public IReadOnlyList<Act> FindActs(ItemState state) => state switch
+    {
+        ItemState.Failed => [Act.Retry, Act.Discard],
+        ItemState.Retried => [Act.Retry, Act.Stop],
+        ItemState.Waiting => [Act.Stop],
+        _ => [],
+    };
+
+    public async ValueTask<CatgaResult<ListPart>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    {
+        if (MessageItems.Check(search) is { } mistake)
+            return mistake;
+
+        List<ListItem> items = [];
+        (long began, long last, int searched) = (clock.GetTimestamp(), search.From, 0);
+        int batchSize = search.Text is null ? IWorkList.PartSize + 1 : BatchSize;
+        await foreach (ListedMessage each in ReadAsync(search, batchSize, cancellationToken).ConfigureAwait(false))
+        {
+            if (MessageItems.Matches(each.Message, each.Message.LastError, search.Text))
+            {
+                if (items.Count == IWorkList.PartSize)
+                    return new ListPart(items, last);
+                items.Add(Describe(each));
+            }
+
+            last = each.Position;
+            if (++searched % BatchSize == 0 && clock.GetElapsedTime(began) > LongestSearch)
+                return new ListPart(items, last) { Searched = searched };
+        }
+
+        return new ListPart(items, Next: null)
+        {
+            Limit = store is DeadLetterList && last == DeadLetterList.Most
+                ? $"This outbox shows only its first {DeadLetterList.Most} failed messages."
+                : null,
+        };
+    }
+
+    public async ValueTask<CatgaResult<OpenedItem>> OpenAsync(Guid id, CancellationToken cancellationToken) =>
+        await store.FindAsync(id, cancellationToken).ConfigureAwait(false) is { Message: var message } found
+            ? MessageItems.Open(
+                Describe(found),
+                message,
+                message.LastError,
+                new("Stored", At: message.CreatedAt),
+                new("Next attempt", At: found.State == MessageState.Failed ? null : message.DueAt))
+            : CatgaError.NotFound($"message {id}");
+
+    public async ValueTask<CatgaResult<int>> ChangeAsync(
+        Act act, ListSearch search, CancellationToken cancellationToken)
+    {
+        if (MessageItems.Check(search) is { } mistake)
+            return mistake;
+
+        // The operator does not mean messages that are stored from now on, or those that fail a second time. So the
+        // search ends before the first change.
+        List<Guid> found = [];
+        DateTimeOffset pressedAt = clock.GetUtcNow();
+        await foreach (ListedMessage each in ReadAsync(search, BatchSize, cancellationToken).ConfigureAwait(false))
+        {
+            if ((search is { State: not ItemState.Waiting } or { Id: not null } || each.Message.CreatedAt <= pressedAt)
+                && MessageItems.Matches(each.Message, each.Message.LastError, search.Text))
+            {
+                found.Add(each.Message.Id);
+            }
+        }
+
+        bool isDead = search.State == ItemState.Failed;
+        int changed = 0;
+        foreach (Guid id in found)
+        {
+            CatgaResult<Unit> result =
+                await changes.ChangeAsync(act, id, isDead, cancellationToken).ConfigureAwait(false);
+            if (result.IsSuccess)
+                changed++;
+            else if (result.Error.Code != CatgaErrorCodes.NotFound) // Somebody else can have been faster.
+                return CatgaError.Unavailable($"{changed} of {found.Count} were changed. {result.Error.Message}");
+        }
+
+        return changed;
+    }
+
+    private async IAsyncEnumerable<ListedMessage> ReadAsync(
+        ListSearch search, int batchSize, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        MessageState state = search.State switch
+        {
+            ItemState.Failed => MessageState.Failed,
+            ItemState.Retried => MessageState.Retried,
+            _ => MessageState.Waiting,
+        };
+        if (search.Id is { } id)
+        {
+            if (await store.FindAsync(id, cancellationToken).ConfigureAwait(false) is { } one && one.State == state)
+                yield return one;
+            yield break;
+        }
+
+        long after = search.From;
+        while (await store.ReadAsync(state, after, batchSize, cancellationToken).ConfigureAwait(false)
+            is [.., var last] batch)
+        {
+            foreach (ListedMessage message in batch)
+                yield return message;
+            after = last.Position;
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private ListItem Describe(ListedMessage listed)
+    {
+        OutboxMessage message = listed.Message;
+        ItemState state = listed.State switch
+        {
+            MessageState.Failed => ItemState.Failed,
+            MessageState.Retried => ItemState.Retried,
+            _ => ItemState.Waiting,
+        };
+        return new()
+        {
+            Id = message.Id,
+            Name = message.Name,
+            State = state,
+            Place = message.Key is null ? null : $"key {ContentText.Shorten(message.Key)}",
+            Time = (state, message.DueAt) switch
+            {
+                (ItemState.Retried, { } due) => new("next attempt", At: due),
+                (ItemState.Waiting, { } due) => new("due", At: due),
+                _ => new("stored", At: message.CreatedAt),
+            },
+            Attempts = message.Attempts,
+            Content = ContentText.ForList(message.Payload),
+            Error = ContentText.Shorten(message.LastError),
+            Acts = FindActs(state),
+        };
+    }
+}

@@ -1,0 +1,21 @@
+// Shows what a row of a list and an opened item have in common.
+import { element, setText } from "./elements.js";
+import { nameOfState } from "./kinds.js";
+
+const colours = { Failed: "bad", Retried: "warn", Succeeded: "good", Running: "leads" };
+
+export function showState(pill, state) {
+  setText(pill, nameOfState(state));
+  pill.className = `pill ${colours[state] ?? ""}`;
+}
+
+export const createActivity = () =>
+  element("p", { className: "activity" }, element("progress", { max: 100, ariaLabel: "Progress" }), element("span"));
+
+export function showActivity(target, { activity, percent }) {
+  const [bar, text] = target.children;
+  target.hidden = !activity && percent === null;
+  bar.hidden = percent === null;
+  bar.value = percent ?? 0;
+  setText(text, [percent !== null && `${percent}%`, activity].filter(Boolean).join(" · "));
+}

@@ -1,0 +1,140 @@
+// Lists the runs or the messages that a search finds.
+import { showActs, showActsForAll } from "./acts.js";
+import { addressOf, queryOf } from "./address.js";
+import { ask } from "./connection.js";
+import { byId, count, element, list, number, setText, shortName, showText, showTime, time } from "./elements.js";
+import { createActivity, showActivity, showState } from "./items.js";
+import { kinds, nameOfQueue, nameOfState } from "./kinds.js";
+import { keepReading, readAgain } from "./reading.js";
+
+const partSize = 50;
+const input = byId("search-text");
+let shown;
+let latest;
+
+export function showList(view, { state = "failed", text, queue, name, from }) {
+  const search = { state: state || "failed", text: text?.trim() || undefined, queue, name, from };
+  shown = { view, search };
+  setText(byId("list-title"), kinds[view].title);
+  input.value = search.text ?? "";
+  showFilters();
+  showCounts(latest);
+  showPart({ items: [], acts: [], next: null }, "Reading …");
+  showText(byId("list-failure"), null);
+  let isFirst = true;
+  keepReading(async signal => {
+    await read(view, search, signal, isFirst);
+    isFirst = false;
+  });
+}
+
+// Shows the links to the states. Their figures are those of the whole queue, so a search has none.
+export function showCounts(snapshot) {
+  latest = snapshot;
+  if (!shown)
+    return;
+  const { view, search } = shown;
+  const counts = snapshot && !search.text && !search.name ? kinds[view].count(snapshot, search.queue) : null;
+  list(byId("states"), kinds[view].states, state => state,
+    state => element("a", {}, nameOfState(state), " ", element("span")),
+    (link, state) => {
+      link.href = addressOf(view, { ...search, state, from: null });
+      link.ariaCurrent = state === search.state ? "true" : null;
+      setText(link.lastChild, Number.isInteger(counts?.[state]) ? number(counts[state]) : "");
+    });
+}
+
+function showFilters() {
+  const { view, search } = shown;
+  const filters = [
+    search.queue !== undefined && ["queue", search.queue ? `Queue ${search.queue}` : nameOfQueue("")],
+    search.name && ["name", shortName(search.name)],
+  ].filter(Boolean);
+  byId("filters").replaceChildren(...filters.map(([key, label]) => element("a", {
+    className: "pill",
+    href: addressOf(view, { ...search, [key]: null, from: null }),
+    ariaLabel: `Remove the filter ${label}`,
+  }, `${label} ×`)));
+}
+
+// A node searches a large outbox for a second, and then says where the search continues.
+async function read(view, search, signal, showsSteps) {
+  const items = [];
+  for (let from = search.from, searched = 0; ;) {
+    const { value: part, failure } = await ask(`lists/${view}?${queryOf({ ...search, from })}`, { signal });
+    if (signal.aborted)
+      return;
+    showText(byId("list-failure"), failure && `The list cannot be read. ${failure}`);
+    if (failure)
+      return showPart({ items: [], acts: [], next: null }, "");
+    items.push(...part.items);
+    if (!part.searched || items.length >= partSize)
+      return showPart({ ...part, items }, describe(items.length, part));
+    [from, searched] = [part.next, searched + part.searched];
+    if (showsSteps)
+      showPart({ items, acts: [], next: null }, `The search has read ${count(searched, "message")}, and goes on …`);
+  }
+}
+
+function describe(found, { next, limit }) {
+  const { view, search: { state, text, name, queue, from } } = shown;
+  const { noun } = kinds[view];
+  if (found > 0)
+    return `${count(found, noun)}${next !== null || from ? " on this page" : ""}. ${limit ?? ""}`;
+  const none = { failed: "has failed", retried: "is being retried", running: "is running", waiting: "waits" }[state];
+  return limit ? `Nothing was found. ${limit}`
+    : text || name || from || queue !== undefined || !none ? "Nothing was found." : `No ${noun} ${none}.`;
+}
+
+function showPart({ items, acts, next }, status) {
+  const { view, search } = shown;
+  setText(byId("list-status"), status.trim());
+  list(byId("items"), items, item => item.id, createItem, showItem);
+  showActsForAll(byId("all-acts"), view, items.length > 0 ? acts : [], search);
+  guardActsForAll();
+  byId("first-part").hidden = !search.from;
+  byId("first-part").href = addressOf(view, { ...search, from: null });
+  byId("next-part").hidden = next === null;
+  byId("next-part").href = addressOf(view, { ...search, from: next });
+}
+
+function createItem({ id, name }) {
+  return element("li", {},
+    element("div", { className: "what" },
+      element("a", { href: `#${shown.view}/${id}`, title: name }, shortName(name)), " ", element("span"),
+      element("p", { className: "about" }, element("span"), time())),
+    element("div", { className: "why" }, element("p", { className: "error" }), createActivity(), element("code")),
+    element("div", { className: "buttons" }));
+}
+
+function showItem(row, item) {
+  const [what, why, buttons] = row.children;
+  const [, pill, about] = what.children;
+  showState(pill, item.state);
+  pill.hidden = item.state.toLowerCase() === shown.search.state;
+  setText(about.firstChild,
+    [item.place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
+      .filter(Boolean).join(" · "));
+  if (item.time)
+    showTime(about.lastChild, item.time.at);
+  showText(why.firstChild, item.error);
+  showActivity(why.children[1], item);
+  setText(why.lastChild, item.content);
+  showActs(buttons, shown.view, item);
+}
+
+// An operator who has typed a text, but has not searched yet, does not mean all items of the old list.
+function guardActsForAll() {
+  byId("all-acts").hidden = input.value.trim() !== (shown.search.text ?? "");
+}
+
+input.oninput = guardActsForAll;
+byId("search").onsubmit = event => {
+  event.preventDefault();
+  const text = input.value.trim() || undefined;
+  if (text === shown.search.text && !shown.search.from)
+    readAgain();
+  else
+    location.hash = addressOf(shown.view, { ...shown.search, text, from: null });
+};
+byId("next-part").onclick = () => scrollTo(0, 0);

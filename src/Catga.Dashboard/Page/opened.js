@@ -1,0 +1,67 @@
+// Shows all that is known about one run or message.
+import { showActs } from "./acts.js";
+import { addressOf } from "./address.js";
+import { ask } from "./connection.js";
+import { byId, element, list, number, setText, shortName, showText, showTime, time } from "./elements.js";
+import { createActivity, showActivity, showState } from "./items.js";
+import { kinds } from "./kinds.js";
+import { keepReading } from "./reading.js";
+
+const activity = byId("opened-activity").appendChild(createActivity());
+
+export function showOpened(view, id) {
+  const { title, noun } = kinds[view];
+  const gone = {
+    runs: "Somebody has discarded it, or it has ended and was removed.",
+    outbox: "It was delivered, or somebody has stopped or discarded it.",
+    received: "It gets another attempt, it was handled, or somebody has discarded it.",
+  }[view];
+  setText(byId("opened-list"), `← ${title}`);
+  byId("opened-list").href = `#${view}`;
+  byId("opened").hidden = true;
+  showText(byId("opened-status"), "Reading …");
+  showText(byId("opened-failure"), null);
+  keepReading(async signal => {
+    const { value, failure } = await ask(`lists/${view}/${id}`, { signal });
+    if (signal.aborted)
+      return;
+    showText(byId("opened-failure"), failure && `The ${noun} cannot be read. ${failure}`);
+    showText(byId("opened-status"), value || failure ? null : `This ${noun} is not here any more. ${gone}`);
+
+    // What was read before stays on the page, so that an operator can finish reading it.
+    byId("opened").classList.toggle("old", !value);
+    byId("opened-acts").hidden = byId("opened-state").hidden = !value;
+    if (value)
+      show(view, value);
+  });
+}
+
+function show(view, { item, facts, content, error, stackTrace, headers }) {
+  const state = item.state.toLowerCase();
+  byId("opened").hidden = false;
+  byId("opened-list").href = addressOf(view, { state: kinds[view].states.includes(state) ? state : "all" });
+  setText(byId("opened-name"), shortName(item.name));
+  showState(byId("opened-state"), item.state);
+  showActs(byId("opened-acts"), view, item);
+  showActivity(activity, item);
+  showFacts(byId("opened-facts"),
+    [{ label: "Attempts", text: number(item.attempts) }, ...facts.filter(fact => fact.text || fact.at)]);
+  showFacts(byId("opened-headers"), Object.entries(headers ?? {}).map(([label, text]) => ({ label, text })));
+  byId("opened-headers").parentElement.hidden = byId("opened-headers").children.length === 0;
+  for (const [name, text] of [["error", error], ["stack-trace", stackTrace], ["content", content]]) {
+    setText(byId(`opened-${name}`), text ?? "");
+    byId(`opened-${name}`).parentElement.hidden = !text;
+  }
+}
+
+function showFacts(container, facts) {
+  list(container, facts, fact => fact.label,
+    ({ label, at }) => element("div", {}, element("dt", {}, label),
+      element("dd", {}, ...at ? [time(), element("small")] : [])),
+    ({ lastChild: value }, { text, at }) => {
+      if (!at)
+        return setText(value, text);
+      showTime(value.firstChild, at);
+      setText(value.lastChild, new Date(at).toLocaleString());
+    });
+}

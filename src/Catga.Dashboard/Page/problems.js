@@ -1,0 +1,62 @@
+// Finds the runs and messages that need a person, the worst ones first.
+import { addressOf } from "./address.js";
+import { count, duration, shortName } from "./elements.js";
+import { kinds, nameOfQueue } from "./kinds.js";
+
+// Without these figures, the page cannot say whether something has failed.
+export function findUnreadable({ jobsFailure, runsFailure, outboxFailure, receivedFailure }) {
+  return [
+    ["The jobs", jobsFailure],
+    ["The runs", runsFailure !== jobsFailure && runsFailure],
+    ["The outbox", outboxFailure],
+    ["The received messages", receivedFailure],
+  ].filter(([, failure]) => failure)
+    .map(([what, advice]) => ({ text: `${what} cannot be read`, advice, isDown: true }));
+}
+
+export function findWorkProblems(snapshot) {
+  const { jobs, runs, outbox, deadLetters, received } = snapshot;
+  const [ofRuns, ofOutbox, ofReceived] = Object.values(kinds).map(kind => kind.count(snapshot));
+  const failedRun = jobs?.failedRuns[0];
+  return [
+    outbox?.hasNoSender && {
+      text: "Nothing sends the messages of the outbox",
+      advice: "Call AddOutboxProcessor() where you register the services, or AddOutboxRelay() without a cluster.",
+      target: addressOf("outbox", { state: "waiting" }),
+    },
+    ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem }) => ({
+      text: name ? `The queue ${name} has a problem` : `${nameOfQueue(name)} have a problem`,
+      advice: problem,
+      target: addressOf("runs", { state: "waiting", queue: name }),
+    })),
+    ...(jobs?.jobs ?? []).filter(job => job.skippedFor).map(describeSkipping),
+    describe("outbox", "failed", ofOutbox?.failed, "message", "could not be delivered", deadLetters?.[0]),
+    describe("received", "failed", ofReceived?.failed, "received message", "could not be handled", received?.oldest[0]),
+    describe("runs", "failed", ofRuns?.failed ?? jobs?.failedRuns.length, "run", "failed",
+      failedRun && { name: failedRun.job || failedRun.command, error: failedRun.error }),
+    describeRetried("outbox", ofOutbox, "message", outbox),
+    describeRetried("received", ofReceived, "received message", received),
+    describeRetried("runs", ofRuns, "run", runs),
+  ].filter(Boolean);
+}
+
+const describe = (view, state, total, noun, words, example) => total > 0 && {
+  text: `${count(total, noun)} ${words}`,
+  advice: example?.error && `${total > 1 ? "For example, " : ""}${shortName(example.name)}: ${example.error}`,
+  target: addressOf(view, { state }),
+  isFailure: state === "failed",
+};
+
+const describeRetried = (view, counts, noun, figures) => describe(view, "retried", counts?.retried, noun,
+  `${counts?.retried === 1 ? "is" : "are"} being retried`, figures?.retriedExample);
+
+function describeSkipping({ name, command, skippedFor: run }) {
+  const seconds = Math.max(0, Math.round((Date.now() - new Date(run.at)) / 1000));
+  return {
+    text: `The runs of ${name === command ? shortName(name) : name} are skipped`,
+    advice: run.state === "Running"
+      ? `An earlier run has been running for ${duration(seconds)}. If it hangs, stop it.`
+      : `An earlier run still waits. ${run.error ?? ""}`,
+    target: `#runs/${run.id}`,
+  };
+}

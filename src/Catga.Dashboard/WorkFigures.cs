@@ -1,0 +1,49 @@
+using Catga.Dashboard.Asking;
+using Catga.Dashboard.Jobs;
+using Catga.Dashboard.Messages;
+using Catga.Jobs;
+using Catga.Messaging;
+using Catga.Outbox;
+
+namespace Catga.Dashboard;
+
+/// <summary>The figures of runs and messages, which all open pages share.</summary>
+/// <remarks>Those that the application does not have are null.</remarks>
+internal sealed class WorkFigures
+{
+    public WorkFigures(IServiceProvider services, NodeQuestions questions, TimeProvider clock)
+    {
+        if (services.GetService<IJobScheduler>() is { } scheduler)
+        {
+            JobReader jobs = new(scheduler, services);
+            Jobs = new(questions, clock, jobs.ReadAsync);
+            Queues = new(questions, clock, jobs.ReadQueuesAsync);
+        }
+
+        IOutboxOperations? operations = services.GetService<IOutboxOperations>();
+        if (DeadLetterList.Choose(operations, services.GetService<IOutboxDeadLetters>()) is { } list)
+            Outbox = new(questions, clock, new OutboxReader(list, operations).ReadAsync);
+        if (services.GetService<IFailedDeliveries>() is { } deliveries
+            && services.GetService<IMessageReceiver>() is not { Messages.Count: 0 })
+        {
+            Received = new(questions, clock, new ReceivedReader(deliveries).ReadAsync);
+        }
+    }
+
+    public KeptReading<JobsState>? Jobs { get; }
+
+    public KeptReading<QueuesState>? Queues { get; }
+
+    public KeptReading<OutboxFigures>? Outbox { get; }
+
+    public KeptReading<ReceivedState>? Received { get; }
+
+    /// <summary>Has all figures read again, so that an operator sees at once what a button has done.</summary>
+    public void Forget()
+    {
+        Jobs?.Forget();
+        Queues?.Forget();
+        Outbox?.Forget();
+        Received?.Forget();
+    }
+}

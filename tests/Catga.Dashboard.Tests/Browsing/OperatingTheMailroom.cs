@@ -1,0 +1,155 @@
+using Catga.Dashboard.Tests.Endpoints;
+using Catga.Jobs;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Catga.Dashboard.Tests.Browsing;
+
+[Collection(DashboardApplication.Collection)]
+[Trait("Kind", "RealTime")]
+public sealed class OperatingTheMailroom(Browser browser)
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task An_operator_finds_the_failed_run_of_one_customer_among_a_thousand_reads_why_and_retries_it()
+    {
+        const long Number = 9_007_199_254_740_993; // A browser would round it.
+        await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
+        foreach (string customer in Customers(1000))
+            Assert.True((await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, Cancelled)).IsSuccess);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
+        IPage page = window.Page;
+
+        await window.Link("1,000 runs failed").ClickAsync();
+        await window.Link("Next page").ClickAsync();
+        await Expect(window.Link("First page")).ToBeVisibleAsync();
+        await Expect(window.Items()).ToHaveCountAsync(50);
+        await window.SearchAsync("müller");
+        await Expect(window.Items()).ToHaveCountAsync(1);
+        await window.Link("SendInvoice").ClickAsync();
+        await page.ReloadAsync();
+        await Expect(page.Locator("#opened-error")).ToContainTextAsync($"refused the e-mail. {Workshop.Markup}");
+        await Expect(page.Locator("#opened-content")).ToContainTextAsync($"{Number}");
+        await Expect(page.Locator("#opened-stack-trace")).ToContainTextAsync("MailServer.Send");
+        await Expect(page.Locator("#opened-facts")).ToContainTextAsync("Replica");
+        await window.TakePicturesAsync("failed-run");
+        mailroom.Server.IsRepaired = true;
+        await window.Button("Retry SendInvoice").ClickAsync();
+
+        await Expect(page.Locator("#opened-state")).ToHaveTextAsync("Succeeded");
+        await Expect(page).ToHaveTitleAsync("999 runs failed");
+        Assert.Equal(["Jürgen Müller"], mailroom.Server.Sent);
+        Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task A_button_for_all_asks_first_and_changes_only_what_the_search_finds()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
+        foreach (string customer in (string[])["Ann Lee", "Bob Lee", "Cem Kaya"])
+            await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, Cancelled);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs");
+        await Expect(window.Items()).ToHaveCountAsync(3);
+        await window.TakePicturesAsync("failed-runs");
+
+        await window.Button("Discard all").ClickAsync(); // Nobody agrees to the question.
+        await window.Page.GetByRole(AriaRole.Searchbox).FillAsync("Lee");
+        await Expect(window.Button("Discard all")).ToBeHiddenAsync();
+        await window.Button("Search").ClickAsync();
+        await Expect(window.Items()).ToHaveCountAsync(2);
+        IReadOnlyList<string> questions = window.AgreeToAll();
+        await window.Button("Discard all").ClickAsync();
+
+        await Expect(window.Page.GetByRole(AriaRole.Status)).ToHaveTextAsync("2 runs were discarded.");
+        await Expect(window.Page).ToHaveTitleAsync("1 run failed");
+        Assert.Contains("that have failed and contain \"Lee\"", Assert.Single(questions), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_operator_sees_e_mails_that_are_being_retried_and_retries_them_now()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
+        await mailroom.JoinAsync(["Ann"]);
+        await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
+        await Expect(window.Page.Locator("#attention li").Filter(new() { HasText = "refused the e-mail" }))
+            .ToContainTextAsync(["1 message is being retried", "1 run is being retried"]);
+        await window.TakePicturesAsync("work");
+        mailroom.Server.IsRepaired = true;
+
+        await window.Link("1 message is being retried").ClickAsync();
+        await Expect(window.Items("Ann")).ToContainTextAsync("1 attempt · next attempt in");
+        await window.Button("Retry CustomerJoined").ClickAsync();
+        await Expect(window.Page.GetByText("No message is being retried.")).ToBeVisibleAsync();
+        await window.ShowAsync("work");
+        await window.Link("1 run is being retried").ClickAsync();
+        await Expect(window.Items("Bob")).ToContainTextAsync("1 attempt · next attempt in");
+        await window.TakePicturesAsync("retried-run");
+        await window.Button("Retry SendReminder").ClickAsync();
+
+        await window.Link("Succeeded").ClickAsync();
+        await Expect(window.Items("Bob")).ToBeVisibleAsync();
+        await Expect(window.Page).ToHaveTitleAsync("Nothing needs your attention");
+        Assert.Equal(["Ann", "Bob"], mailroom.Server.Sent);
+        Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task An_operator_sees_the_progress_of_a_long_run_and_stops_it()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
+        await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, Cancelled);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
+
+        await window.Page.Locator("#queues [data-label=Running]").GetByText("1").ClickAsync();
+        await Expect(window.Items()).ToContainTextAsync("40% · Adding up May");
+        await window.TakePicturesAsync("long-run");
+        await window.Link("WriteReport").ClickAsync();
+        window.AgreeToAll();
+        await window.Page.Locator("#opened-acts").GetByText("Stop").ClickAsync();
+
+        await Expect(window.Page.Locator("#opened-state")).ToHaveTextAsync("Stopped");
+        Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task The_page_names_the_run_for_which_a_job_is_skipped_also_with_the_first_tables()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();
+        await mailroom.Jobs.SaveJobAsync("Report", new WriteReport(2025), new JobSchedule("* * * * * *"), Cancelled);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
+
+        await Expect(window.Page.Locator("#attention")).ToContainTextAsync("An earlier run has been running for");
+        await window.TakePicturesAsync("skipped-job");
+        await window.Link("The runs of Report are skipped").ClickAsync();
+        window.AgreeToAll();
+        await window.Page.Locator("#opened-acts").GetByText("Stop").ClickAsync();
+
+        await Expect(window.Page.Locator("#opened-state")).ToHaveTextAsync("Stopped");
+        Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task An_operator_finds_one_waiting_message_among_thousands_and_stops_it()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();
+        await mailroom.JoinAsync(Customers(3000), delay: TimeSpan.FromDays(1));
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "outbox?state=waiting");
+
+        await window.Link("Next page").ClickAsync();
+        await Expect(window.Items().First).ToContainTextAsync("\"Customer 51\"");
+        await window.SearchAsync("müller");
+        await Expect(window.Items()).ToHaveCountAsync(1);
+        window.AgreeToAll();
+        await window.Button("Stop all").ClickAsync();
+
+        await Expect(window.Page.GetByRole(AriaRole.Status)).ToHaveTextAsync("1 message was stopped.");
+        await window.ShowAsync("work");
+        await Expect(window.Link("2,999")).ToBeVisibleAsync();
+        Assert.Empty(window.Errors);
+    }
+
+    private static IEnumerable<string> Customers(int count) => Enumerable.Range(1, count)
+        .Select(number => number == count * 3 / 4 ? "Jürgen Müller" : FormattableString.Invariant($"Customer {number}"));
+}

@@ -1,0 +1,122 @@
+using System.Text.Json.Nodes;
+using Catga.Dashboard.Tests.Browsing;
+using Catga.Outbox;
+using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Catga.Dashboard.Tests.Endpoints;
+
+/// <summary>The outbox is so large that counting takes time. Each snapshot comes from a newly opened page.</summary>
+[Collection(DashboardApplication.Collection)]
+public sealed class CountingSlowly : IAsyncLifetime
+{
+    private readonly FakeTimeProvider _clock = new();
+    private readonly HttpClient _http = new();
+    private readonly LargeOutbox _outbox = new();
+    private WebApplication _application = null!;
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        WebApplicationBuilder builder =
+            WebApplication.CreateBuilder(["--environment=Development", "--urls=http://127.0.0.1:0"]);
+        builder.Logging.ClearProviders();
+        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton<IOutboxOperations>(_outbox)
+            .AddRequestHandler<Weld, Unit, WeldHandler>();
+        _application = builder.Build();
+        _application.MapCatgaDashboard();
+        await _application.StartAsync(Cancelled);
+        _http.BaseAddress = new(_application.Urls.Single());
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        return _application.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task All_pages_share_a_count_for_ten_times_as_long_as_it_took_and_a_button_ends_that()
+    {
+        _outbox.Counting = () =>
+        {
+            _clock.Advance(TimeSpan.FromMilliseconds(400));
+            return Task.CompletedTask;
+        };
+        await AwaitCountAsync(1);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        await AwaitCountAsync(2);
+
+        _clock.Advance(TimeSpan.FromSeconds(4));
+        int kept = (int)(await ReadAsync())["outbox"]!["pending"]!;
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        await AwaitCountAsync(3);
+        (await _http.PostAsync("/catga/dashboard/dead-letters/replay", content: null, Cancelled)).Dispose();
+
+        Assert.Equal(2, kept);
+        await AwaitCountAsync(4);
+    }
+
+    [Fact]
+    public async Task A_count_that_does_not_end_is_first_unknown_and_then_a_failure()
+    {
+        TaskCompletionSource answer = new();
+        _outbox.Counting = () => answer.Task;
+
+        JsonNode first = await ReadWhileTimePassesAsync();
+        _clock.Advance(TimeSpan.FromSeconds(10));
+        JsonNode later = await ReadWhileTimePassesAsync();
+        answer.SetResult();
+
+        Assert.Equal("outbox", (string?)Assert.Single(first["unknown"]!.AsArray()));
+        Assert.Null(first["outbox"]);
+        Assert.Contains("no answer", (string?)later["outboxFailure"], StringComparison.Ordinal);
+    }
+
+    private Task AwaitCountAsync(int count) => Poll.UntilAsync(
+        "the next count", async () => (int?)(await ReadAsync())["outbox"]?["pending"] == count);
+
+    private async Task<JsonNode> ReadWhileTimePassesAsync()
+    {
+        Task<JsonNode> snapshot = ReadAsync();
+        await Poll.UntilAsync("a snapshot", () =>
+        {
+            _clock.Advance(TimeSpan.FromMilliseconds(100));
+            return Task.FromResult(snapshot.IsCompleted);
+        });
+        return await snapshot;
+    }
+
+    private async Task<JsonNode> ReadAsync()
+    {
+        using StreamReader events = new(await _http.GetStreamAsync("/catga/dashboard/events", Cancelled));
+        return JsonNode.Parse((await events.ReadLineAsync(Cancelled))!["data: ".Length..])!;
+    }
+
+    /// <summary>It has as many messages as it was counted.</summary>
+    private sealed class LargeOutbox : IOutboxOperations
+    {
+        private int _counts;
+
+        public Func<Task> Counting { get; set; } = () => Task.CompletedTask;
+
+        public async ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+        {
+            await Counting();
+            return new() { Pending = ++_counts, Dead = 0 };
+        }
+
+        public ValueTask<IReadOnlyList<OutboxMessage>> GetDeadAsync(
+            int max, CancellationToken cancellationToken = default) => new([]);
+
+        public ValueTask<CatgaResult<Unit>> ReplayAsync(
+            Guid messageId, CancellationToken cancellationToken = default) => new(CatgaResult.Success());
+
+        public ValueTask<CatgaResult<Unit>> DiscardAsync(
+            Guid messageId, CancellationToken cancellationToken = default) => new(CatgaResult.Success());
+    }
+}
