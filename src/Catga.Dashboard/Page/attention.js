@@ -15,7 +15,7 @@ export function showAttention(snapshot) {
     ...findWorkProblems(snapshot).map(problem => ({ ...problem, isWork: true })),
   ];
   const heading = problems.length > 1 ? `${problems.length} things need your attention`
-    : problems.length === 1 ? "One thing needs your attention"
+    : problems.length === 1 ? "1 thing needs your attention"
     : snapshot.unknown.length > 0 ? "Counting the work …" : "Nothing needs your attention";
   setText(byId("heading"), heading);
   setText(byId("counted"), snapshot.countedSecondsAgo > 5

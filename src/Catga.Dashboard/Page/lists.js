@@ -28,6 +28,9 @@ export function showList(view, { state = "failed", text, queue, name, from }) {
   });
 }
 
+// Returns the address of the last search in a view; null if the last one was in another view.
+export const findLastSearch = view => shown?.view === view ? addressOf(view, shown.search) : null;
+
 // Shows the links to the states. Their figures are those of the whole queue, so a search has none.
 export function showCounts(snapshot) {
   latest = snapshot;

@@ -5,6 +5,7 @@ import { ask } from "./connection.js";
 import { byId, element, list, number, setText, shortName, showText, showTime, time } from "./elements.js";
 import { createActivity, showActivity, showState } from "./items.js";
 import { kinds } from "./kinds.js";
+import { findLastSearch } from "./lists.js";
 import { keepReading } from "./reading.js";
 
 const activity = byId("opened-activity").appendChild(createActivity());
@@ -17,7 +18,7 @@ export function showOpened(view, id) {
     received: "It gets another attempt, it was handled, or somebody has discarded it.",
   }[view];
   setText(byId("opened-list"), `← ${title}`);
-  byId("opened-list").href = `#${view}`;
+  byId("opened-list").href = findLastSearch(view) ?? `#${view}`;
   byId("opened").hidden = true;
   showText(byId("opened-status"), "Reading …");
   showText(byId("opened-failure"), null);
@@ -39,7 +40,8 @@ export function showOpened(view, id) {
 function show(view, { item, facts, content, error, stackTrace, headers }) {
   const state = item.state.toLowerCase();
   byId("opened").hidden = false;
-  byId("opened-list").href = addressOf(view, { state: kinds[view].states.includes(state) ? state : "all" });
+  byId("opened-list").href = findLastSearch(view)
+    ?? addressOf(view, { state: kinds[view].states.includes(state) ? state : "all" });
   setText(byId("opened-name"), shortName(item.name));
   showState(byId("opened-state"), item.state);
   showActs(byId("opened-acts"), view, item);

@@ -24,10 +24,10 @@ export function findWorkProblems(snapshot) {
       advice: "Call AddOutboxProcessor() where you register the services, or AddOutboxRelay() without a cluster.",
       target: addressOf("outbox", { state: "waiting" }),
     },
-    ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem }) => ({
+    ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem, waiting, retried }) => ({
       text: name ? `The queue ${name} has a problem` : `${nameOfQueue(name)} have a problem`,
       advice: problem,
-      target: addressOf("runs", { state: "waiting", queue: name }),
+      target: addressOf("runs", { state: waiting === 0 && retried > 0 ? "retried" : "waiting", queue: name }),
     })),
     ...(jobs?.jobs ?? []).filter(job => job.skippedFor).map(describeSkipping),
     describe("outbox", "failed", ofOutbox?.failed, "message", "could not be delivered", deadLetters?.[0]),

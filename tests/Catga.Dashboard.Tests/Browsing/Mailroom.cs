@@ -36,13 +36,18 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         builder.Services
             .AddSingleton<MailServer>()
             .AddDbContext<TContext>(options => options.UseSqlite($"Data Source={Path.Combine(folder, "mail.db")}"))
-            .AddRequestHandler<SendInvoice, Unit, SendInvoiceHandler>()
-            .AddRequestHandler<SendReminder, Unit, SendReminderHandler>()
             .AddRequestHandler<WriteReport, Unit, WriteReportHandler>()
             .AddNotificationHandler<CustomerJoined, WelcomeMail>()
             .AddCatgaEntityFramework<TContext>()
             .AddOutboxRelay()
             .AddJobs();
+        if (typeof(TContext) == typeof(TablesWithQueues))
+        {
+            builder.Services
+                .AddRequestHandler<SendInvoice, Unit, SendInvoiceHandler>()
+                .AddRequestHandler<SendReminder, Unit, SendReminderHandler>();
+        }
+
         WebApplication application = builder.Build();
         await using (AsyncServiceScope scope = application.Services.CreateAsyncScope())
             await scope.ServiceProvider.GetRequiredService<TContext>().Database.EnsureCreatedAsync(Cancelled);
@@ -58,6 +63,13 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         await application.Services.GetRequiredService<IOutboxStore>().AppendAsync(
             [.. customers.Select(name => new EnqueuedMessage(writer.Write(new CustomerJoined(name)), delay))],
             Cancelled);
+    }
+
+    public async Task ExecuteAsync(string statement)
+    {
+        await using AsyncServiceScope scope = application.Services.CreateAsyncScope();
+        await scope.ServiceProvider.GetRequiredService<TablesWithQueues>().Database
+            .ExecuteSqlRawAsync(statement, Cancelled);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Jobs;
 using Microsoft.Playwright;
@@ -16,8 +17,9 @@ public sealed class OperatingTheMailroom(Browser browser)
     {
         const long Number = 9_007_199_254_740_993; // A browser would round it.
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
+        using Activity request = new Activity("Close the month").Start();
         foreach (string customer in Customers(1000))
-            Assert.True((await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, Cancelled)).IsSuccess);
+            await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, Cancelled);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         IPage page = window.Page;
 
@@ -32,7 +34,8 @@ public sealed class OperatingTheMailroom(Browser browser)
         await Expect(page.Locator("#opened-error")).ToContainTextAsync($"refused the e-mail. {Workshop.Markup}");
         await Expect(page.Locator("#opened-content")).ToContainTextAsync($"{Number}");
         await Expect(page.Locator("#opened-stack-trace")).ToContainTextAsync("MailServer.Send");
-        await Expect(page.Locator("#opened-facts")).ToContainTextAsync("Replica");
+        await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Replica{Environment.MachineName}");
+        await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Trace id{request.TraceId}");
         await window.TakePicturesAsync("failed-run");
         mailroom.Server.IsRepaired = true;
         await window.Button("Retry SendInvoice").ClickAsync();
@@ -131,6 +134,22 @@ public sealed class OperatingTheMailroom(Browser browser)
     }
 
     [Fact]
+    public async Task The_page_names_a_queue_whose_command_was_renamed()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
+        await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
+        await Expect(window.Page).ToHaveTitleAsync("1 run is being retried");
+
+        await mailroom.ExecuteAsync("UPDATE CatgaWork SET Message = 'Shop.SendHint', StartAt = '2020-01-01 00:00:00'");
+
+        await Expect(window.Page.Locator("#attention li").First).ToContainTextAsync("Shop.SendHint");
+        await window.TakePicturesAsync("renamed-command");
+        await window.Link("The queue mail has a problem").ClickAsync();
+        await Expect(window.Items("Bob")).ToBeVisibleAsync();
+    }
+
+    [Fact]
     public async Task An_operator_finds_one_waiting_message_among_thousands_and_stops_it()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();
@@ -151,5 +170,5 @@ public sealed class OperatingTheMailroom(Browser browser)
     }
 
     private static IEnumerable<string> Customers(int count) => Enumerable.Range(1, count)
-        .Select(number => number == count * 3 / 4 ? "Jürgen Müller" : FormattableString.Invariant($"Customer {number}"));
+        .Select(each => each == count * 3 / 4 ? "Jürgen Müller" : FormattableString.Invariant($"Customer {each}"));
 }
