@@ -9,4 +9,14 @@ public sealed class DatabaseEngineOptions
     /// quarters of this time.
     /// </value>
     public TimeSpan Lease { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Whether another node takes over after about a second when the process of the leader has ended. The others learn
+    /// of that when the leader's session in the database is gone, and its address refuses connections.
+    /// </summary>
+    /// <value>
+    /// Default: false, or true with <c>UseDatabase</c>. It works on PostgreSQL and MariaDB. If a firewall causes both
+    /// signs, the former leader can believe for a moment that it still leads, and the database refuses its commits.
+    /// </value>
+    public bool QuickTakeover { get; set; }
 }

@@ -30,10 +30,21 @@ public sealed class EntityFrameworkOptions
 
     /// <summary>
     /// How long the process that publishes the messages, or runs the jobs, may be silent before another one takes over.
-    /// In a cluster, this applies only to <c>AddOutboxRelay</c>.
+    /// In a cluster, this applies only to <c>AddOutboxRelay</c>. After the same silence, PostgreSQL and MariaDB end the
+    /// transactions of the relay and the jobs.
     /// </summary>
     /// <value>At least 1 s, at most 1 day. Default: 6 s.</value>
     public TimeSpan RelayLease { get; set; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>
+    /// Whether the processes end each other's transactions, also those of handlers, when one of them has been silent
+    /// for its <see cref="RelayLease"/>. The locks of a frozen process then hold up nobody.
+    /// </summary>
+    /// <value>
+    /// Default: false, or true with <c>UseDatabase</c>. It works on PostgreSQL and MariaDB, and costs one connection
+    /// for each process, and one statement for each transaction.
+    /// </value>
+    public bool EndsFrozenTransactions { get; set; }
 
     /// <summary>
     /// The name under which the service claims the tables of Catga, so that no other service uses them by mistake.

@@ -45,6 +45,7 @@ public static class DatabaseServiceExtensions
         services.AddCatgaEntityFramework<TDbContext>(options =>
         {
             options.SharesTransaction = true;
+            options.EndsFrozenTransactions = true;
             configure?.Invoke(options);
         });
         services.AddOutboxRelay();
@@ -86,7 +87,12 @@ public static class DatabaseServiceExtensions
         bool hasEngine = services.Any(service => service.ServiceType == typeof(IClusterEngine));
         services.AddCatgaCluster();
         if (!hasEngine)
+        {
+            // First, so that the options of the application can replace it.
+            services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<DatabaseEngineOptions>>(
+                new ConfigureOptions<DatabaseEngineOptions>(static engine => engine.QuickTakeover = true)));
             services.AddDatabaseEngine().AddSingleton(new SharedDatabase(ElectsLeader: true));
+        }
 
         CommonSetup.AddClusterHealth(services);
         return services;

@@ -60,11 +60,26 @@ internal static class NodeAddress
         }
     }
 
+    private static bool IsOnlyForGrpc(IConfigurationSection endpoint) =>
+        endpoint["Protocols"]?.Contains("Http1", StringComparison.OrdinalIgnoreCase) == false;
+
     // The order in which ASP.NET Core looks for them.
     private static IEnumerable<string> UrlsOf(IConfiguration settings)
     {
         const StringSplitOptions Options = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
         string[] urls = (settings["urls"] ?? "").Split(';', Options);
+
+        string[] endpoints =
+        [
+            .. settings.GetSection("Kestrel:Endpoints").GetChildren()
+                .OrderBy(IsOnlyForGrpc)
+                .Select(endpoint => endpoint["Url"])
+                .OfType<string>(),
+        ];
+        bool prefersUrls = urls.Length > 0 && settings["preferHostingUrls"]?.ToUpperInvariant() is "TRUE" or "1";
+        if (endpoints.Length > 0 && !prefersUrls)
+            return endpoints;
+
         return urls.Length > 0
             ? urls
             : (settings["http_ports"] ?? "").Split(';', Options).Select(port => $"http://*:{port}")

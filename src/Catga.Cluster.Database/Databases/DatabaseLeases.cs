@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Catga.Cluster.Database.Leases;
+using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 
@@ -9,27 +10,82 @@ namespace Catga.Cluster.Database.Databases;
 /// <remarks>
 /// It keeps one connection for itself, so that a renewal does not wait for a free one when the application uses all.
 /// </remarks>
-internal sealed class DatabaseLeases : ILeaseStore, IDisposable
+internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
 {
     private readonly ApplicationDatabase _database;
+    private readonly ProcessWatch? _processes;
     private LeaseConnection? _connection;
+    private Task _running = Task.CompletedTask;
+    private LeaseRecord? _unchanged;
+    private volatile bool _isLocked;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the table.</exception>
-    public DatabaseLeases(ApplicationDatabase database)
+    public DatabaseLeases(ApplicationDatabase database, ProcessWatch? processes = null)
     {
-        _database = database;
+        (_database, _processes) = (database, processes);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireLeases(context);
+        Own = SessionLock.IsPossible(context) ? database.Process : null;
     }
 
-    public Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken) =>
-        RunAsync(static (connection, token) => connection.ReadAsync(token), cancellationToken);
+    public long? Own { get; }
 
-    public Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken) =>
-        RunAsync((connection, token) => connection.TryChangeAsync(seen, next, token), cancellationToken);
+    public string? AwaitedLock => _isLocked
+        ? "This node waits for the lock of the row 'leader' in CatgaLeases or CatgaFences. A frozen process can hold "
+            + "it. End that process, or its session in the database."
+        : null;
 
-    public void Dispose() => _connection?.Dispose();
+    public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<LeaseRecord> records = [];
+        try
+        {
+            return records = await RunAsync(
+                static (connection, token) => connection.ReadAsync(token), cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            // A database that answers a read, but has not answered a change of the same row, waits for a lock.
+            _isLocked = records.Any(record => record.Name == _unchanged?.Name && record.Version == _unchanged.Version);
+            _unchanged = _isLocked ? _unchanged : null;
+        }
+    }
+
+    public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RunAsync(
+                (connection, token) => connection.TryChangeAsync(seen, next, token), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (seen?.Name == LeaseRecord.Leader)
+        {
+            _unchanged = seen;
+            throw;
+        }
+    }
+
+    public Task<bool> TryHoldAsync(CancellationToken cancellationToken) =>
+        RunAsync((connection, token) => connection.TryHoldAsync(Own!.Value, token), cancellationToken);
+
+    public Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken) =>
+        RunAsync((connection, token) => connection.IsFreeAsync(process, token), cancellationToken);
+
+    public void NoteEnded(long process) => _processes?.NoteEnded(process);
+
+    // After a failed start, the connection can still be opening. To close it now would throw, and hide the real error.
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _connection, null) is not { } connection)
+            return;
+
+        if (_running.IsCompleted)
+            connection.Dispose();
+        else
+            _ = connection.DisposeAfterAsync(_running);
+    }
 
     // Some clients do not return when the server hangs. The work then continues on its own, and its connection is not
     // used again.
@@ -38,14 +94,14 @@ internal sealed class DatabaseLeases : ILeaseStore, IDisposable
     {
         LeaseConnection connection = _connection ??= new LeaseConnection(_database);
         Task<T> running = Task.Run(() => work(connection, cancellationToken), CancellationToken.None);
+        _running = running;
         try
         {
             return await running.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            _connection = null;
-            _ = connection.DisposeAfterAsync(running);
+            _ = Interlocked.Exchange(ref _connection, null)?.DisposeAfterAsync(running);
             if (failure is DbException { SqlState: "42P01" or "42S02" } || IsSqliteWithoutTable(failure))
             {
                 throw new InvalidOperationException(

@@ -8,12 +8,17 @@ namespace Catga.Cluster.Database.Databases;
 /// <summary>Lets the database refuse the changes of a leader that was replaced without noticing it.</summary>
 /// <param name="scope">Knows whether the running handler belongs to the leader.</param>
 /// <param name="engine">The engine. A test can replace it, and then the database does not know the leader.</param>
-internal sealed class LeaderFence(LeadershipScope scope, IClusterEngine engine) : ITransactionFence
+/// <param name="rules">Say how long a frozen leader can keep the next one waiting.</param>
+internal sealed class LeaderFence(LeadershipScope scope, IClusterEngine engine, LeaseRules rules) : ITransactionFence
 {
-    public async ValueTask<bool> IsOpenAsync(DbContext context, CancellationToken cancellationToken) =>
-        engine is not LeaseEngine
-        || scope.LeadershipTerm is not { } leadershipTerm
-        || await FenceTable
-            .HoldsAsync(context, LeaseRecord.Leader, leadershipTerm.FencingToken, cancellationToken)
+    public async ValueTask<bool> IsOpenAsync(DbContext context, IdleLimit limit, CancellationToken cancellationToken)
+    {
+        if (engine is not LeaseEngine || scope.LeadershipTerm is not { } leadershipTerm)
+            return true;
+
+        string idleLimit = await limit.PrepareAsync(rules.LongestIdle, cancellationToken).ConfigureAwait(false);
+        return await FenceTable
+            .HoldsAsync(context, LeaseRecord.Leader, leadershipTerm.FencingToken, idleLimit, cancellationToken)
             .ConfigureAwait(false);
+    }
 }

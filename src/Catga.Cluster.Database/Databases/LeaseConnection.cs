@@ -27,21 +27,22 @@ internal sealed class LeaseConnection : IDisposable
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
     {
         await OpenAsync(cancellationToken).ConfigureAwait(false);
-        List<LeaseRecord> records = [];
         DbCommand select = _leases.Select(
             nameof(LeaseRow.Name), nameof(LeaseRow.Version), nameof(LeaseRow.Epoch), nameof(LeaseRow.Holder),
             nameof(LeaseRow.Milliseconds), nameof(LeaseRow.Node));
-        await using (select.ConfigureAwait(false))
-        {
-            DbDataReader reader = await select.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            await using (reader.ConfigureAwait(false))
-            {
-                while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-                    records.Add(Read(reader));
-            }
-        }
+        return await select.ReadAsync(Read, cancellationToken).ConfigureAwait(false);
+    }
 
-        return records;
+    public async Task<bool> TryHoldAsync(long process, CancellationToken cancellationToken)
+    {
+        await OpenAsync(cancellationToken).ConfigureAwait(false);
+        return await SessionLock.TryHoldAsync(_context, process, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken)
+    {
+        await OpenAsync(cancellationToken).ConfigureAwait(false);
+        return await SessionLock.IsFreeAsync(_context, process, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
@@ -78,9 +79,16 @@ internal sealed class LeaseConnection : IDisposable
 
     private async Task<bool> TryTakeOverAsync(LeaseRecord? seen, LeaseRecord next, CancellationToken cancellationToken)
     {
+        IdleLimit limit = new(_context);
         DbTransaction transaction = await Connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+        await using (limit.ConfigureAwait(false))
         await using (transaction.ConfigureAwait(false))
         {
+            // This process can freeze too, before the commit.
+            TimeSpan lease = TimeSpan.FromMilliseconds(next.Milliseconds);
+            if (await limit.PrepareAsync(lease / 2, cancellationToken).ConfigureAwait(false) is { Length: > 0 } guard)
+                await Connection.AskAsync(guard.TrimEnd(), transaction, cancellationToken).ConfigureAwait(false);
+
             if (!await WriteAsync(seen, next, transaction, cancellationToken).ConfigureAwait(false))
                 return false;
 
@@ -145,16 +153,19 @@ internal sealed class LeaseConnection : IDisposable
     }
 
     // The context would repeat a failed attempt by itself, and hide the reason for a while.
-    private Task OpenAsync(CancellationToken cancellationToken) =>
-        Connection.State == ConnectionState.Open ? Task.CompletedTask : Connection.OpenAsync(cancellationToken);
+    private async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        if (Connection.State == ConnectionState.Open)
+            return;
 
-    private static async Task<int> RunAsync(
+        await Connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        await RowCounts.ShowAsync(_context, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static Task<int> RunAsync(
         DbCommand command, DbTransaction? transaction, CancellationToken cancellationToken)
     {
-        await using (command.ConfigureAwait(false))
-        {
-            command.Transaction = transaction;
-            return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-        }
+        command.Transaction = transaction;
+        return command.RunAsync(cancellationToken);
     }
 }

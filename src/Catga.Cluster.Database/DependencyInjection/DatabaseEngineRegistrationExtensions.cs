@@ -5,6 +5,7 @@ using Catga.Cluster.Database.Leases;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Listening;
+using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Settings;
 using Catga.Starting;
@@ -38,7 +39,8 @@ public static class DatabaseEngineRegistrationExtensions
         services.TryAddSingleton<ILeaseStore>(static provider => new DatabaseLeases(
             provider.GetService<ApplicationDatabase>() ?? throw new InvalidOperationException(
                 "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() too, where you "
-                + "register the services.")));
+                + "register the services."),
+            provider.GetService<ProcessWatch>()));
         services.TryAddSingleton<ITransactionFence, LeaderFence>();
         return services;
     }
@@ -114,6 +116,7 @@ public static class DatabaseEngineRegistrationExtensions
     private static LeaseRules CreateRules(IServiceProvider provider)
     {
         RaftClusterConfiguration settings = provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;
+        DatabaseEngineOptions options = provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value;
         NodeDescription self = new()
         {
             NodeId = settings.NodeId ?? settings.LocalAddress.Authority,
@@ -121,7 +124,8 @@ public static class DatabaseEngineRegistrationExtensions
             Machine = Environment.MachineName,
             Role = settings.Observer ? MemberRole.Observer : settings.Standby ? MemberRole.Standby : MemberRole.Voter,
             Metadata = new Dictionary<string, string>(settings.Metadata, StringComparer.Ordinal),
+            SessionLock = options.QuickTakeover ? (provider.GetService<ILeaseStore>() as ISessionLocks)?.Own : null,
         };
-        return new LeaseRules(self, provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value.Lease);
+        return new LeaseRules(self, options.Lease);
     }
 }

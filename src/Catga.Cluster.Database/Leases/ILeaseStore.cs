@@ -3,6 +3,9 @@ namespace Catga.Cluster.Database.Leases;
 /// <summary>Keeps the leases where all nodes can reach them. Each change happens whole, or not at all.</summary>
 internal interface ILeaseStore
 {
+    /// <summary>Says which lock the last change has waited for in vain; null if it has not, or nobody knows.</summary>
+    string? AwaitedLock => null;
+
     /// <summary>Reads all leases. The answer contains every change that was confirmed before the call.</summary>
     Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken);
 

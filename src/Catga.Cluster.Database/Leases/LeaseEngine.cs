@@ -6,8 +6,7 @@ namespace Catga.Cluster.Database.Leases;
 /// <summary>Elects the leader with leases that all nodes can read and change, for example in their database.</summary>
 internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDisposable
 {
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
-
+    private readonly ILeaseStore _store;
     private readonly LeaseNode _node;
     private readonly LeaseRules _rules;
     private readonly IHostApplicationLifetime _lifetime;
@@ -24,17 +23,21 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         LeaseClock? clock = null)
     {
         (_rules, _lifetime, _logger, _clock) = (rules, lifetime, logger, clock?.Value ?? BootClock.Best);
+        _store = store;
         _subscribers = new Subscribers<LeaseEngine>(keepsAll: false, logger);
         _node = new LeaseNode(store, rules, _clock, () => _subscribers.Publish(this));
     }
 
     public string? FencingRefusal => null;
 
-    public EngineStatus Status => _node.Status is { LeaderNodeId: null } status && _isFailing
-        ? status with { Problem = "This node cannot reach the leases of the cluster. Its log says why." }
+    public EngineStatus Status => _node.Status is { LeaderNodeId: null } status && Problem is { } problem
+        ? status with { Problem = problem }
         : _node.Status;
 
     public EngineLeadership? Leadership => _node.Leadership;
+
+    private string? Problem => _store.AwaitedLock
+        ?? (_isFailing ? "This node cannot reach the leases of the cluster. Its log says why." : null);
 
     public IDisposable OnChanged(Action changed) => _subscribers.Add(_ => changed());
 
@@ -122,10 +125,12 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         }
     }
 
+    // A host whose start has failed is disposed without a stop, so a turn can still run.
     public void Dispose()
     {
-        _stopped.Dispose();
-        _node.Dispose();
+        _stopped.Cancel();
+        if (_running.IsCompleted)
+            _node.Dispose();
     }
 
     private async Task<(EngineLeadership Leadership, long Version)?> ProveAsync(
@@ -162,14 +167,15 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
                 _isFailing = true;
 
                 // A problem is logged when it has occurred twice, and then only once, however long it lasts.
-                if (failure.Message == latest && latest != told)
-                    LeaseLog.Failed(_logger, told = failure.Message);
-                latest = failure.Message;
-                pause = TimeSpan.FromTicks(long.Min((pause * 2).Ticks, LongestPause.Ticks));
+                string reason = _store.AwaitedLock ?? failure.Message;
+                if (reason == latest && latest != told)
+                    LeaseLog.Failed(_logger, told = reason);
+                latest = reason;
+                pause = TimeSpan.FromTicks(long.Min((pause * 2).Ticks, _rules.LongestPause.Ticks));
             }
-            catch (OperationCanceledException)
+            catch (Exception)
             {
-                return;
+                return; // The host has stopped, and nobody waits for this turn.
             }
 
             TellRival();

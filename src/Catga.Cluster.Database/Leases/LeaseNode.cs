@@ -6,7 +6,7 @@ namespace Catga.Cluster.Database.Leases;
 /// The part of one node in the election. It watches whether the leader still renews its lease, and takes over when the
 /// leader is silent.
 /// </summary>
-/// <remarks>The node sends one statement in each turn, so an idle node causes little work.</remarks>
+/// <remarks>The node sends one statement in each turn, or two with <see cref="QuickTakeover"/>.</remarks>
 internal sealed class LeaseNode : IDisposable
 {
     // After a minute of silence, at the default lease, nobody needs the address of a node any more.
@@ -18,6 +18,7 @@ internal sealed class LeaseNode : IDisposable
     private readonly LeaseWatch _watch;
     private readonly LeaderLease _leader;
     private readonly NodeLease _own;
+    private readonly QuickTakeover? _quick;
     private readonly Action _changed;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private EngineStatus _status;
@@ -35,6 +36,7 @@ internal sealed class LeaseNode : IDisposable
         _watch = new LeaseWatch(clock);
         _leader = new LeaderLease(store, rules, _watch, clock);
         _own = new NodeLease(store, rules, _watch, clock);
+        _quick = rules.Self.SessionLock is not null && store is ISessionLocks locks ? new(locks, clock) : null;
         _status = StatusReport.Create(rules.Self, _watch, _own, held: null, former: null);
     }
 
@@ -54,23 +56,30 @@ internal sealed class LeaseNode : IDisposable
     /// <summary>Another process that has the name of this node; null when there is none.</summary>
     public NodeDescription? Rival => _own.Rival;
 
-    private bool CanLead => _own.IsHeld && !IsStopping && _rules.Self.Role == MemberRole.Voter && Now >= _restsUntil;
+    private bool CanLead => _own.IsHeld && !IsStopping && _rules.Self.Role == MemberRole.Voter && Now >= _restsUntil
+        && !_watch.HasDeletedLeader;
+
+    private IEnumerable<NodeDescription> Successors => _watch.Records
+        .Where(record => record.IsHeld && record.Name != LeaseRecord.Leader && !_watch.HasExpired(record))
+        .Select(record => record.Node)
+        .OfType<NodeDescription>()
+        .Where(node => node.Role == MemberRole.Voter && node.NodeId != _rules.Self.NodeId);
 
     private TimeSpan Now => _clock.GetElapsedTime(0);
 
     /// <summary>Does what is due next: a renewal, or a look at the leases.</summary>
-    public Task TakeTurnAsync(CancellationToken cancellationToken) => RunAsync(
-        async limited =>
+    public async Task TakeTurnAsync(CancellationToken cancellationToken)
+    {
+        try
         {
-            if (_leader.Record is not null && IsDue(Now - _leader.RenewedAt, _rules.Renewal))
-                await _leader.TryRenewAsync(limited).ConfigureAwait(false);
-            else if (_own.IsHeld && IsDue(_own.Age, _rules.Announcement))
-                await _own.RenewAsync(limited).ConfigureAwait(false);
-            else
-                await WatchAsync(limited).ConfigureAwait(false);
-            return true;
-        },
-        cancellationToken);
+            await RunAsync(DoNextAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception) when (_quick is not null && !cancellationToken.IsCancellationRequested)
+        {
+            await RunAsync(GiveWayAsync, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
 
     /// <summary>Proves with the store, and not with the clock, that this node leads.</summary>
     /// <param name="needsVersion">Whether the caller needs a version of its own. Others can share a proof.</param>
@@ -104,7 +113,7 @@ internal sealed class LeaseNode : IDisposable
 
             // This node may not have seen yet which others run.
             _watch.Update(await _store.ReadAsync(limited).ConfigureAwait(false));
-            NodeDescription? next = FindSuccessor(successor);
+            NodeDescription? next = Successors.FirstOrDefault(node => successor is null || node.NodeId == successor);
             if (next is null)
             {
                 return successor is null
@@ -113,7 +122,7 @@ internal sealed class LeaseNode : IDisposable
             }
 
             // The others need a moment to see that the lease is free.
-            _restsUntil = Now + (_rules.Turn * 3);
+            _restsUntil = Now + (_rules.SlowTurn * 3);
             await _leader.ReleaseAsync(successor is null ? null : next, limited).ConfigureAwait(false);
             return (CatgaError?)null;
         },
@@ -145,6 +154,37 @@ internal sealed class LeaseNode : IDisposable
 
     public void Dispose() => _turn.Dispose();
 
+    private async Task<bool> DoNextAsync(CancellationToken cancellationToken)
+    {
+        bool leads = _leader.Record is not null;
+        bool isShown = !leads || _quick is null || await _quick.TryShowAsync(cancellationToken).ConfigureAwait(false);
+        if (leads && (!isShown || IsDue(Now - _leader.RenewedAt, _rules.Renewal)))
+        {
+            await _leader.TryRenewAsync(cancellationToken).ConfigureAwait(false);
+            if (isShown)
+                return true;
+        }
+
+        if (_own.IsHeld && IsDue(_own.Age, _rules.Announcement))
+            await _own.RenewAsync(cancellationToken).ConfigureAwait(false);
+        else
+            await WatchAsync(cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    // The store has failed. If the others can take this node for ended, it must stop leading before they take over.
+    private async Task<bool> GiveWayAsync(CancellationToken cancellationToken)
+    {
+        _quick!.Forget();
+        if (_leader.Record is not null
+            && await _quick.IsCutOffAsync(_leader.RenewedAt, Successors, cancellationToken).ConfigureAwait(false))
+        {
+            await _leader.EndAsync().ConfigureAwait(false);
+        }
+
+        return true;
+    }
+
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
         _watch.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
@@ -159,19 +199,14 @@ internal sealed class LeaseNode : IDisposable
             else
                 await ForgetNodesAsync(cancellationToken).ConfigureAwait(false);
         }
-        else if (CanLead && _rules.MayTake(_watch, leader, IsListening)
-            && !await _leader.TryTakeAsync(cancellationToken).ConfigureAwait(false))
+        else if (CanLead && (_rules.MayTake(_watch, leader, IsListening)
+            || (_quick is not null && await _quick.HasEndedAsync(leader, cancellationToken).ConfigureAwait(false))))
         {
-            // Another node was faster. This one follows it from now on.
-            _watch.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
+            // If another node was faster, this one follows it from now on.
+            if (!await _leader.TryTakeAsync(cancellationToken).ConfigureAwait(false))
+                _watch.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
         }
     }
-
-    private NodeDescription? FindSuccessor(string? name) => _watch.Records
-        .Where(record => record.IsHeld && record.Name != LeaseRecord.Leader && !_watch.HasExpired(record))
-        .Select(record => record.Node)
-        .FirstOrDefault(node => node is { Role: MemberRole.Voter } && node.NodeId != _rules.Self.NodeId
-            && (name is null || node.NodeId == name));
 
     private async Task ForgetNodesAsync(CancellationToken cancellationToken)
     {

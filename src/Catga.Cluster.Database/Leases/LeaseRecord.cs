@@ -48,6 +48,10 @@ internal sealed record NodeDescription
     public MemberRole Role { get; init; } = MemberRole.Voter;
 
     public Dictionary<string, string> Metadata { get; init; } = [];
+
+    /// <summary>The lock that the session of the node holds while it leads; null if it holds none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? SessionLock { get; init; }
 }
 
 [JsonSerializable(typeof(LeaseRecord))]

@@ -9,13 +9,23 @@ internal sealed class LeaseRules(NodeDescription self, TimeSpan duration)
 
     // Together with the statements of an idle outbox, this is less than one a second.
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1.25);
+    private static readonly TimeSpan LongestCommit = TimeSpan.FromSeconds(5);
 
     public NodeDescription Self => self;
 
     public TimeSpan Duration => duration;
 
-    /// <summary>How often this node sends a statement.</summary>
-    public TimeSpan Turn { get; } = TimeSpan.FromTicks(long.Min((duration / TurnsPerLease).Ticks, LongestTurn.Ticks));
+    /// <summary>How often this node has a turn.</summary>
+    public TimeSpan Turn => self.SessionLock is null ? SlowTurn : QuickTakeover.Turn;
+
+    /// <summary>How often a node without <see cref="QuickTakeover"/> has a turn.</summary>
+    public TimeSpan SlowTurn => TimeSpan.FromTicks(long.Min((duration / TurnsPerLease).Ticks, LongestTurn.Ticks));
+
+    /// <summary>The longest pause between two turns that fail.</summary>
+    public TimeSpan LongestPause => Turn * TurnsPerLease;
+
+    /// <summary>How long this node can be silent in a transaction that holds the fence of the leader.</summary>
+    public TimeSpan LongestIdle => duration < LongestCommit ? duration : LongestCommit;
 
     /// <summary>How often the leader renews its lease, and how long it waits for an answer.</summary>
     public TimeSpan Renewal => duration / 5;

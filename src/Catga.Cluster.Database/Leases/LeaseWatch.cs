@@ -5,6 +5,11 @@ namespace Catga.Cluster.Database.Leases;
 internal sealed class LeaseWatch(TimeProvider clock)
 {
     private Dictionary<string, (LeaseRecord Record, long Since)> _known = new(StringComparer.Ordinal);
+    private (LeaseRecord Record, long Since)? _deletedLeader;
+
+    /// <summary>Whether somebody has deleted the lease of a leader that may not know it yet.</summary>
+    public bool HasDeletedLeader => _deletedLeader is { } deleted
+        && clock.GetElapsedTime(deleted.Since) < TimeSpan.FromMilliseconds(deleted.Record.Milliseconds);
 
     public IEnumerable<LeaseRecord> Records => _known.Values.Select(known => known.Record);
 
@@ -20,6 +25,10 @@ internal sealed class LeaseWatch(TimeProvider clock)
             next[record.Name] = isSame ? known : (record, now);
         }
 
+        if (next.ContainsKey(LeaseRecord.Leader))
+            _deletedLeader = null;
+        else if (Find(LeaseRecord.Leader) is { IsHeld: true } held)
+            _deletedLeader = (held, now);
         _known = next;
     }
 

@@ -48,7 +48,11 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddOutbox();
         services.AddCommandExecutor();
         services.AddSingleton(static provider =>
-            new ApplicationDatabase(provider.GetRequiredService<IServiceScopeFactory>(), typeof(TDbContext)));
+            ActivatorUtilities.CreateInstance<ApplicationDatabase>(provider, typeof(TDbContext)));
+        services.AddSingleton<ProcessMark>();
+        services.AddSingleton<ProcessWatch>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ProcessWatch>());
+        services.AddSingleton<RowCounts>();
         services.AddSingleton<CurrentTransaction>();
         services.AddSingleton<ReplyStatements>();
         services.AddSingleton<TransactionParts>();

@@ -66,4 +66,14 @@ internal static partial class WorkLeaseLog
     [LoggerMessage(EventId = 4700, Level = LogLevel.Warning,
         Message = "This process cannot confirm to the database that it still does the work '{Work}'")]
     internal static partial void RenewalFailed(ILogger logger, Exception exception, string work);
+
+    [LoggerMessage(EventId = 4750, Level = LogLevel.Warning,
+        Message = "This process has ended {Count} database sessions of another one, which has been silent for "
+            + "{Silence}. Their transactions are undone. That process is frozen, or cut off from the database")]
+    internal static partial void SessionsEnded(ILogger logger, int count, TimeSpan silence);
+
+    [LoggerMessage(EventId = 4751, Level = LogLevel.Warning,
+        Message = "This process cannot look for frozen processes in the database, so their locks can hold it up. It "
+            + "tries again until that works. Catga:Database:EndsFrozenTransactions turns this off")]
+    internal static partial void WatchFailed(ILogger logger, Exception exception);
 }

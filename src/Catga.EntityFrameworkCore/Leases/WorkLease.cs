@@ -28,6 +28,9 @@ internal sealed class WorkLease(
     /// </summary>
     internal bool EndsInSilence { get; init; } = true;
 
+    /// <summary>The token with which this process has last taken the lease; null if it never has.</summary>
+    internal long? LastToken => _held;
+
     internal TimeSpan Length => options.Value.RelayLease;
 
     internal TimeSpan RenewalInterval => Length / 5;

@@ -12,6 +12,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// cannot change anything once its successor has claimed messages. It can only remove a message that it has published.
 /// </remarks>
 internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch watch, TimeProvider clock)
+    : IDisposable
 {
     /// <summary>How long messages are read without a search for delayed ones that have become due.</summary>
     private static readonly TimeSpan LongestReading = TimeSpan.FromSeconds(1);
@@ -22,6 +23,12 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     /// <summary>The keys of claimed messages for which others can wait.</summary>
     private readonly ConcurrentDictionary<Guid, string> _blocking = [];
 
+    /// <summary>
+    /// Lets one transaction run at a time. In the database, those of a frozen process would get the row of the token
+    /// one after the other, and each would keep it for a lease.
+    /// </summary>
+    private readonly SemaphoreSlim _turn = new(1, 1);
+
     private long _newestToken = long.MinValue;
 
     private long _lastTransaction;
@@ -31,6 +38,8 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     private volatile bool _mayHaveFailed;
 
     private DateTime Now => clock.GetUtcNow().UtcDateTime;
+
+    public void Dispose() => _turn.Dispose();
 
     /// <summary>Claims messages.</summary>
     /// <returns>The messages, or an error when the token is too old.</returns>
@@ -231,12 +240,22 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     private async ValueTask<CatgaResult<T>> ChangeAsync<T>(
         FencingToken token,
         Func<DbContext, CancellationToken, Task<T>> change,
-        CancellationToken cancellationToken) =>
-        await database.RunInTransactionAsync<CatgaResult<T>>(
-            async (context, cancellationToken) =>
-                await FenceTable.EnterAsync(context, FenceRow.Outbox, token, cancellationToken).ConfigureAwait(false)
-                    is { } newest
-                    ? Fenced(token, newest)
-                    : CatgaResult<T>.Success(await change(context, cancellationToken).ConfigureAwait(false)),
-            cancellationToken).ConfigureAwait(false);
+        CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await database.RunInTransactionAsync<CatgaResult<T>>(
+                async (context, cancelled) =>
+                    await FenceTable.EnterAsync(context, FenceRow.Outbox, token, cancelled).ConfigureAwait(false)
+                        is { } newest
+                        ? Fenced(token, newest)
+                        : CatgaResult<T>.Success(await change(context, cancelled).ConfigureAwait(false)),
+                cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
 }

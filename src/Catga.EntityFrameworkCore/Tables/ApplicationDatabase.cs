@@ -1,15 +1,23 @@
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>Opens the application's <see cref="DbContext"/> for work that belongs to no handler.</summary>
 /// <param name="scopes">Creates a scope for each context.</param>
 /// <param name="contextType">The type that the application has registered.</param>
-internal sealed class ApplicationDatabase(IServiceScopeFactory scopes, Type contextType)
+/// <param name="mark">Marks the transactions of this process.</param>
+/// <param name="options">Say how long this process may be silent.</param>
+internal sealed class ApplicationDatabase(
+    IServiceScopeFactory scopes, Type contextType, ProcessMark mark, IOptions<EntityFrameworkOptions> options)
 {
     internal Type ContextType => contextType;
+
+    /// <summary>The number that names this process in the database.</summary>
+    internal long Process => mark.Id;
 
     /// <summary>Creates a context that the caller keeps. Disposing the scope also disposes the context.</summary>
     internal AsyncServiceScope Open(out DbContext context)
@@ -32,7 +40,7 @@ internal sealed class ApplicationDatabase(IServiceScopeFactory scopes, Type cont
 
     /// <summary>
     /// Runs work in a transaction of its own. After a connection failure, it can run again, also if the first attempt
-    /// was committed.
+    /// was committed. The database ends the transaction if this process is silent for a lease.
     /// </summary>
     internal Task<T> RunInTransactionAsync<T>(
         Func<DbContext, CancellationToken, Task<T>> work, CancellationToken cancellationToken) =>
@@ -41,16 +49,29 @@ internal sealed class ApplicationDatabase(IServiceScopeFactory scopes, Type cont
                 (context, work), RunAttemptAsync, verifySucceeded: null, token),
             cancellationToken);
 
-    private static async Task<T> RunAttemptAsync<T>(
+    /// <summary>Lets other processes end the transaction of a context if this one freezes.</summary>
+    internal Task MarkAsync(DbContext context, CancellationToken cancellationToken) =>
+        mark.Prepare(context) is { Length: > 0 } marking
+            ? context.AskSessionAsync(marking, cancellationToken)
+            : Task.CompletedTask;
+
+    private async Task<T> RunAttemptAsync<T>(
         DbContext context,
         (DbContext Context, Func<DbContext, CancellationToken, Task<T>> Work) state,
         CancellationToken cancellationToken)
     {
         state.Context.ChangeTracker.Clear();
+        IdleLimit limit = new(state.Context);
+        await using ConfiguredAsyncDisposable limited = limit.ConfigureAwait(false);
         IDbContextTransaction transaction =
             await state.Context.Database.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
+            string guards = await limit.PrepareAsync(options.Value.RelayLease, cancellationToken).ConfigureAwait(false)
+                + mark.Prepare(state.Context);
+            if (guards.Length > 0)
+                await state.Context.AskSessionAsync(guards.TrimEnd(), cancellationToken).ConfigureAwait(false);
+
             T result = await state.Work(state.Context, cancellationToken).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
             return result;

@@ -6,8 +6,15 @@ namespace Catga.EntityFrameworkCore.Tables;
 internal static class DatabaseProviders
 {
     internal const string Postgres = "Npgsql.EntityFrameworkCore.PostgreSQL";
+    internal const string SqlServer = "Microsoft.EntityFrameworkCore.SqlServer";
 
     // The model remembers the answer, because Entity Framework reads the name from an assembly each time.
     internal static bool UsesPostgres(this DbContext context) => context.Model.GetOrAddRuntimeAnnotationValue(
         "Catga:UsesPostgres", static context => context!.Database.ProviderName == Postgres, context);
+
+    // The providers for MariaDB are those for MySQL.
+    internal static bool UsesMariaDb(this DbContext context) => context.Model.GetOrAddRuntimeAnnotationValue(
+        "Catga:UsesMariaDb",
+        static context => context!.Database.ProviderName?.Contains("MySql", StringComparison.Ordinal) == true,
+        context);
 }

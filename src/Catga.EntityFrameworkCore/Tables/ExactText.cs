@@ -27,7 +27,7 @@ internal static class ExactText
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "BINARY")),
             DatabaseProviders.Postgres => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "C")),
-            "Microsoft.EntityFrameworkCore.SqlServer" => similar.Where(row =>
+            DatabaseProviders.SqlServer => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "Latin1_General_BIN2")),
             { } name when name.EndsWith("EntityFrameworkCore.MySql", StringComparison.Ordinal) => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "utf8mb4_bin")),

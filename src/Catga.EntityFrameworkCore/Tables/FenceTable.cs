@@ -57,24 +57,27 @@ internal static class FenceTable
     /// Checks whether a token is still the newest one. If it is, nobody can store a newer one before this transaction
     /// ends.
     /// </summary>
+    /// <param name="context">The context of the transaction.</param>
+    /// <param name="resource">The name of the row.</param>
+    /// <param name="token">The token.</param>
+    /// <param name="idleLimit">Statements of <see cref="IdleLimit"/>, which share the round trip.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     internal static async Task<bool> HoldsAsync(
-        DbContext context, string resource, FencingToken token, CancellationToken cancellationToken)
+        DbContext context, string resource, FencingToken token, string idleLimit, CancellationToken cancellationToken)
     {
         TableStatements fences = new(context, typeof(FenceRow));
         (string, object?)[] where = [(nameof(FenceRow.Resource), resource), (nameof(FenceRow.Token), token.Value)];
-        if (!context.UsesPostgres())
+        if (!context.UsesPostgres() && !context.UsesMariaDb())
         {
-            DbCommand update = fences.Update([(nameof(FenceRow.Token), token.Value)], where);
-            await using (update.ConfigureAwait(false))
-                return await update.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1;
+            return await fences.Update([(nameof(FenceRow.Token), token.Value)], where).RunAsync(cancellationToken)
+                .ConfigureAwait(false) == 1;
         }
 
-        // On PostgreSQL, the transactions of a leader need not wait for each other. If this process is paused before
-        // the commit, the server ends the transaction after a while, so that the next leader can begin.
+        // With a shared lock, the transactions of a leader do not wait for each other. So those of a frozen one all
+        // reach their limit at the same time, and not one after the other.
         DbCommand select = fences.SelectForShare(nameof(FenceRow.Token), where);
-        select.CommandText = $"SET LOCAL idle_in_transaction_session_timeout = 5000; {select.CommandText}";
-        await using (select.ConfigureAwait(false))
-            return await select.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is not null;
+        select.CommandText = idleLimit + select.CommandText;
+        return (await select.ReadAsync(static _ => true, cancellationToken).ConfigureAwait(false)).Count == 1;
     }
 
     /// <summary>Returns the newest token of a resource; null when there is none.</summary>

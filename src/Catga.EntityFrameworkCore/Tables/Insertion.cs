@@ -41,8 +41,7 @@ internal static class Insertion
         this DbContext context, IReadOnlyCollection<OutboxRow> messages, CancellationToken cancellationToken)
     {
         // Entity Framework adds several rows with one MERGE statement to SQL Server, which numbers them in any order.
-        bool isAddedOneByOne =
-            messages.Count > 1 && context.Database.ProviderName == "Microsoft.EntityFrameworkCore.SqlServer";
+        bool isAddedOneByOne = messages.Count > 1 && context.Database.ProviderName == DatabaseProviders.SqlServer;
         List<EntityEntry> added = [];
         try
         {

@@ -27,17 +27,7 @@ internal static class QuietQuery
         CancellationToken cancellationToken) =>
         context.RunQuietlyAsync(
             () => query(context).CreateDbCommand(),
-            async (command, token) =>
-            {
-                DbDataReader reader = await command.ExecuteReaderAsync(token).ConfigureAwait(false);
-                await using (reader.ConfigureAwait(false))
-                {
-                    List<T> rows = [];
-                    while (await reader.ReadAsync(token).ConfigureAwait(false))
-                        rows.Add(read(reader));
-                    return (IReadOnlyList<T>)rows;
-                }
-            },
+            (command, token) => command.ReadAsync(read, token),
             cancellationToken);
 
     /// <summary>Changes one property of the rows that have certain values. Returns their number.</summary>

@@ -59,7 +59,8 @@ internal sealed class TableStatements(DbContext context, Type row)
     internal DbCommand SelectForShare(string column, params (string Column, object? Value)[] where)
     {
         DbCommand command = Select(column);
-        command.CommandText += $" WHERE {Condition(command, where)} FOR SHARE";
+        string share = context.UsesMariaDb() ? "LOCK IN SHARE MODE" : "FOR SHARE";
+        command.CommandText += $" WHERE {Condition(command, where)} {share}";
         return command;
     }
 

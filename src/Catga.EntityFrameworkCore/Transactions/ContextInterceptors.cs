@@ -23,6 +23,9 @@ internal sealed class ContextInterceptors<TContext>(
         }
 
         if (isOwn)
-            optionsBuilder.AddInterceptors(serviceProvider.GetRequiredService<PostgresCommit>());
+        {
+            optionsBuilder.AddInterceptors(
+                serviceProvider.GetRequiredService<PostgresCommit>(), serviceProvider.GetRequiredService<RowCounts>());
+        }
     }
 }

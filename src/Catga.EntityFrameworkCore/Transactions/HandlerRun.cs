@@ -106,14 +106,17 @@ internal sealed class HandlerRun<TState, TResponse>(
                 .BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken).ConfigureAwait(false);
             transaction.IsInDatabase = true;
             CatgaResult<TResponse> result;
+            IdleLimit limit = new(context);
+            await using (limit.ConfigureAwait(false))
             await using (inDatabase.ConfigureAwait(false))
             {
+                await parts.Database.MarkAsync(context, cancellationToken).ConfigureAwait(false);
                 others.Begin();
                 result = await FindOrHandleAsync(transaction, cancellationToken).ConfigureAwait(false);
                 if (result.IsSuccess)
                 {
                     await SaveAsync(transaction, result, canRepeat, cancellationToken).ConfigureAwait(false);
-                    result = await CommitAsync(inDatabase, result, canRepeat).ConfigureAwait(false);
+                    result = await CommitAsync(inDatabase, limit, result, canRepeat).ConfigureAwait(false);
                     isCommitted = result.IsSuccess;
                 }
             }
@@ -198,9 +201,9 @@ internal sealed class HandlerRun<TState, TResponse>(
     }
 
     private async Task<CatgaResult<TResponse>> CommitAsync(
-        IDbContextTransaction inDatabase, CatgaResult<TResponse> result, bool canRepeat)
+        IDbContextTransaction inDatabase, IdleLimit limit, CatgaResult<TResponse> result, bool canRepeat)
     {
-        if (!await parts.CanCommitAsync(context).ConfigureAwait(false))
+        if (!await parts.CanCommitAsync(context, limit).ConfigureAwait(false))
             return command?.Withdraw() ?? RunningCommand.LeaderChanged;
         if (_endRun is not null && !await _endRun().ConfigureAwait(false))
             return command!.Withdraw();

@@ -33,6 +33,6 @@ internal sealed class TransactionParts(
     internal EntityFrameworkOptions Options => options.Value;
 
     /// <summary>Whether the database still accepts the changes of this node, just before the commit.</summary>
-    internal ValueTask<bool> CanCommitAsync(DbContext context) =>
-        fence?.IsOpenAsync(context, CancellationToken.None) ?? new(true);
+    internal ValueTask<bool> CanCommitAsync(DbContext context, IdleLimit limit) =>
+        fence?.IsOpenAsync(context, limit, CancellationToken.None) ?? new(true);
 }

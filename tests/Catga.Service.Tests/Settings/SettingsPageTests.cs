@@ -56,7 +56,7 @@ public sealed class SettingsPageTests
 
     [Fact]
     public void The_check_at_the_start_knows_all_sections() => Assert.Equal(
-        FindSections().Select(section => section.IsShared ? $"{section.Path}:{section.Properties.Single().Name}" : section.Path)
+        FindSections().SelectMany(section => section.IsShared ? section.Properties.Select(each => $"{section.Path}:{each.Name}") : [section.Path])
             .Order(StringComparer.Ordinal),
         SettingsCheck.Paths,
         StringComparer.Ordinal);

@@ -1,0 +1,18 @@
+namespace Catga.Cluster.Database.Leases;
+
+/// <summary>Named locks that a store frees when the session of their holder ends.</summary>
+internal interface ISessionLocks
+{
+    /// <summary>The name of the lock of this process; null if the store has no such locks.</summary>
+    long? Own { get; }
+
+    /// <summary>Takes or keeps the lock of this process, in the session that changes the leases.</summary>
+    /// <returns>False when the session cannot have it.</returns>
+    Task<bool> TryHoldAsync(CancellationToken cancellationToken);
+
+    /// <summary>Whether no session holds the lock of a process.</summary>
+    Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken);
+
+    /// <summary>Takes note that a process has ended, so that nobody waits for its other work.</summary>
+    void NoteEnded(long process);
+}

@@ -1,0 +1,58 @@
+using System.Data;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Catga.EntityFrameworkCore.Tables;
+
+/// <summary>
+/// Lets the database end a transaction in which this process stays silent. A frozen process would otherwise keep its
+/// locks for ever.
+/// </summary>
+/// <remarks>
+/// Use it only where no code of the application runs between two statements, and dispose it after the transaction.
+/// SQLite and SQL Server have no such limit.
+/// </remarks>
+internal sealed class IdleLimit(DbContext context) : IAsyncDisposable
+{
+    private IRelationalConnection? _changed;
+
+    /// <summary>Returns the statements that set the limit. The caller runs them in the transaction.</summary>
+    /// <returns>Statements that end with a semicolon; empty if the database has no such limit.</returns>
+    internal async ValueTask<string> PrepareAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        // The second setting counts while the server cannot send an answer, because the process does not read it.
+        if (context.UsesPostgres())
+        {
+            long milliseconds = (long)limit.TotalMilliseconds;
+            return $"SET LOCAL idle_in_transaction_session_timeout = {milliseconds}; "
+                + $"SET LOCAL tcp_user_timeout = {milliseconds}; ";
+        }
+
+        if (!context.UsesMariaDb())
+            return "";
+
+        // These settings outlive the transaction, so the connection must stay open until they are taken back.
+        IRelationalConnection connection = context.GetService<IRelationalConnection>();
+        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        _changed = connection;
+        long seconds = (long)Math.Ceiling(limit.TotalSeconds);
+        return $"SET SESSION wait_timeout = {seconds}, net_write_timeout = {seconds}; ";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_changed is not { } connection)
+            return;
+
+        if (connection.DbConnection is { State: ConnectionState.Open } open)
+        {
+            // If this fails, the session has ended, and its settings with it. The transaction keeps its result.
+            const string Reset = "SET SESSION wait_timeout = DEFAULT, net_write_timeout = DEFAULT";
+            Task resetting = open.AskAsync(Reset, transaction: null, CancellationToken.None);
+            await resetting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await connection.CloseAsync().ConfigureAwait(false);
+    }
+}
