@@ -94,6 +94,11 @@ spec:
             # 1 GiB, and twice the memory of Store__MaxStoreBytes, which is 512 MiB.
             requests: { cpu: 250m, memory: 2Gi }
             limits: { memory: 2Gi }
+          # The start may take ten minutes. Without this probe, the liveness probe would end it after 30 seconds.
+          startupProbe:
+            httpGet: { path: /health/live, port: http }
+            periodSeconds: 2
+            failureThreshold: 300
           readinessProbe:
             httpGet: { path: /health/ready, port: http }
             periodSeconds: 5

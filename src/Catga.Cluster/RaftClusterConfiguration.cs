@@ -175,7 +175,7 @@ public sealed class RaftClusterConfiguration
         MapHealth = section.Flag(nameof(MapHealth), MapHealth);
         ReadForwarding(section.Section(nameof(Forwarding)));
         ReadMembership(section.Section(nameof(Membership)));
-        section.Leave("Broadcast", "Lease", "Locks", "QuickTakeover", "Raft");
+        section.Leave("Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft");
         section.CheckNames();
         Unreadable = section.Mistakes;
         UnknownSettings = section.Warnings;

@@ -90,6 +90,7 @@ public sealed class PackageContentTests(PackedCatga package)
     [InlineData("Catga.Cluster", "Catga.Raft.Hosting")]
     [InlineData("Catga.Cluster.Abstractions", "Catga")]
     [InlineData("Catga.Cluster.Database", "Catga.EntityFrameworkCore")]
+    [InlineData("Catga.Cluster.Kubernetes", "Catga.Cluster.Database")]
     [InlineData("Catga.Dashboard", "Catga.Cluster")]
     [InlineData("Catga.EntityFrameworkCore", "Catga")]
     [InlineData("Catga.Jobs", "Catga")]

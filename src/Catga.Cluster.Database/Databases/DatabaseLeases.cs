@@ -12,7 +12,11 @@ namespace Catga.Cluster.Database.Databases;
 /// </remarks>
 internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
 {
+    private const string FileLock = "the write lock of the database's file";
+    private const string RowLock = "the lock of the row 'leader' in CatgaLeases or CatgaFences";
+
     private readonly ApplicationDatabase _database;
+    private readonly string _lock;
     private readonly ProcessWatch? _processes;
     private LeaseConnection? _connection;
     private Task _running = Task.CompletedTask;
@@ -26,14 +30,14 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
         (_database, _processes) = (database, processes);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireLeases(context);
+        _lock = context.Database.ProviderName == DatabaseProviders.Sqlite ? FileLock : RowLock;
         Own = SessionLock.IsPossible(context) ? database.Process : null;
     }
 
     public long? Own { get; }
 
     public string? AwaitedLock => _isLocked
-        ? "This node waits for the lock of the row 'leader' in CatgaLeases or CatgaFences. A frozen process can hold "
-            + "it. End that process, or its session in the database."
+        ? $"This node waits for {_lock}. A frozen process can hold it. End that process, or its session."
         : null;
 
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
@@ -60,7 +64,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
                 (connection, token) => connection.TryChangeAsync(seen, next, token), cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (seen?.Name == LeaseRecord.Leader)
+        catch (OperationCanceledException) when (seen?.Name == LeaseRecord.Leader || _lock == FileLock)
         {
             _unchanged = seen;
             throw;

@@ -35,7 +35,7 @@ public static class DatabaseEngineRegistrationExtensions
     public static IServiceCollection AddDatabaseEngine(
         this IServiceCollection services, Action<DatabaseEngineOptions>? configure = null)
     {
-        services.AddLeaseEngine(configure);
+        services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddDatabaseEngine)), configure);
         services.TryAddSingleton<ILeaseStore>(static provider => new DatabaseLeases(
             provider.GetService<ApplicationDatabase>() ?? throw new InvalidOperationException(
                 "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() too, where you "
@@ -47,11 +47,13 @@ public static class DatabaseEngineRegistrationExtensions
 
     /// <summary>Lets etcd elect the leader, for applications without a common database.</summary>
     /// <remarks>
-    /// Call it before or after <c>AddCatgaCluster</c>. The HTTP client with the name <c>CatgaEtcd</c> sends the
-    /// requests. Configure it with <c>AddHttpClient</c> if etcd needs certificates or a password.
+    /// Call it before or after <c>AddCatgaCluster</c>. <see cref="EtcdOptions"/> has the user and the
+    /// certificates. The HTTP client with the name <c>CatgaEtcd</c> sends the requests.
     /// </remarks>
     /// <param name="services">The services.</param>
-    /// <param name="address">The address of etcd, such as <c>http://etcd:2379</c>.</param>
+    /// <param name="address">
+    /// The address of etcd, such as <c>http://etcd:2379</c>, or those of its members with commas between them.
+    /// </param>
     /// <param name="cluster">The name of the cluster. Applications that share etcd need different ones.</param>
     /// <param name="configure">Changes the options.</param>
     /// <returns>The same services.</returns>
@@ -60,7 +62,11 @@ public static class DatabaseEngineRegistrationExtensions
         Action<DatabaseEngineOptions>? configure = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(cluster);
-        Uri etcd = new(address);
+        ArgumentNullException.ThrowIfNull(address);
+        Uri[] members = [.. address.Split(',', StringSplitOptions.TrimEntries).Select(member => new Uri(member))];
+        if (Array.Find(members, member => !member.Scheme.StartsWith("http", StringComparison.Ordinal)) is { } wrong)
+            throw new ArgumentException($"The address {wrong} must begin with http:// or https://.", nameof(address));
+
         if (services.Any(service => service.ServiceType == typeof(ServiceSetup))
             && services.Any(service => service.ServiceType == typeof(ITransactionFence)))
         {
@@ -68,16 +74,38 @@ public static class DatabaseEngineRegistrationExtensions
                 "The database elects the leader already. Call AddEtcdEngine before UseDatabase.");
         }
 
-        services.AddLeaseEngine(configure);
-        services.AddHttpClient(EtcdClientName, client => client.BaseAddress = etcd).RemoveAllLoggers();
+        services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddEtcdEngine)), configure);
+        new SettingsSection("Cluster:Etcd", typeof(EtcdOptions)).AddTo<EtcdOptions>(services);
+        services.AddSingleton<IValidateOptions<EtcdOptions>>(new EtcdCertificates(members));
+        services.AddOptions<EtcdOptions>().ValidateOnStart();
+        services.AddHttpClient(EtcdClientName, client => client.BaseAddress = members[0])
+            .ConfigurePrimaryHttpMessageHandler(AddCertificates)
+            .RemoveAllLoggers();
         services.TryAddSingleton<ILeaseStore>(provider => new EtcdLeases(
-            () => provider.GetRequiredService<IHttpClientFactory>().CreateClient(EtcdClientName), cluster));
+            new EtcdClient(
+                () => provider.GetRequiredService<IHttpClientFactory>().CreateClient(EtcdClientName),
+                members[1..],
+                provider.GetRequiredService<IOptions<EtcdOptions>>().Value),
+            cluster,
+            provider.GetRequiredService<ILogger<EtcdLeases>>()));
         return services;
     }
 
-    private static void AddLeaseEngine(this IServiceCollection services, Action<DatabaseEngineOptions>? configure)
+    /// <summary>Registers the election. The caller registers the store of its leases.</summary>
+    internal static void AddLeaseEngine(
+        this IServiceCollection services, LeaseStoreChoice choice, Action<DatabaseEngineOptions>? configure)
     {
         ArgumentNullException.ThrowIfNull(services);
+        if (services.FirstOrDefault(service => service.ServiceType == typeof(LeaseStoreChoice))?.ImplementationInstance
+            is LeaseStoreChoice earlier && (earlier.IsStrict || choice.IsStrict))
+        {
+            throw new InvalidOperationException(
+                $"Only one engine can elect the leader, but {choice.Call} is called after {earlier.Call}. Remove one "
+                + "of the calls. With UseDatabase, choose the engine before that call.");
+        }
+
+        services.AddSingleton(choice);
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, LeaseEngineCheck>());
         services.AddClusterEngine<LeaseEngine>();
         services.AddHostedService<EngineLifetime>();
         services.TryAddSingleton(CreateRules);
@@ -99,6 +127,17 @@ public static class DatabaseEngineRegistrationExtensions
             static provider => provider.GetRequiredService<LocalAddress>());
         services.AddSingleton<IValidateOptions<RaftClusterConfiguration>>(
             static provider => provider.GetRequiredService<LocalAddress>());
+    }
+
+    private static void AddCertificates(HttpMessageHandler handler, IServiceProvider provider)
+    {
+        EtcdOptions options = provider.GetRequiredService<IOptions<EtcdOptions>>().Value;
+        if ((options.CertificateFile ?? options.AuthorityFile) is null)
+            return;
+
+        SocketsHttpHandler sockets = handler as SocketsHttpHandler ?? throw new InvalidOperationException(
+            $"The certificates of Cluster:Etcd need a SocketsHttpHandler, but the client has {handler.GetType()}.");
+        EtcdCertificates.Apply(options, sockets.SslOptions);
     }
 
     /// <summary>Lets a command wait until another node has taken over, and then run.</summary>

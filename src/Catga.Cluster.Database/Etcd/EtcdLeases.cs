@@ -1,40 +1,48 @@
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Database.Leases;
 
 namespace Catga.Cluster.Database.Etcd;
 
-/// <summary>Keeps the leases in etcd, each under a key of its own, with the HTTP interface of version 3.</summary>
-/// <param name="createClient">Creates a client whose base address is that of etcd.</param>
+/// <summary>Keeps the leases in etcd, each under a key of its own.</summary>
+/// <param name="etcd">Sends the requests.</param>
 /// <param name="cluster">The name of the cluster, with which the keys begin.</param>
-internal sealed class EtcdLeases(Func<HttpClient> createClient, string cluster) : ILeaseStore
+/// <param name="logger">The log.</param>
+internal sealed class EtcdLeases(EtcdClient etcd, string cluster, ILogger<EtcdLeases> logger) : ILeaseStore
 {
     private readonly Dictionary<string, Stamp> _stamps = new(StringComparer.Ordinal);
+    private long _nextCheck;
+
+    /// <summary>How many old revisions cause a warning. Three idle nodes write this many in about five days.</summary>
+    public long LongestHistory { get; init; } = 500_000;
+
+    // The character 0 follows the slash, so the second key is the end of the range.
+    private RangeRequest Range => new(Bytes($"{cluster}/"), Bytes($"{cluster}0"));
 
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
     {
-        RangeReply reply = await AskAsync(
-            // The character 0 follows the slash, so the second key is the end of the range.
-            "v3/kv/range", new RangeRequest(Bytes($"{cluster}/"), Bytes($"{cluster}0")), EtcdJson.Default.RangeRequest,
-            EtcdJson.Default.RangeReply, cancellationToken).ConfigureAwait(false);
+        RangeReply reply = await etcd.ReadAsync(Range, cancellationToken).ConfigureAwait(false);
+        await CheckHistoryAsync(reply.Header.Revision, cancellationToken).ConfigureAwait(false);
         List<LeaseRecord> records = [];
         foreach (KeyValue pair in reply.Kvs ?? [])
         {
-            LeaseRecord record = JsonSerializer.Deserialize(pair.Value, LeaseJson.Default.LeaseRecord)!;
+            // The range of the cluster "shop" also contains the keys of "shop/europe".
+            LeaseRecord record = Read(pair);
+            if (!pair.Key.AsSpan().SequenceEqual(KeyOf(record.Name)))
+                continue;
+
             _stamps[record.Name] = new Stamp(record.Version, record.Holder, pair.ModRevision);
             records.Add(record);
         }
 
+        foreach (string gone in _stamps.Keys.Except(records.Select(record => record.Name)).ToArray())
+            _stamps.Remove(gone);
         return records;
     }
 
     public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
     {
         string name = (seen ?? next)!.Name;
-        byte[] key = Bytes($"{cluster}/{name}");
 
         // Etcd compares the revision in which the key was last changed. A key that does not exist has the revision 0.
         long revision = 0;
@@ -49,81 +57,53 @@ internal sealed class EtcdLeases(Func<HttpClient> createClient, string cluster) 
             revision = stamp.Revision;
         }
 
-        Operation change = next is null
-            ? new Operation { Delete = new DeleteRequest(key) }
-            : new Operation
-            {
-                Put = new PutRequest(key, JsonSerializer.SerializeToUtf8Bytes(next, LeaseJson.Default.LeaseRecord)),
-            };
-        TransactionReply reply = await AskAsync(
-            "v3/kv/txn", new TransactionRequest([new Comparison(key, revision)], [change]),
-            EtcdJson.Default.TransactionRequest, EtcdJson.Default.TransactionReply, cancellationToken)
-            .ConfigureAwait(false);
+        byte[]? value = next is null ? null : JsonSerializer.SerializeToUtf8Bytes(next, LeaseJson.Default.LeaseRecord);
+        TransactionReply reply =
+            await etcd.ChangeAsync(KeyOf(name), revision, value, cancellationToken).ConfigureAwait(false);
         if (reply.Succeeded && next is not null)
             _stamps[name] = new Stamp(next.Version, next.Holder, reply.Header.Revision);
         return reply.Succeeded;
     }
 
-    private async Task<TReply> AskAsync<TRequest, TReply>(
-        string path,
-        TRequest request,
-        JsonTypeInfo<TRequest> requestType,
-        JsonTypeInfo<TReply> replyType,
-        CancellationToken cancellationToken)
+    // Each renewal is a revision. Only the operator can decide to compact, because that concerns all keys of etcd.
+    private async Task CheckHistoryAsync(long revision, CancellationToken cancellationToken)
     {
-        using HttpClient client = createClient();
-        using HttpResponseMessage response = await client
-            .PostAsJsonAsync(path, request, requestType, cancellationToken).ConfigureAwait(false);
-        response.EnsureSuccessStatusCode();
-        return (await response.Content.ReadFromJsonAsync(replyType, cancellationToken).ConfigureAwait(false))!;
+        if (revision <= LongestHistory || revision < _nextCheck)
+            return;
+
+        _nextCheck = revision + (LongestHistory / 10);
+        try
+        {
+            await etcd.ReadAsync(Range with { Revision = revision - LongestHistory }, cancellationToken)
+                .ConfigureAwait(false);
+            LeaseLog.HistoryGrows(logger, LongestHistory);
+        }
+        catch (EtcdException refusal) when (refusal.IsCompacted)
+        {
+            // Somebody removes old revisions.
+        }
     }
+
+    private static LeaseRecord Read(KeyValue pair)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(pair.Value ?? [], LeaseJson.Default.LeaseRecord)
+                ?? throw new JsonException();
+        }
+        catch (JsonException failure)
+        {
+            throw new InvalidOperationException(
+                $"The key {Encoding.UTF8.GetString(pair.Key)} of etcd is not a lease of Catga. Give the cluster a name "
+                + "with which no other keys begin.",
+                failure);
+        }
+    }
+
+    private byte[] KeyOf(string name) => Bytes($"{cluster}/{name}");
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
     /// <summary>The revision in which a lease was changed to this version.</summary>
     private sealed record Stamp(long Version, string Holder, long Revision);
 }
-
-internal sealed record RangeRequest(byte[] Key, byte[] RangeEnd);
-
-internal sealed record RangeReply
-{
-    public KeyValue[]? Kvs { get; init; }
-}
-
-internal sealed record KeyValue(byte[] Value, long ModRevision);
-
-internal sealed record Comparison(byte[] Key, long ModRevision, string Target = "MOD", string Result = "EQUAL");
-
-internal sealed record PutRequest(byte[] Key, byte[] Value);
-
-internal sealed record DeleteRequest(byte[] Key);
-
-internal sealed record Operation
-{
-    [JsonPropertyName("request_put")]
-    public PutRequest? Put { get; init; }
-
-    [JsonPropertyName("request_delete_range")]
-    public DeleteRequest? Delete { get; init; }
-}
-
-internal sealed record TransactionRequest(Comparison[] Compare, Operation[] Success);
-
-internal sealed record TransactionReply(ReplyHeader Header)
-{
-    public bool Succeeded { get; init; }
-}
-
-internal sealed record ReplyHeader(long Revision);
-
-// Etcd writes 64-bit numbers as texts, and leaves out what is zero, false or empty.
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
-    NumberHandling = JsonNumberHandling.AllowReadingFromString,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(RangeRequest))]
-[JsonSerializable(typeof(RangeReply))]
-[JsonSerializable(typeof(TransactionRequest))]
-[JsonSerializable(typeof(TransactionReply))]
-internal sealed partial class EtcdJson : JsonSerializerContext;

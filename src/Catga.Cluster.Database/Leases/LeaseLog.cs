@@ -21,4 +21,9 @@ internal static partial class LeaseLog
             + "{NodeId}, and the address {Endpoint}. Give each node an address of its own in "
             + "Cluster:LocalNodeEndpoint. If the other process has ended, this node takes its place by itself")]
     internal static partial void NameIsTaken(ILogger logger, string nodeId, string machine, string endpoint);
+
+    [LoggerMessage(EventId = 4304, Level = LogLevel.Warning,
+        Message = "Etcd keeps more than {Count} old revisions, and each renewal of a lease adds one. Without "
+            + "compaction, it becomes full, and nobody can write. Start etcd with --auto-compaction-retention=1h")]
+    internal static partial void HistoryGrows(ILogger logger, long count);
 }

@@ -23,6 +23,7 @@ internal sealed class LeaseNode : IDisposable
     private readonly SemaphoreSlim _turn = new(1, 1);
     private EngineStatus _status;
     private EngineLeadership? _toldLeadership;
+    private bool _hasAnnounced;
     private TimeSpan _restsUntil = TimeSpan.MinValue;
 
     /// <summary>Creates the node. It does nothing by itself.</summary>
@@ -165,7 +166,9 @@ internal sealed class LeaseNode : IDisposable
                 return true;
         }
 
-        if (_own.IsHeld && IsDue(_own.Age, _rules.Announcement))
+        // Never twice in a row: after failures, the pauses are so long that this node would never read again.
+        _hasAnnounced = !_hasAnnounced && _own.IsHeld && IsDue(_own.Age, _rules.Announcement);
+        if (_hasAnnounced)
             await _own.RenewAsync(cancellationToken).ConfigureAwait(false);
         else
             await WatchAsync(cancellationToken).ConfigureAwait(false);

@@ -38,7 +38,7 @@ internal sealed class ProcessWatch(
 
     private string OwnName => $"{Prefix}{mark.Id}/{(long)Lease.TotalMilliseconds}";
 
-    /// <summary>Takes note that a process has ended, so that nobody needs to wait for its lease of the relay.</summary>
+    /// <summary>Takes note that a process has ended, so that nobody waits until it has been silent for long.</summary>
     internal void NoteEnded(long process)
     {
         if (!_running.IsCompleted && _ended.TryAdd(process, value: true))
@@ -161,21 +161,20 @@ internal sealed class ProcessWatch(
             return;
         }
 
-        TableStatements fences = new(context, typeof(FenceRow));
-        if (_ended.TryRemove(process, out _))
-        {
-            (string, object?)[] held =
-                [(nameof(FenceRow.Resource), FenceRow.Outbox), (nameof(FenceRow.Token), sign.RelayToken)];
-            await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
-                .ConfigureAwait(false);
-        }
-
-        if (silence.TotalMilliseconds < milliseconds)
+        bool isSilent = silence.TotalMilliseconds >= milliseconds;
+        if (!_ended.TryRemove(process, out _) && !isSilent)
             return;
 
         int sessions = await ProcessMark.EndSessionsAsync(context, process, cancellationToken).ConfigureAwait(false);
         if (sessions > 0)
             WorkLeaseLog.SessionsEnded(logger, sessions, silence);
+
+        // On MariaDB, a process begins to watch the lease of the relay only when it has messages.
+        TableStatements fences = new(context, typeof(FenceRow));
+        (string, object?)[] held =
+            [(nameof(FenceRow.Resource), FenceRow.Outbox), (nameof(FenceRow.Token), sign.RelayToken)];
+        await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
+            .ConfigureAwait(false);
         await fences.Delete((nameof(FenceRow.Resource), sign.Name)).RunAsync(cancellationToken).ConfigureAwait(false);
     }
 

@@ -6,6 +6,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 internal static class DatabaseProviders
 {
     internal const string Postgres = "Npgsql.EntityFrameworkCore.PostgreSQL";
+    internal const string Sqlite = "Microsoft.EntityFrameworkCore.Sqlite";
     internal const string SqlServer = "Microsoft.EntityFrameworkCore.SqlServer";
 
     // The model remembers the answer, because Entity Framework reads the name from an assembly each time.

@@ -23,7 +23,7 @@ internal static class ExactText
         // Entity Framework accepts the name of a collation only as a constant.
         return context.Database.ProviderName switch
         {
-            "Microsoft.EntityFrameworkCore.Sqlite" => similar.Where(row =>
+            DatabaseProviders.Sqlite => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "BINARY")),
             DatabaseProviders.Postgres => similar.Where(row =>
                 EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "C")),

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Data;
 using System.Data.Common;
+using System.Net.Sockets;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -11,8 +12,10 @@ internal static class CommitFailure
     private const int WaitTimeout = 258;
 
     /// <summary>Whether the database can have committed, although the call has failed.</summary>
+    /// <remarks>The client for MariaDB passes the error of a broken socket on as it is.</remarks>
     internal static bool IsOpen(Exception failure, DbConnection connection) =>
-        IsTimeout(failure) || (failure is DbException && connection.State != ConnectionState.Open);
+        IsTimeout(failure)
+        || (failure is DbException or SocketException && connection.State != ConnectionState.Open);
 
     /// <summary>
     /// Whether the client stopped waiting for the answer. The client for SQL Server then reports the error -2 and keeps

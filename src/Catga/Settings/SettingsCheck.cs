@@ -12,7 +12,7 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
     [
         "Catga:Database", "Catga:Http", "Catga:InMemoryInbox", "Catga:InMemoryOutbox", "Catga:Jobs", "Catga:Messages",
         "Catga:Outbox", "Catga:RabbitMq", "Catga:Retry", "Catga:Store", "Catga:Timeout", "Cluster:Broadcast",
-        "Cluster:Lease", "Cluster:Locks", "Cluster:QuickTakeover", "Cluster:Raft",
+        "Cluster:Etcd", "Cluster:Lease", "Cluster:Locks", "Cluster:QuickTakeover", "Cluster:Raft",
     ];
 
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)

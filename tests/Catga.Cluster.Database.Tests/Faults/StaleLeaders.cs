@@ -8,6 +8,7 @@ using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -51,7 +52,7 @@ public sealed class StaleLeaders(TestServers servers)
             await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(Cancelled));
     }
 
-    private static async Task<CatgaResult<Unit>> WriteAsync(
+    internal static async Task<CatgaResult<Unit>> WriteAsync(
         ServiceProvider services, Voter leader, string text, Pause? pause = null)
     {
         LeadershipTerm leadershipTerm = new(leader.Leadership!.Value.Term, CancellationToken.None);
@@ -65,16 +66,18 @@ public sealed class StaleLeaders(TestServers servers)
             Cancelled);
     }
 
-    private static ServiceProvider Build(DatabaseKind kind, string connection) => new ServiceCollection()
+    internal static ServiceProvider Build(
+        DatabaseKind kind, string connection, IInterceptor? interceptor = null, TimeSpan? lease = null) => new ServiceCollection()
         .AddLogging()
-        .AddDbContextPool<NoteContext>(options => NoteContext.Connect(options, kind, connection))
-        .AddCatgaEntityFramework<NoteContext>()
+        .AddDbContextPool<NoteContext>(options =>
+            NoteContext.Connect(options.AddInterceptors(interceptor is null ? [] : [interceptor]), kind, connection, retries: interceptor is null))
+        .AddCatgaEntityFramework<NoteContext>(options => options.RelayLease = lease ?? options.RelayLease)
         .AddSingleton<LeadershipScope>()
         .AddSingleton<ITransactionFence, LeaderFence>()
         .AddSingleton<ILeaseStore, DatabaseLeases>()
         .AddSingleton<IHostApplicationLifetime, Lifetime>()
         .AddSingleton(new LeaseRules(
-            new() { NodeId = "test", Endpoint = "http://test", Machine = "test" }, Electorate.Lease))
+            new() { NodeId = "test", Endpoint = "http://test", Machine = "test" }, lease ?? Electorate.Lease))
         .AddSingleton<IClusterEngine, LeaseEngine>()
         .BuildServiceProvider();
 

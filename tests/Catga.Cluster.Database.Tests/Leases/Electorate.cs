@@ -1,3 +1,5 @@
+using System.Data.Common;
+using System.Net.Sockets;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.Engines;
 using Catga.Tests;
@@ -13,14 +15,22 @@ internal sealed class Electorate
 
     /// <summary>Creates nodes with the names a, b and so on.</summary>
     /// <param name="stores">A connection to the same store for each node.</param>
-    public Electorate(params ILeaseStore[] stores) => Voters =
+    public Electorate(params ILeaseStore[] stores)
+        : this(stores, static (_, node) => node)
+    {
+    }
+
+    /// <summary>Creates nodes with the names a, b and so on.</summary>
+    /// <param name="stores">A connection to the same store for each node.</param>
+    /// <param name="describe">Changes what the node with an index tells the others.</param>
+    public Electorate(ILeaseStore[] stores, Func<int, NodeDescription, NodeDescription> describe) => Voters =
     [
         .. stores.Select((store, index) =>
         {
             UnreliableStore connection = new(store);
             string name = $"{(char)('a' + index)}";
             NodeDescription self = new() { NodeId = name, Endpoint = $"http://{name}", Machine = name };
-            LeaseNode node = new(connection, new LeaseRules(self, Lease), Clock, () => { });
+            LeaseNode node = new(connection, new LeaseRules(describe(index, self), Lease), Clock, () => { });
             return new Voter(name, node, connection);
         }),
     ];
@@ -29,15 +39,18 @@ internal sealed class Electorate
 
     public IReadOnlyList<Voter> Voters { get; }
 
-    /// <summary>Lets time pass, with a turn for each node in each second.</summary>
+    /// <summary>How often each node gets a turn.</summary>
+    public TimeSpan Turn { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Lets time pass, with one turn after the other for each node.</summary>
     /// <param name="duration">How long.</param>
     /// <param name="except">A node that gets no turn, because its process is paused.</param>
     public async Task PassAsync(TimeSpan duration, Voter? except = null)
     {
-        for (int second = 0; second < duration.TotalSeconds; second++)
+        for (TimeSpan passed = TimeSpan.Zero; passed < duration; passed += Turn)
         {
-            Clock.Advance(TimeSpan.FromSeconds(1));
-            foreach (Voter voter in Voters.Where(voter => voter != except))
+            Clock.Advance(Turn);
+            foreach (Voter voter in Voters.Where(voter => voter != except && !voter.HasEnded))
                 await voter.TakeTurnAsync();
             CheckLeaders();
         }
@@ -59,7 +72,7 @@ internal sealed class Electorate
     // What the whole engine promises: never two leaders, and terms that rise.
     private void CheckLeaders()
     {
-        Voter[] leaders = [.. Voters.Where(voter => voter.Leadership is not null)];
+        Voter[] leaders = [.. Voters.Where(voter => voter is { HasEnded: false, Leadership: not null })];
         Assert.True(leaders.Length <= 1, $"These nodes lead at the same time: {string.Join(", ", leaders.Select(one => one.Name))}");
         if (leaders is not [var leader])
             return;
@@ -74,6 +87,9 @@ internal sealed record Voter(string Name, LeaseNode Node, UnreliableStore Store)
 {
     public EngineLeadership? Leadership => Node.Leadership;
 
+    /// <summary>Whether the process is gone, so that it gets no turn, and what it believes does not count.</summary>
+    public bool HasEnded { get; set; }
+
     /// <summary>Gives the node a turn. It may fail, as the engine expects it.</summary>
     public async Task TakeTurnAsync()
     {
@@ -81,7 +97,7 @@ internal sealed record Voter(string Name, LeaseNode Node, UnreliableStore Store)
         {
             await Node.TakeTurnAsync(TestContext.Current.CancellationToken);
         }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
+        catch (Exception failure) when (failure is IOException or TimeoutException or DbException or SocketException)
         {
             // The next turn tries again.
         }

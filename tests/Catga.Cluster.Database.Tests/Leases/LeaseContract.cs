@@ -146,6 +146,22 @@ public abstract class LeaseContract
     }
 
     [Fact]
+    public async Task No_two_nodes_lead_when_somebody_deletes_the_lease_of_the_leader()
+    {
+        Electorate nodes = await StartAsync(2);
+        Voter leader = await nodes.ElectAsync();
+        long term = leader.Leadership!.Value.Term;
+        ILeaseStore other = await OpenAsync();
+        LeaseRecord lease = (await other.ReadAsync(Cancelled)).Single(record => record.Name == LeaseRecord.Leader);
+
+        Assert.True(await other.TryChangeAsync(lease, next: null, Cancelled));
+        await nodes.PassAsync(TimeSpan.FromSeconds(3), except: leader);
+
+        Assert.Null(await leader.Node.ProveAsync(needsVersion: true, Cancelled));
+        Assert.True((await nodes.ElectAsync()).Leadership!.Value.Term > term);
+    }
+
+    [Fact]
     public async Task An_idle_node_sends_at_most_one_statement_a_second()
     {
         Electorate nodes = await StartAsync(2);

@@ -3,7 +3,7 @@ using Catga.Cluster.Database.Leases;
 namespace Catga.Cluster.Database.Tests.Leases;
 
 /// <summary>The connection of one node to a real store. A test can break it.</summary>
-internal sealed class UnreliableStore(ILeaseStore store) : ILeaseStore
+internal sealed class UnreliableStore(ILeaseStore store) : ILeaseStore, ISessionLocks
 {
     private TaskCompletionSource? _delay;
     private bool _losesAnswer;
@@ -16,6 +16,17 @@ internal sealed class UnreliableStore(ILeaseStore store) : ILeaseStore
 
     /// <summary>The last change that was delayed, after it has arrived.</summary>
     public Task<bool> Delayed { get; private set; } = Task.FromResult(false);
+
+    public long? Own => Locks.Own;
+
+    private ISessionLocks Locks => IsAway ? throw new IOException("The store is away.") : (ISessionLocks)store;
+
+    public Task<bool> TryHoldAsync(CancellationToken cancellationToken) => Locks.TryHoldAsync(cancellationToken);
+
+    public Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken) =>
+        Locks.IsFreeAsync(process, cancellationToken);
+
+    public void NoteEnded(long process) => Locks.NoteEnded(process);
 
     /// <summary>Lets the next change happen, but not its answer arrive.</summary>
     public void LoseNextAnswer() => _losesAnswer = true;

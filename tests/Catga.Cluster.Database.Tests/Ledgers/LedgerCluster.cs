@@ -58,9 +58,12 @@ internal sealed class LedgerCluster : IAsyncDisposable
     }
 
     /// <summary>Waits until all nodes but one know the same leader, which is not that one.</summary>
-    public Task<LedgerProcess> LeaderAsync(LedgerProcess? except = null)
+    public Task<LedgerProcess> LeaderAsync(LedgerProcess? except = null) => FindLeaderAsync(Nodes, except);
+
+    /// <inheritdoc cref="LeaderAsync"/>
+    public static Task<LedgerProcess> FindLeaderAsync(IEnumerable<LedgerProcess> nodes, LedgerProcess? except)
     {
-        LedgerProcess[] asked = [.. Nodes.Where(node => node != except)];
+        LedgerProcess[] asked = [.. nodes.Where(node => node != except)];
         return Poll.UntilAsync("a node leads", async () =>
         {
             string?[] leaders = await Task.WhenAll(asked.Select(node => node.FindLeaderAsync()));
@@ -72,11 +75,15 @@ internal sealed class LedgerCluster : IAsyncDisposable
     {
         foreach (LedgerProcess node in Nodes)
             await node.DisposeAsync();
+        KeepLogs(_folder);
+    }
 
-        // The logs of the nodes explain a failed test.
+    /// <summary>Deletes a folder, except for the logs of the nodes, which explain a failed test.</summary>
+    public static void KeepLogs(string folder)
+    {
         string kept = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "logs")).FullName;
-        foreach (string log in Directory.GetFiles(_folder, "*.log"))
+        foreach (string log in Directory.GetFiles(folder, "*.log"))
             File.Copy(log, Path.Combine(kept, Path.GetFileName(log)), overwrite: true);
-        Directory.Delete(_folder, recursive: true);
+        Directory.Delete(folder, recursive: true);
     }
 }

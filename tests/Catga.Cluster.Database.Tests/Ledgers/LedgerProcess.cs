@@ -17,6 +17,12 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
 
     public string Endpoint => endpoint;
 
+    /// <summary>The program. Another one must also answer at <c>/leader</c>.</summary>
+    public string Program { get; init; } = "LedgerNode.dll";
+
+    /// <summary>A command that prepares something, and then replaces itself with the command after it.</summary>
+    public string[] Wrapper { get; init; } = [];
+
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     public void Start()
@@ -24,8 +30,8 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
         // The shell replaces itself with the program, so the process id is that of the node.
         ProcessStartInfo start = new("/bin/sh",
         [
-            "-c", "exec \"$@\" >> \"$0\" 2>&1", log,
-            "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "LedgerNode.dll"),
+            "-c", "exec \"$@\" >> \"$0\" 2>&1", log, .. Wrapper,
+            "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, Program),
         ]);
         start.Environment["Cluster__LocalNodeEndpoint"] = endpoint;
         foreach ((string name, string value) in settings)

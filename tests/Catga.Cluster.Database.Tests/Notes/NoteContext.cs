@@ -18,12 +18,15 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
         _ => $"Data Source={Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db")}",
     };
 
-    internal static void Connect(DbContextOptionsBuilder options, DatabaseKind kind, string connection) => _ = kind switch
-    {
-        DatabaseKind.Postgres => options.UseNpgsql(connection, server => server.EnableRetryOnFailure()),
-        DatabaseKind.MariaDb => options.UseMySql(connection, MariaDb, server => server.EnableRetryOnFailure()),
-        _ => options.UseSqlite(connection),
-    };
+    internal static void Connect(DbContextOptionsBuilder options, DatabaseKind kind, string connection, bool retries = true) =>
+        _ = kind switch
+        {
+            DatabaseKind.Postgres when !retries => options.UseNpgsql(connection),
+            DatabaseKind.MariaDb when !retries => options.UseMySql(connection, MariaDb),
+            DatabaseKind.Postgres => options.UseNpgsql(connection, server => server.EnableRetryOnFailure()),
+            DatabaseKind.MariaDb => options.UseMySql(connection, MariaDb, server => server.EnableRetryOnFailure()),
+            _ => options.UseSqlite(connection),
+        };
 
     /// <summary>Creates a database with all tables.</summary>
     /// <returns>Its connection string.</returns>

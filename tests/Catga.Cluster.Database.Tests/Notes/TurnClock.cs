@@ -36,9 +36,12 @@ internal sealed class TurnClock(int replicas) : TimeProvider
     }
 
     /// <summary>Lets time pass, unless a replica is in the middle of its turn.</summary>
-    public void TryAdvance(TimeSpan time)
+    /// <returns>Whether the time has passed.</returns>
+    public bool TryAdvance(TimeSpan time)
     {
-        if (Volatile.Read(ref _waiting) == replicas)
+        bool areAllWaiting = Volatile.Read(ref _waiting) == replicas;
+        if (areAllWaiting)
             _clock.Advance(time);
+        return areAllWaiting;
     }
 }

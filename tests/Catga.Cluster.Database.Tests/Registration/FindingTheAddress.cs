@@ -15,9 +15,24 @@ public sealed class FindingTheAddress
     [InlineData("urls", "http://*:8080", "http://10.0.0.7:8080")]
     [InlineData("urls", "http://[::]:8080", "http://10.0.0.7:8080")]
     [InlineData("http_ports", "8080", "http://10.0.0.7:8080")]
+    [InlineData("Kestrel:Endpoints:Http:Url", "http://*:7000", "http://10.0.0.7:7000")]
     [InlineData("other", "", "http://localhost:5000")]
     public void It_is_where_the_server_listens(string setting, string value, string expected) =>
         Assert.Equal((expected, null), NodeAddress.Find(Settings(setting, value), [Own]));
+
+    [Theory]
+    [InlineData("false", "http://web:81")]
+    [InlineData("true", "http://urls:80")]
+    public void Endpoints_of_Kestrel_come_first_but_not_one_for_gRPC(string prefersUrls, string expected)
+    {
+        IConfiguration settings = new ConfigurationBuilder().AddCommandLine(
+        [
+            "urls=http://urls:80", $"preferHostingUrls={prefersUrls}", "Kestrel:Endpoints:Web:Url=http://web:81",
+            "Kestrel:Endpoints:Grpc:Url=http://grpc:82", "Kestrel:Endpoints:Grpc:Protocols=Http2",
+        ]).Build();
+
+        Assert.Equal((expected, null), NodeAddress.Find(settings, [Own]));
+    }
 
     [Fact]
     public void A_machine_with_several_addresses_needs_a_setting()

@@ -17,20 +17,35 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
 
     public static bool IsInstalled => Command.Exists("mariadbd") && Command.Exists("mariadb-install-db");
 
+    // The server refuses to run as root, unless that is said.
+    private static string User => $"--user={Environment.UserName}";
+
     public async Task StartAsync()
     {
-        // The server refuses to run as root, unless that is said.
-        string user = $"--user={Environment.UserName}";
         await Command.RunAsync(
-            "mariadb-install-db", "--no-defaults", user, $"--datadir={_data}",
+            "mariadb-install-db", "--no-defaults", User, $"--datadir={_data}",
             "--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve");
+        await ContinueAsync();
+    }
+
+    /// <summary>Ends the server in order, so that it keeps all commits.</summary>
+    public async Task StopAsync()
+    {
+        await Command.RunAsync("mariadb-admin", "--no-defaults", $"--socket={_socket}", "--user=root", "shutdown");
+        await _server!.WaitForExitAsync();
+    }
+
+    /// <summary>Starts the server with the data that it has.</summary>
+    public async Task ContinueAsync()
+    {
+        _server?.Dispose();
         string program = File.Exists("/usr/sbin/mariadbd") ? "/usr/sbin/mariadbd" : "mariadbd";
         _server = Process.Start(new ProcessStartInfo(program)
         {
             UseShellExecute = false,
             ArgumentList =
             {
-                "--no-defaults", user, $"--datadir={_data}", $"--socket={_socket}", "--skip-networking",
+                "--no-defaults", User, $"--datadir={_data}", $"--socket={_socket}", "--skip-networking",
                 "--max-connections=400", "--open-files-limit=1024", "--table-open-cache=200",
                 "--innodb-flush-log-at-trx-commit=0", "--innodb-buffer-pool-size=64M",
                 $"--log-error={Path.Combine(folder, "mariadb.log")}",

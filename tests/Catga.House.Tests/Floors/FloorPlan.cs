@@ -17,6 +17,7 @@ internal sealed partial class FloorPlan
         floor 6   Catga.Service              -> Catga.AspNetCore, Catga.Behaviors, Catga.Cluster.Database, Catga.Dashboard,
                                                 Catga.RabbitMQ, Microsoft.AspNetCore.App
         floor 5   Catga.Dashboard            -> Catga.Cluster, Catga.Jobs, Catga.Store, Microsoft.AspNetCore.App
+                  Catga.Cluster.Kubernetes   -> Catga.Cluster.Database, KubernetesClient, Microsoft.AspNetCore.App
 
         floor 4   Catga.Store                -> Catga.Cluster, Microsoft.AspNetCore.App
                   Catga.Cluster.Mediator     -> Catga.Cluster, Mediator.Abstractions, Microsoft.AspNetCore.App

@@ -24,7 +24,7 @@ public sealed class FloorTests
         Assert.Empty(raft!.Knows);
         Assert.Equal(3, cluster!.Floor);
         Assert.Contains("Catga.Raft.Hosting", cluster.Knows);
-        Assert.Equal(24, FloorPlan.Catga.Places.Count);
+        Assert.Equal(25, FloorPlan.Catga.Places.Count);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Kubernetes;
 using Catga.Dashboard;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
@@ -71,7 +72,16 @@ internal static class GuideSamples
 
     internal static void SetUpEtcd(WebApplicationBuilder builder)
     {
-        builder.Services.AddEtcdEngine("http://etcd:2379", cluster: "shop");
+        builder.Services.AddEtcdEngine("https://etcd0:2379,https://etcd1:2379,https://etcd2:2379", cluster: "shop");
+        builder.Services.AddCatgaCluster();
+    }
+
+    internal static void SetUpKubernetes(WebApplicationBuilder builder)
+    {
+        builder.Services.AddCatga();
+        builder.Services.AddKubernetesEngine("shop");
+        builder.Services.AddCatgaCluster();
+        builder.Services.AddHealthChecks().AddClusterHealthCheck();
     }
 
     internal static void SetUpStore(WebApplicationBuilder builder)

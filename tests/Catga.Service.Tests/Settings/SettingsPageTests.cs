@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Catga.Behaviors;
 using Catga.Cluster;
+using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
 using Catga.Raft.Hosting;
 using Catga.Settings;
@@ -113,7 +114,7 @@ public sealed class SettingsPageTests
     private static IEnumerable<SettingsSection> FindSections() =>
         new ServiceCollection().UseDatabase<ShopContext>().UseLeader().UseRabbitMq()
             .Concat(new ServiceCollection().UseReplicatedStore().AddMessageBroadcast())
-            .Concat(new ServiceCollection().AddInMemoryInbox().AddInMemoryOutbox())
+            .Concat(new ServiceCollection().AddInMemoryInbox().AddInMemoryOutbox().AddEtcdEngine("http://127.0.0.1:2379"))
             .Where(service => service.ServiceType == typeof(SettingsSection))
             .Select(service => (SettingsSection)service.ImplementationInstance!)
             .DistinctBy(section => section.Path, StringComparer.Ordinal);

@@ -37,6 +37,21 @@ public sealed class KubernetesFile
         }
     }
 
+    [Theory]
+    [InlineData("order-system.yml")]
+    [InlineData("deployment.yml")]
+    public void A_start_may_take_minutes_before_the_liveness_probe_counts(string file)
+    {
+        string path = Path.Combine(Path.GetDirectoryName(DeploymentFiles.Kubernetes)!, file);
+
+        V1Container container = DeploymentFiles.Parse(File.ReadAllText(path))
+            .Select(each => (each as V1StatefulSet)?.Spec.Template ?? (each as V1Deployment)?.Spec.Template)
+            .OfType<V1PodTemplateSpec>().Single().Spec.Containers.Single();
+
+        Assert.Equal(container.LivenessProbe.HttpGet.Path, container.StartupProbe?.HttpGet.Path);
+        Assert.Equal(600, container.StartupProbe!.PeriodSeconds * container.StartupProbe.FailureThreshold);
+    }
+
     [Fact]
     public void Both_services_and_the_disruption_budget_select_the_pods()
     {

@@ -1,0 +1,78 @@
+using System.Diagnostics;
+using Catga.Cluster.Database.Tests.Ledgers;
+using Catga.Cluster.Database.Tests.Sales;
+using Catga.Cluster.Database.Tests.Servers;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Raft.Processes.Tests.Harness;
+using ReplicaNode;
+
+namespace Catga.Cluster.Database.Tests.Faults;
+
+/// <summary>
+/// Three replicas under load, with the default settings, whose leaders are killed with kill -9. The tests print the
+/// times of docs/performance.md. <see cref="QuickTakeovers"/> checks the rules faster, in one process.
+/// </summary>
+[Trait("Kind", "RealTime")]
+public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
+{
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, Route.Postgres);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_in_a_service_on_MariaDB() => KillAsync(Setup.Service, Route.MariaDb);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_in_a_service_behind_PgBouncer() => KillAsync(Setup.Service, Route.TransactionPool);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_with_the_single_calls() => KillAsync(Setup.Database, Route.Postgres);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_with_Raft() => KillAsync(Setup.Raft, Route.Postgres);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_with_etcd() => KillAsync(Setup.Etcd, Route.Postgres);
+
+    /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>
+    internal static async Task KillAsync(SaleReplicas replicas, string name)
+    {
+        (Times commands, Times events) = (new(), new());
+        for (int round = 0; round < Rounds.Of(brief: 2, extended: 30); round++)
+        {
+            await replicas.LeaderAsync();
+            await replicas.RunAWhileAsync();
+            LedgerProcess leader = await replicas.LeaderAsync();
+            LedgerProcess[] others = [.. replicas.Nodes.Where(node => node != leader)];
+
+            long killed = Stopwatch.GetTimestamp();
+            await leader.KillAsync();
+
+            // One of the two has to forward its command.
+            string[] sales = await Task.WhenAll(others.Select(replicas.SellOnAsync));
+            commands.AddSince(killed);
+            await SaleReplicas.PublisherAsync(sales[0], others);
+            events.AddSince(killed);
+            await SaleReplicas.ReturnAsync(leader);
+        }
+
+        TestContext.Current.SendDiagnosticMessage(
+            "{0}: a forwarded command after {1}; its event after {2}", name, commands, events);
+    }
+
+    private async Task KillAsync(Setup setup, Route route)
+    {
+        string direct = SaleReplicas.NewDatabase(servers, route);
+        await using Pooler pooler = await Pooler.StartAsync(route, direct);
+        await using SaleReplicas replicas = new(setup, count: 3, direct, new()
+        {
+            ["Database"] = pooler.Connection,
+            ["EtcdAddress"] = setup == Setup.Etcd ? $"{etcd.Address}" : "",
+            ["ClusterName"] = $"{Guid.NewGuid():N}",
+        });
+        await replicas.StartAsync();
+
+        await KillAsync(replicas, $"{setup} on {route}");
+
+        Assert.True(await replicas.JudgeAsync() > 1);
+    }
+}

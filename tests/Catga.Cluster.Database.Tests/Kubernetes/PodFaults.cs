@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using Catga.Cluster.Database.Tests.Faults;
+using Catga.Cluster.Database.Tests.Ledgers;
+using Catga.Cluster.Database.Tests.Sales;
+using Catga.Cluster.Database.Tests.Servers;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Raft.Processes.Tests.Harness;
+using ReplicaNode;
+
+namespace Catga.Cluster.Database.Tests.Kubernetes;
+
+/// <summary>
+/// Three processes that find their service account as pods do. In each test, singleton tasks must follow each other,
+/// with tokens that rise.
+/// </summary>
+[Trait("Kind", "RealTime")]
+public sealed class PodFaults(TestServers servers)
+{
+    private const string Problem = "The service account";
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_when_leaders_are_killed() => RunAsync(async (_, replicas) =>
+    {
+        await KilledLeaders.KillAsync(replicas, "Kubernetes");
+
+        Assert.True(await replicas.JudgeAsync() > 1);
+    });
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_go_on_when_leaders_are_paused() => RunAsync(async (_, replicas) =>
+    {
+        await PausedReplicas.PauseAsync(replicas, Rounds.Of(brief: 1, extended: 8), hasLeader: true, "Kubernetes");
+
+        await replicas.RunAWhileAsync();
+        Assert.True(await replicas.JudgeAsync() > 1);
+    });
+
+    [Fact(Explicit = true)]
+    public Task A_node_leads_after_the_server_has_restarted_and_after_it_was_away_for_a_minute() => RunAsync(async (server, replicas) =>
+    {
+        await replicas.RunAWhileAsync();
+        await server.KillAsync();
+        await server.ContinueAsync();
+        await replicas.RunAWhileAsync();
+        long term = await replicas.TermAsync();
+
+        await server.KillAsync();
+        await Poll.LastAsync(TimeSpan.FromMinutes(1));
+        foreach (LedgerProcess node in replicas.Nodes)
+            Assert.Equal(("0", null), (await node.GetAsync("/term"), await node.GetAsync("/health/ready")));
+        await server.ContinueAsync();
+        long ready = Stopwatch.GetTimestamp();
+
+        Assert.True(await replicas.TermAsync() > term);
+        TestContext.Current.SendDiagnosticMessage("A leader {0:0.0} s after the server was ready", Stopwatch.GetElapsedTime(ready).TotalSeconds);
+        await replicas.RunAWhileAsync();
+        Assert.Contains("Kubernetes does not answer at", await replicas.ReadLogAsync(replicas.Nodes[0]));
+        await replicas.JudgeAsync();
+    });
+
+    [Fact(Explicit = true)]
+    public Task The_leader_stays_when_its_token_is_replaced_and_the_old_one_is_refused() => RunAsync(async (server, replicas) =>
+    {
+        await replicas.RunAWhileAsync();
+        long term = await replicas.TermAsync();
+
+        await server.ReplaceTokenAsync("second");
+        await server.KubectlAsync("delete", "secret", "first");
+
+        // The server remembers a valid token for ten seconds, and the client reads the file only once a minute.
+        await Poll.LastAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal(term, await replicas.TermAsync());
+        await replicas.JudgeAsync();
+    });
+
+    [Fact(Explicit = true)]
+    public Task A_missing_right_gets_one_message_and_needs_no_restart() => RunAsync(
+        async (server, replicas) =>
+        {
+            foreach (LedgerProcess node in replicas.Nodes)
+            {
+                await Poll.UntilAsync(
+                    "the log names the right", async () => (await replicas.ReadLogAsync(node)).Contains(Problem, StringComparison.Ordinal));
+            }
+
+            await Poll.LastAsync(TimeSpan.FromSeconds(20));
+            await server.AllowAsync("list", "create", "update", "delete");
+
+            await replicas.RunAWhileAsync();
+            foreach (LedgerProcess node in replicas.Nodes)
+            {
+                Assert.Contains(
+                    "The service account of this pod may not update leases in the namespace shops. Bind it to a Role",
+                    Assert.Single((await replicas.ReadLogAsync(node)).Split('\n'), line => line.Contains(Problem, StringComparison.Ordinal)));
+            }
+
+            await replicas.JudgeAsync();
+        },
+        server => server.AllowAsync("list", "create", "delete"));
+
+    private async Task RunAsync(Func<KubernetesServer, SaleReplicas, Task> test, Func<KubernetesServer, Task>? before = null)
+    {
+        await using KubernetesServer server = await KubernetesServer.StartAsync();
+        await (before?.Invoke(server) ?? Task.CompletedTask);
+        await using SaleReplicas replicas = new(
+            Setup.Kubernetes, count: 3, SaleReplicas.NewDatabase(servers, Route.Postgres), server.Variables, server.AsInPod);
+        await replicas.StartAsync();
+        await test(server, replicas);
+    }
+}

@@ -1,0 +1,19 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Catga.Cluster.Database.Tests.Sales;
+
+/// <summary>Collects how long something has taken in each round. Tests print it, and assert nothing about it.</summary>
+internal sealed class Times
+{
+    private readonly ConcurrentQueue<double> _seconds = [];
+
+    public void AddSince(long start) => _seconds.Enqueue(Stopwatch.GetElapsedTime(start).TotalSeconds);
+
+    public override string ToString()
+    {
+        double[] all = [.. _seconds.Order()];
+        double median = (all[(all.Length - 1) / 2] + all[all.Length / 2]) / 2;
+        return $"{median:0.00} s (median of {all.Length}), at most {all[^1]:0.00} s";
+    }
+}

@@ -1,0 +1,53 @@
+using Catga;
+using Catga.Cluster;
+using Catga.Cluster.Database;
+using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Kubernetes;
+using Catga.EntityFrameworkCore;
+using Catga.Messaging;
+using Catga.Service;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using ReplicaNode;
+
+WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+builder.Logging.AddFilter("Microsoft", LogLevel.Warning).AddSimpleConsole(log => log.TimestampFormat = "HH:mm:ss.fff ");
+IServiceCollection services = builder.Services;
+Setup setup = builder.Configuration.GetValue<Setup>("Setup");
+services.AddDbContextPool<SaleContext>(options => SaleContext.Connect(options, builder.Configuration["Database"]!));
+services.AddSingleton<PublishedKeys>();
+services.AddSingleton<IMessageBus>(provider => provider.GetRequiredService<PublishedKeys>());
+services.AddCatga();
+_ = setup switch
+{
+    Setup.Service => services.UseDatabase<SaleContext>().UseLeader(),
+    Setup.ServiceWithoutLeader => services.UseDatabase<SaleContext>(),
+    Setup.Relay => services.AddCatgaEntityFramework<SaleContext>().AddOutboxRelay(),
+    _ => services.AddCatgaEntityFramework<SaleContext>().AddCatgaCluster().AddOutboxProcessor(),
+};
+_ = setup switch
+{
+    Setup.Database => services.AddDatabaseEngine(),
+    Setup.Etcd => services.AddEtcdEngine(builder.Configuration["EtcdAddress"]!, builder.Configuration["ClusterName"]!),
+    Setup.Kubernetes => services.AddKubernetesEngine("shop"),
+    _ => services,
+};
+if (setup is not (Setup.Relay or Setup.ServiceWithoutLeader))
+    services.AddForwardToLeaderBehavior<Sell, Unit>().AddSingletonTask<Watchman>();
+if (setup is Setup.Kubernetes)
+    services.AddHealthChecks().AddClusterHealthCheck();
+
+// With the single calls, the locks of a frozen handler stay.
+bool usesTill = setup is Setup.Service or Setup.ServiceWithoutLeader;
+WebApplication app = builder.Build();
+app.MapGet("/leader", () => app.Services.GetService<IClusterCoordinator>()?.LeaderEndpoint ?? "none");
+app.MapGet("/term", () => app.Services.GetService<IClusterCoordinator>()?.Status.LeadershipTerm?.Term ?? 0);
+app.MapGet("/published/{text}", (string text, PublishedKeys bus) => bus.Contains(text));
+app.MapPost("/sales/{text}", async (string text, ISender sender, CancellationToken cancellationToken) =>
+    (await sender.SendAsync(new Sell(text, usesTill), cancellationToken)).Match<IResult>(
+        _ => TypedResults.Ok(),
+        error => TypedResults.Text(error.ToString(), statusCode: StatusCodes.Status503ServiceUnavailable)));
+app.Run();

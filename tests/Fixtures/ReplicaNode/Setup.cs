@@ -1,0 +1,26 @@
+namespace ReplicaNode;
+
+/// <summary>The calls with which a replica is set up.</summary>
+public enum Setup
+{
+    /// <summary><c>UseDatabase</c> and <c>UseLeader</c>.</summary>
+    Service,
+
+    /// <summary><c>UseDatabase</c> without a leader.</summary>
+    ServiceWithoutLeader,
+
+    /// <summary>The single calls, with <c>AddDatabaseEngine</c>.</summary>
+    Database,
+
+    /// <summary>The single calls, with <c>AddOutboxRelay</c> and without a cluster.</summary>
+    Relay,
+
+    /// <summary>The single calls, with the embedded Raft.</summary>
+    Raft,
+
+    /// <summary>The single calls, with <c>AddEtcdEngine</c>.</summary>
+    Etcd,
+
+    /// <summary>The single calls, with <c>AddKubernetesEngine</c>.</summary>
+    Kubernetes,
+}
