@@ -33,9 +33,13 @@ internal sealed class IdleLimit(DbContext context) : IAsyncDisposable
             return "";
 
         // These settings outlive the transaction, so the connection must stay open until they are taken back.
-        IRelationalConnection connection = context.GetService<IRelationalConnection>();
-        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
-        _changed = connection;
+        if (_changed is null)
+        {
+            IRelationalConnection connection = context.GetService<IRelationalConnection>();
+            await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+            _changed = connection;
+        }
+
         long seconds = (long)Math.Ceiling(limit.TotalSeconds);
         return $"SET SESSION wait_timeout = {seconds}, net_write_timeout = {seconds}; ";
     }

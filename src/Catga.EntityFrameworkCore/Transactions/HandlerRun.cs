@@ -115,7 +115,7 @@ internal sealed class HandlerRun<TState, TResponse>(
                 result = await FindOrHandleAsync(transaction, cancellationToken).ConfigureAwait(false);
                 if (result.IsSuccess)
                 {
-                    await SaveAsync(transaction, result, canRepeat, cancellationToken).ConfigureAwait(false);
+                    await SaveAsync(transaction, limit, result, canRepeat, cancellationToken).ConfigureAwait(false);
                     result = await CommitAsync(inDatabase, limit, result, canRepeat).ConfigureAwait(false);
                     isCommitted = result.IsSuccess;
                 }
@@ -173,6 +173,7 @@ internal sealed class HandlerRun<TState, TResponse>(
 
     private async Task SaveAsync(
         HandlerTransaction transaction,
+        IdleLimit limit,
         CatgaResult<TResponse> result,
         bool canRepeat,
         CancellationToken cancellationToken)
@@ -193,7 +194,7 @@ internal sealed class HandlerRun<TState, TResponse>(
             begun = context.Attach(_reply);
 
         begun?.Property(reply => reply.Response).IsModified = true;
-        await transaction.PrepareCommitAsync(added, cancellationToken).ConfigureAwait(false);
+        await transaction.PrepareCommitAsync(added, limit, cancellationToken).ConfigureAwait(false);
         begun?.State = EntityState.Detached;
         transaction.Others.RequireNoChangesOutside();
         if (proof is not null)

@@ -44,6 +44,8 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// <summary>The rows that <see cref="PostgresCommit"/> inserts; null if it leaves the commit alone.</summary>
     internal IReadOnlyList<TableRow>? RowsOfCommit { get; private set; }
 
+    private EntityFrameworkOptions Options => services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value;
+
     /// <summary>Whether a context takes part in the transaction.</summary>
     internal bool Contains(DbContext? other) => ReferenceEquals(context, other) || Others.Contains(other);
 
@@ -55,7 +57,7 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
         Ended?.Invoke(isCommitted);
     }
 
-    /// <summary>Adds a message that <see cref="SaveAsync"/> saves.</summary>
+    /// <summary>Adds a message that <see cref="SaveAsync(CancellationToken)"/> saves.</summary>
     internal void Add(OutboxRow message)
     {
         lock (_messages)
@@ -63,22 +65,36 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     }
 
     /// <summary>Saves the changes of the handlers and their messages.</summary>
-    internal async Task SaveAsync(CancellationToken cancellationToken)
+    internal Task SaveAsync(CancellationToken cancellationToken) => SaveAsync(limit: null, cancellationToken);
+
+    /// <summary>Saves the changes of the handlers and their messages.</summary>
+    /// <param name="limit">Begins when only the messages are left to save; null for none.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    private async Task SaveAsync(IdleLimit? limit, CancellationToken cancellationToken)
     {
         if (Others.AreInside)
             await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
 
         OutboxRow[] messages = TakeMessages();
-        if (messages.Length == 0 || MustFollowChanges(messages))
+        if (messages.Length == 0 || limit is not null || MustFollowChanges(messages))
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
 
         // While changes are saved, the handlers of events can add messages.
         for (messages = [.. messages, .. TakeMessages()]; messages.Length > 0; messages = TakeMessages())
+        {
+            if (limit is not null)
+            {
+                string setting = await limit.PrepareAsync(Options.RelayLease, cancellationToken).ConfigureAwait(false);
+                await context.AskSessionAsync(setting.TrimEnd(), cancellationToken).ConfigureAwait(false);
+            }
+
             await context.SaveWithMessagesAsync(messages, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Saves for the last time. On PostgreSQL, messages and replies bypass the change tracker.</summary>
-    internal async Task PrepareCommitAsync(IReadOnlyList<ReplyRow> replies, CancellationToken cancellationToken)
+    internal async Task PrepareCommitAsync(
+        IReadOnlyList<ReplyRow> replies, IdleLimit limit, CancellationToken cancellationToken)
     {
         // An error now ends the transaction, so nothing returns to a savepoint.
         using SavepointScope savepoints = new(context, isEnabled: false);
@@ -97,7 +113,11 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
 
         context.AddRange(replies);
         bool hadOthers = Others.AreInside;
-        await SaveAsync(cancellationToken).ConfigureAwait(false);
+
+        // On MariaDB, a statement of the relay can wait for a message that is not committed. If no other process would
+        // end this transaction, the database has to.
+        bool needsLimit = context.UsesMariaDb() && !Options.EndsFrozenTransactions;
+        await SaveAsync(needsLimit ? limit : null, cancellationToken).ConfigureAwait(false);
 
         // The handler of an event has been the first one to use another context.
         if (!hadOthers && Others.AreInside)
@@ -114,7 +134,7 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// </remarks>
     private bool MustFollowChanges(OutboxRow[] messages) =>
         messages.Any(message => message.Key is not null)
-        && (services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value.DomainEvents.Count > 0
+        && (Options.DomainEvents.Count > 0
             || context.ChangeTracker.Entries().Any(
                 entry => entry.State is EntityState.Modified or EntityState.Deleted && entry.Entity is not TableRow));
 

@@ -65,6 +65,29 @@ public sealed class FrozenLocks(TestServers servers)
         Assert.Empty(await database.Notes.ToArrayAsync(Cancelled));
     }
 
+    [Theory]
+    [InlineData(DatabaseKind.Postgres)]
+    [InlineData(DatabaseKind.MariaDb)]
+    public async Task The_relay_goes_on_while_a_frozen_handler_has_not_committed_its_message(DatabaseKind kind)
+    {
+        string connection = await NoteContext.CreateAsync(servers, kind);
+        Freeze freeze = new();
+        await using ServiceProvider frozen = StaleLeaders.Build(kind, connection, freeze, ShortLease);
+        await using ServiceProvider next = StaleLeaders.Build(kind, connection);
+        for (int message = 0; message < 5; message++)
+            await AnnounceAsync(next);
+        Task stuck = AnnounceAsync(frozen);
+        await freeze.Pause.Begun;
+        IOutboxStore outbox = next.GetRequiredService<IOutboxStore>();
+
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(new(1), max: 10, Cancelled)).Value;
+        CatgaResult<Unit> completed = await outbox.CompleteAsync(new(1), [.. claimed.Select(each => each.Id)], Cancelled);
+
+        Assert.Equal((5, true), (claimed.Count, completed.IsSuccess));
+        freeze.Pause.End();
+        await stuck.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
     [Fact]
     public async Task On_MariaDB_the_limit_does_not_stay_with_a_connection_of_the_pool()
     {
@@ -98,6 +121,12 @@ public sealed class FrozenLocks(TestServers servers)
         }
 
         await replicas.LeaderAsync();
+    }
+
+    private static async Task AnnounceAsync(ServiceProvider services)
+    {
+        await using AsyncServiceScope scope = services.CreateAsyncScope();
+        Assert.True((await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new SendNotice(1), Cancelled)).IsSuccess);
     }
 
     private sealed class Freeze : DbTransactionInterceptor

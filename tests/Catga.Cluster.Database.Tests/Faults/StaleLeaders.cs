@@ -69,6 +69,7 @@ public sealed class StaleLeaders(TestServers servers)
     internal static ServiceProvider Build(
         DatabaseKind kind, string connection, IInterceptor? interceptor = null, TimeSpan? lease = null) => new ServiceCollection()
         .AddLogging()
+        .AddCatga()
         .AddDbContextPool<NoteContext>(options =>
             NoteContext.Connect(options.AddInterceptors(interceptor is null ? [] : [interceptor]), kind, connection, retries: interceptor is null))
         .AddCatgaEntityFramework<NoteContext>(options => options.RelayLease = lease ?? options.RelayLease)
