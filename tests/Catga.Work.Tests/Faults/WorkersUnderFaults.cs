@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Cluster.Tests.Fakes;
+using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

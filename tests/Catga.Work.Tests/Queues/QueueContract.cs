@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Work.Tests.Harness;
 using WorkNode;
 

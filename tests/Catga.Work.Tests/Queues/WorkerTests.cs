@@ -1,3 +1,4 @@
+using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Work.Tests.Harness;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
+using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Store;
 using Microsoft.AspNetCore.Builder;

@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.EntityFrameworkCore.Tests.Databases;
 
 namespace Catga.Work.Tests.Scheduling;
 
