@@ -20,6 +20,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         ["replicas", var count] => await ScaleAsync(int.Parse(count, provider: null)),
         [var kind and ("backlog" or "key"), var count] =>
             await DrainAsync(kind == "key", int.Parse(count, provider: null)),
+        ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
         _ => await CompareAsync(name switch
         {
@@ -82,6 +83,33 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         return new(await MeasureRateAsync(), Megabytes: GC.GetTotalMemory(forceFullCollection: true) / 1e6);
     }
 
+    /// <summary>Measures the calls behind the page for operators.</summary>
+    private async Task<QueueFigures> SearchAsync(int count)
+    {
+        await FillAsync(new AddReceipt(0), count);
+        await using CatgaQueue reader = new(connection, _tally, places: 0);
+        await reader.StartAsync();
+        RunSearch waiting = new() { State = JobRunState.Waiting };
+        double counting = await TimeAsync(() => reader.Jobs.ReadQueuesAsync());
+        double listing = await TimeAsync(() => reader.Jobs.FindRunsAsync(waiting));
+        double searching = await TimeAsync(() => reader.Jobs.FindRunsAsync(waiting with { Text = "in no run" }));
+        return new(Rate: 0, Remark: FormattableString.Invariant(
+            $"counting takes {counting:0} ms, a page {listing:0} ms, and a search for a text {searching:0} ms"));
+
+        static async Task<double> TimeAsync<T>(Func<ValueTask<CatgaResult<T>>> call)
+        {
+            List<double> times = [];
+            while (times.Count < 3)
+            {
+                long start = Stopwatch.GetTimestamp();
+                (await call()).GetValueOrThrow();
+                times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+            }
+
+            return times.Order().ElementAt(1);
+        }
+    }
+
     private async Task FillAsync(ICommand command, int count)
     {
         await using CatgaQueue producer = new(connection, _tally, places: 0);
@@ -125,13 +153,14 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
 /// <param name="Rate">Commands per second.</param>
 /// <param name="Delay">Milliseconds until the handler of an idle queue begins.</param>
 /// <param name="Megabytes">The size of the heap.</param>
-internal sealed record QueueFigures(double Rate, double Delay = 0, double Megabytes = 0)
+/// <param name="Remark">Further figures, in words.</param>
+internal sealed record QueueFigures(double Rate, double Delay = 0, double Megabytes = 0, string Remark = "")
 {
     /// <summary>Writes the medians of all rounds as Markdown.</summary>
     internal static void Write(TextWriter writer, ILookup<string, QueueFigures> cases)
     {
-        writer.WriteLine("| queue | commands per second | delay when idle, ms | heap, MB |");
-        writer.WriteLine("|---|---:|---:|---:|");
+        writer.WriteLine("| queue | commands per second | delay when idle, ms | heap, MB | remark |");
+        writer.WriteLine("|---|---:|---:|---:|---|");
         foreach (IGrouping<string, QueueFigures> rounds in cases)
         {
             string Median(Func<QueueFigures, double> figure, string format) =>
@@ -141,7 +170,7 @@ internal sealed record QueueFigures(double Rate, double Delay = 0, double Megaby
 
             writer.WriteLine(
                 $"| {rounds.Key} | {Median(each => each.Rate, "N0")} | {Median(each => each.Delay, "0.0")} "
-                + $"| {Median(each => each.Megabytes, "0")} |");
+                + $"| {Median(each => each.Megabytes, "0")} | {rounds.Last().Remark} |");
         }
     }
 }
