@@ -20,7 +20,7 @@ internal sealed record LoadSettings(
     /// <summary>Which cases of the queues are measured. Default: all.</summary>
     public required IReadOnlyList<string> Queues { get; init; }
 
-    /// <summary>How long the rate of a queue is measured. Default: 6.</summary>
+    /// <summary>How long the rate of a queue is measured, after as long a time to warm up. Default: 8.</summary>
     public required double Seconds { get; init; }
 
     public static LoadSettings Read(string[] arguments)
@@ -36,7 +36,7 @@ internal sealed record LoadSettings(
                 .Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
             Queues = given.GetValueOrDefault("queues", AllQueues).Split(',', StringSplitOptions.RemoveEmptyEntries),
-            Seconds = double.Parse(given.GetValueOrDefault("seconds", "6"), CultureInfo.InvariantCulture),
+            Seconds = double.Parse(given.GetValueOrDefault("seconds", "8"), CultureInfo.InvariantCulture),
         };
     }
 }

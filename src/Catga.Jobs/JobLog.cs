@@ -6,7 +6,7 @@ namespace Catga.Jobs;
 internal static partial class JobLog
 {
     [LoggerMessage(EventId = 4500, Level = LogLevel.Error,
-        Message = "The scheduled command {Message} with the id {RunId} failed")]
+        Message = "The run {RunId} of {Message} has thrown an exception")]
     internal static partial void Failed(ILogger logger, Exception exception, string message, Guid runId);
 
     [LoggerMessage(EventId = 4501, Level = LogLevel.Warning,

@@ -116,6 +116,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<Heartbeat>()
         .AddSingleton<RunRescue>()
         .AddSingleton<QueueSurvey>()
+        .AddSingleton<DeclaredJobWatch>()
         .AddSingleton<QueueKeeper>()
         .AddSingleton<NewRuns>()
         .AddSingleton<EarlyJobs>()
@@ -169,7 +170,7 @@ public static class JobRegistrationExtensions
             : "in this process";
         RunRules rules = provider.GetRequiredService<RunRules>();
         return $"{place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
-            + (rules.All.Any(rule => rule.IsMarked) ? $"; queues: {StartReport.List(rules.Queues)}" : "");
+            + (rules.All.Any(rule => rule.IsMarked) ? $"; queues for work: {StartReport.List(rules.Queues)}" : "");
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)

@@ -126,7 +126,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     /// <summary>Returns the commands per second, after some time to warm up.</summary>
     private async Task<double> MeasureRateAsync()
     {
-        await Task.Delay(Duration / 2);
+        await Task.Delay(Duration);
         (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
         await Task.Delay(Duration);
         return (_tally.Count - before) / Stopwatch.GetElapsedTime(start).TotalSeconds;

@@ -19,6 +19,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly CurrentTransaction _current;
     private readonly ServedDatabase _served;
     private readonly WorkLease _lease;
+    private readonly RunInsertion _insertion;
     private readonly RelayNotifications _notifications;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
@@ -37,9 +38,12 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
-        Queues = new DatabaseQueues(database, current, served)
+        _insertion = new(database, current, served);
+        bool isSqlite = context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite";
+        Queues = new DatabaseQueues(database, current)
         {
-            WaitsForHandlers = context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite",
+            WaitsForHandlers = isSqlite,
+            Heartbeats = isSqlite ? null : new DatabaseHeartbeats(database),
         };
         WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
             ? null
@@ -148,6 +152,15 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             transaction.Ended += _ => _notifications.WakeWorkers(queue);
         else
             _notifications.WakeWorkers(queue);
+    }
+
+    public ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken)
+    {
+        // Programs with the first tables can call the scheduler while their context is busy, for example with a reader.
+        DbContext? own = WhyNoQueues is null ? _insertion.FindOwnTransaction(scope) : null;
+        return run.Queue is null && own is null
+            ? SaveAsync(new() { Runs = [run] }, cancellationToken)
+            : _insertion.TryAddAsync(run, own, cancellationToken);
     }
 
     public async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)

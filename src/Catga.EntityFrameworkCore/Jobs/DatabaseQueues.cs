@@ -1,34 +1,20 @@
 using System.Data.Common;
-using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>The queues in the application's database.</summary>
-internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransaction current, ServedDatabase served)
-    : IQueueStore
+internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransaction current) : IQueueStore
 {
     private const int MostRemovedAtOnce = 5_000;
 
     public required bool WaitsForHandlers { get; init; }
 
-    public async ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken)
-    {
-        DbContext? joined = current.Transaction?.Context ?? scope?.GetRequiredService<ScopeContexts>().All
-            .FirstOrDefault(context => database.ContextType.IsInstanceOfType(context)
-                && ScopeContexts.IsAlive(context) && context.Database.CurrentTransaction is not null);
-        bool? isElsewhere = current.Transaction?.IsElsewhere
-            ?? (joined is null ? null : await served.IsElsewhereAsync(joined, cancellationToken).ConfigureAwait(false));
-        await served.RequireAsync(isElsewhere, "its enqueued commands", cancellationToken).ConfigureAwait(false);
-        return await (joined is null
-            ? database.RunAsync((context, token) => InsertAsync(context, run, token), cancellationToken)
-            : InsertAsync(joined, run, cancellationToken)).ConfigureAwait(false);
-    }
+    public IHeartbeatStore? Heartbeats { get; init; }
 
     public async ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken)
     {
@@ -56,7 +42,8 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
 
     public async ValueTask<bool> TryEndAsync(JobRun ended)
     {
-        DbCommand update = new TableStatements(current.Transaction!.Context, typeof(WorkRow)).Update(
+        HandlerTransaction transaction = current.Transaction!;
+        DbCommand update = new TableStatements(transaction.Context, typeof(WorkRow)).Update(
             [
                 (nameof(WorkRow.State), (int)ended.State),
                 (nameof(WorkRow.Stage), (int)ended.Stage),
@@ -70,26 +57,15 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
             (nameof(WorkRow.Id), ended.Id),
             (nameof(WorkRow.Version), ended.Version),
             (nameof(WorkRow.Worker), ended.Worker));
-        await using (update.ConfigureAwait(false))
-            return await update.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false) == 1;
+        if (transaction.RowsOfCommit is null)
+            return await update.RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
+
+        transaction.ConditionOfCommit = update;
+        return true;
     }
 
-    // An application can store its ids as texts or bytes, so the provider reads them.
-    public ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) => ReadQuietlyAsync(
-        static context => context.Set<WorkRow>()
-            .Where(run => run.Stage == (int)RunStage.Running)
-            .Select(run => new { run.Id, run.Worker, run.Version, run.Queue }),
-        static row => new RunClaim(
-            row.GetValue(0) switch
-            {
-                string text => Guid.Parse(text),
-                byte[] bytes => new Guid(bytes),
-                var id => (Guid)id,
-            },
-            row.GetString(1),
-            row.GetInt64(2),
-            row.GetString(3)),
-        cancellationToken);
+    public async ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) =>
+        await database.RunAsync(RunQueries.ReadClaimsAsync, cancellationToken).ConfigureAwait(false);
 
     public ValueTask<IReadOnlyList<WorkMark>> ReadMarksAsync(CancellationToken cancellationToken) => ReadQuietlyAsync(
         static context => context.Set<WorkMarkRow>()
@@ -144,37 +120,6 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         if (line.Until is { UtcDateTime: var until })
             rows = rows.Where(run => run.StartAt <= until);
         return line.Except is { Count: > 0 } except ? rows.Where(run => !except.Contains(run.Message)) : rows;
-    }
-
-    // SaveChanges would also save what the caller has changed so far, and need a savepoint.
-    private static async Task<bool> InsertAsync(DbContext context, JobRun run, CancellationToken cancellationToken)
-    {
-        WorkRow row = WorkRow.Create(run);
-        IProperty[] columns = [.. context.Model.FindEntityType(typeof(WorkRow))!.GetProperties()];
-        if (Array.Exists(columns, static column => column.IsShadowProperty()))
-            return await context.TryInsertAsync(row, cancellationToken).ConfigureAwait(false);
-
-        (string, object?)[] values =
-        [
-            .. columns.Select(column => (column.Name, Value: column.GetGetter().GetClrValue(row)))
-                .Where(column => column.Value is not null),
-        ];
-        TableStatements work = new(context, typeof(WorkRow));
-        try
-        {
-            // Only PostgreSQL ends a transaction after a refused statement.
-            return await context.RunQuietlyAsync(
-                () => context.UsesPostgres() ? work.TryInsert(values) : work.Insert(values),
-                static (command, token) => command.ExecuteNonQueryAsync(token),
-                cancellationToken).ConfigureAwait(false) != 0;
-        }
-        catch (DbException) when (!context.UsesPostgres())
-        {
-            IQueryable<WorkRow> same = context.Set<WorkRow>().Where(each => each.Id == row.Id);
-            if (await same.AnyAsync(cancellationToken).ConfigureAwait(false))
-                return false;
-            throw;
-        }
     }
 
     private async ValueTask<IReadOnlyList<T>> ReadQuietlyAsync<T>(

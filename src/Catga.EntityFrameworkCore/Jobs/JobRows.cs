@@ -32,7 +32,7 @@ internal static class JobRows
         }
     }
 
-    private static TableRow RowOf(JobRun run) => run.Queue is null ? JobRunRow.Create(run) : WorkRow.Create(run);
+    internal static TableRow RowOf(JobRun run) => run.Queue is null ? JobRunRow.Create(run) : WorkRow.Create(run);
 
     private static EntityEntry Track(DbContext context, object row, long storedVersion, bool isRemoved)
     {

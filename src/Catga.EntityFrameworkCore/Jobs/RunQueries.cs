@@ -30,10 +30,12 @@ internal static class RunQueries
             runs = runs.Where(run => !except.Contains(run.Message));
         if (search.Text?.ToLowerInvariant() is { } text)
         {
-            string escaped = search.EscapedText!.ToLowerInvariant();
+            string[] forms = search.Escape();
+            (string escaped, string small, string capitals, string title) = (forms[0], forms[1], forms[2], forms[3]);
             runs = runs.Where(run => run.Content.ToLower().Contains(escaped)
                 || (run.Message + " " + run.Job + " " + run.Error).ToLower().Contains(text)
-                || (text != escaped && run.Content.ToLower().Contains(text)));
+                || (text != escaped && (run.Content.ToLower().Contains(text) || run.Content.ToLower().Contains(small)
+                    || run.Content.ToLower().Contains(capitals) || run.Content.ToLower().Contains(title))));
         }
 
         return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
@@ -54,14 +56,34 @@ internal static class RunQueries
             runs = runs.Where(run => run.StartAt <= until);
         if (search.Text?.ToLowerInvariant() is { } text)
         {
-            string escaped = search.EscapedText!.ToLowerInvariant();
+            string[] forms = search.Escape();
+            (string escaped, string small, string capitals, string title) = (forms[0], forms[1], forms[2], forms[3]);
             runs = runs.Where(run => run.Content.ToLower().Contains(escaped)
                 || (run.Message + " " + run.Job + " " + run.Error).ToLower().Contains(text)
-                || (text != escaped && run.Content.ToLower().Contains(text)));
+                || (text != escaped && (run.Content.ToLower().Contains(text) || run.Content.ToLower().Contains(small)
+                    || run.Content.ToLower().Contains(capitals) || run.Content.ToLower().Contains(title))));
         }
 
         return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
     }
+
+    // An application can store its ids as texts or bytes.
+    internal static Task<IReadOnlyList<RunClaim>> ReadClaimsAsync(
+        DbContext context, CancellationToken cancellationToken) => context.ReadQuietlyAsync(
+            static each => each.Set<WorkRow>()
+                .Where(run => run.Stage == (int)RunStage.Running)
+                .Select(run => new { run.Id, run.Worker, run.Version, run.Queue }),
+            static row => new RunClaim(
+                row.GetValue(0) switch
+                {
+                    string text => Guid.Parse(text),
+                    byte[] bytes => new Guid(bytes),
+                    var id => (Guid)id,
+                },
+                row.GetString(1),
+                row.GetInt64(2),
+                row.GetString(3)),
+            cancellationToken);
 
     /// <summary>Counts the runs that are in no queue, in one statement.</summary>
     internal static Task<IReadOnlyList<RunCount>> CountScheduledAsync(

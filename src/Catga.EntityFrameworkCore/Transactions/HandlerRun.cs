@@ -116,7 +116,7 @@ internal sealed class HandlerRun<TState, TResponse>(
                 if (result.IsSuccess)
                 {
                     await SaveAsync(transaction, limit, result, canRepeat, cancellationToken).ConfigureAwait(false);
-                    result = await CommitAsync(inDatabase, limit, result, canRepeat).ConfigureAwait(false);
+                    result = await CommitAsync(transaction, inDatabase, limit, result, canRepeat).ConfigureAwait(false);
                     isCommitted = result.IsSuccess;
                 }
             }
@@ -202,7 +202,11 @@ internal sealed class HandlerRun<TState, TResponse>(
     }
 
     private async Task<CatgaResult<TResponse>> CommitAsync(
-        IDbContextTransaction inDatabase, IdleLimit limit, CatgaResult<TResponse> result, bool canRepeat)
+        HandlerTransaction transaction,
+        IDbContextTransaction inDatabase,
+        IdleLimit limit,
+        CatgaResult<TResponse> result,
+        bool canRepeat)
     {
         if (!await parts.CanCommitAsync(context, limit).ConfigureAwait(false))
             return command?.Withdraw() ?? RunningCommand.LeaderChanged;
@@ -213,7 +217,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         {
             // A cancellation during the commit would leave the outcome open.
             await inDatabase.CommitAsync(CancellationToken.None).ConfigureAwait(false);
-            return result;
+            return transaction.IsCommitRefused ? command!.Withdraw() : result;
         }
         catch (Exception failure)
             when (!canRepeat && CommitFailure.IsOpen(failure, context.Database.GetDbConnection()))

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -43,6 +44,12 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
 
     /// <summary>The rows that <see cref="PostgresCommit"/> inserts; null if it leaves the commit alone.</summary>
     internal IReadOnlyList<TableRow>? RowsOfCommit { get; private set; }
+
+    /// <summary>A statement that <see cref="PostgresCommit"/> sends with the commit. It must change one row.</summary>
+    internal DbCommand? ConditionOfCommit { get; set; }
+
+    /// <summary>Whether that statement has found no row, so that the transaction was undone instead.</summary>
+    internal bool IsCommitRefused { get; set; }
 
     private EntityFrameworkOptions Options => services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value;
 

@@ -10,7 +10,8 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>Sends the messages and the reply of a handler to PostgreSQL in the round trip of its commit.</summary>
 /// <remarks>
 /// They then follow all changes of the handler, as the order of messages demands, and Entity Framework need not track
-/// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing.
+/// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing. The end of
+/// a run goes the same way, so a process that freezes never keeps the lock on that row.
 /// </remarks>
 /// <param name="current">Knows the transaction of the running handler.</param>
 internal sealed class PostgresCommit(CurrentTransaction current) : DbTransactionInterceptor
@@ -18,6 +19,9 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
     // After an error, PostgreSQL refuses every statement but COMMIT, which undoes the transaction and reports success.
     private const string AnyStatement = "SELECT 1";
     private const string InFailedTransaction = "25P02";
+
+    // Plain SQL has no statement that raises an error, so this text is converted to a number.
+    private const string Refusal = "Catga: the run was stopped or has moved. Rows: ";
 
     /// <summary>Whether the commit of a context can insert rows.</summary>
     internal static bool IsPossible(DbContext context) =>
@@ -46,7 +50,7 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         InterceptionResult result,
         CancellationToken cancellationToken = default)
     {
-        if (current.Transaction is not { RowsOfCommit: { } rows, Context: var context }
+        if (current.Transaction is not { RowsOfCommit: { } rows, Context: var context } own
             || !ReferenceEquals(context, eventData.Context))
         {
             return result;
@@ -55,7 +59,8 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
         _ = transaction.IsolationLevel;
         DbConnection connection = context.Database.GetDbConnection();
-        using DbBatch batch = CreateBatch(context, connection, rows);
+        using DbCommand? condition = own.ConditionOfCommit;
+        using DbBatch batch = CreateBatch(context, connection, rows, condition);
         try
         {
             await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
@@ -64,6 +69,12 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         catch (DbException refusal) when (refusal.SqlState == InFailedTransaction)
         {
             throw CaughtError(refusal);
+        }
+        catch (DbException refusal) when (refusal.Message.Contains(Refusal, StringComparison.Ordinal))
+        {
+            await transaction.RollbackAsync(cancellationToken).ConfigureAwait(false);
+            own.IsCommitRefused = true;
+            return InterceptionResult.Suppress();
         }
         catch (DbException refusal) when (rows.Count > 0
             && batch.BatchCommands[rows.Count - 1].RecordsAffected < 1 && !CommitFailure.IsOpen(refusal, connection))
@@ -83,20 +94,35 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         interceptors.Aggregate<IDbTransactionInterceptor>() is not PostgresCommit
         || interceptors.Aggregate<IDbCommandInterceptor>() is not null;
 
-    private static DbBatch CreateBatch(DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows)
+    private static DbBatch CreateBatch(
+        DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows, DbCommand? condition)
     {
         using DbCommand parameters = connection.CreateCommand();
         DbBatch batch = connection.CreateBatch();
         batch.Timeout = context.Database.GetCommandTimeout() ?? parameters.CommandTimeout;
         foreach (TableRow row in rows)
             PostgresInsert.Find(context, row.GetType())!.AddTo(batch, row, parameters);
-        foreach (string statement in rows.Count == 0 ? [AnyStatement, "COMMIT"] : (string[])["COMMIT"])
+        if (condition is not null)
         {
-            DbBatchCommand command = batch.CreateBatchCommand();
-            command.CommandText = statement;
-            batch.BatchCommands.Add(command);
+            DbParameter[] values = [.. condition.Parameters.Cast<DbParameter>()];
+            condition.Parameters.Clear();
+            Add(
+                batch,
+                $"WITH changed AS ({condition.CommandText} RETURNING 1) "
+                + $"SELECT ('{Refusal}' || COUNT(*))::int FROM changed HAVING COUNT(*) <> 1").Parameters.AddRange(values);
         }
 
+        if (batch.BatchCommands.Count == 0)
+            Add(batch, AnyStatement);
+        Add(batch, "COMMIT");
         return batch;
+    }
+
+    private static DbBatchCommand Add(DbBatch batch, string statement)
+    {
+        DbBatchCommand command = batch.CreateBatchCommand();
+        command.CommandText = statement;
+        batch.BatchCommands.Add(command);
+        return command;
     }
 }

@@ -151,7 +151,7 @@ internal sealed class JobScheduler(
 
     // A leader of an earlier release must refuse a run of a queue. It would store it without its queue and its headers.
     private ValueTask<CatgaResult<Unit>> AddAsync(JobRun run, CancellationToken cancellationToken) =>
-        IsDirect ? runs.AddAsync(run, run.Queue is null ? null : newRuns.ScopeOf(services), cancellationToken)
+        IsDirect ? runs.AddAsync(run, newRuns.ScopeOf(services), cancellationToken)
         : run.Queue is null ? access.Sender.SendAsync(new AddRun(run), cancellationToken)
         : access.Sender.SendAsync(new EnqueueRun(run), cancellationToken);
 

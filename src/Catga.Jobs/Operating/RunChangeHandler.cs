@@ -32,8 +32,8 @@ internal sealed class RunChangeHandler(
                     : CatgaError.Conflict($"The id {run.Id} belongs to another command. Nothing was enqueued.");
             }
 
-            bool isAdded = stored is null && run.Queue is not null
-                ? await store.Queues.TryAddAsync(run, scope, cancellationToken).ConfigureAwait(false)
+            bool isAdded = stored is null
+                ? await store.TryAddAsync(run, scope, cancellationToken).ConfigureAwait(false)
                 : await store.SaveAsync(Replace(stored, run), cancellationToken).ConfigureAwait(false);
             if (isAdded)
             {
@@ -103,13 +103,13 @@ internal sealed class RunChangeHandler(
         return parts.Where(part => search.State is null || part.State == search.State);
     }
 
-    private static JobChanges Replace(JobRun? stored, JobRun run)
+    private static JobChanges Replace(JobRun stored, JobRun run)
     {
-        if (stored is not null && (stored.Queue is null) != (run.Queue is null))
+        if ((stored.Queue is null) != (run.Queue is null))
             return new() { Runs = [run], RemovedRuns = [stored] };
 
-        bool holdsKey = stored is { HoldsKey: true } && stored.Key == run.Key;
-        return new() { Runs = [run with { Version = stored?.Version ?? 0, HoldsKey = holdsKey }] };
+        bool holdsKey = stored.HoldsKey && stored.Key == run.Key;
+        return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
     }
 
     private async Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken)

@@ -20,6 +20,8 @@ internal sealed class Heartbeat(
     // Together with the interval, this is shorter than the silence after which the runs are rescued.
     private static readonly TimeSpan LongestFailure = TimeSpan.FromSeconds(5.5);
 
+    private IHeartbeatStore? Connection => store.WhyNoQueues is null ? store.Queues.Heartbeats : null;
+
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         ITimer? silence = null;
@@ -39,6 +41,8 @@ internal sealed class Heartbeat(
                     using TimeLimit limit = new(LongestFailure, clock, cancellationToken);
                     if (beats)
                         await BeatAsync(active, limit.Token).ConfigureAwait(false);
+                    else if (Connection is { } idle)
+                        await idle.RestAsync().ConfigureAwait(false);
                     silence?.Dispose();
                     (silence, hadProgress, hasFailed) = (null, hasProgress, false);
                     await FindStoppedAsync(active, limit.Token).ConfigureAwait(false);
@@ -54,6 +58,8 @@ internal sealed class Heartbeat(
         finally
         {
             silence?.Dispose();
+            if (Connection is { } kept)
+                await kept.DisposeAsync().ConfigureAwait(false);
         }
     }
 

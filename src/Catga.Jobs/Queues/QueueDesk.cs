@@ -26,14 +26,9 @@ internal sealed class QueueDesk(
     /// <summary>Stores the heartbeat of a worker, and returns its runs.</summary>
     internal async Task<IReadOnlyList<RunClaim>> BeatAsync(Beat beat, CancellationToken cancellationToken)
     {
-        for (bool isSaved = false; !isSaved;)
-        {
-            WorkMark mark = await store.Queues.FindMarkAsync(beat.Worker, cancellationToken).ConfigureAwait(false);
-            mark = mark with { Progress = beat.Progress, SilentMilliseconds = 0 };
-            isSaved = await store.SaveAsync(new() { Mark = mark }, cancellationToken).ConfigureAwait(false);
-        }
-
-        IReadOnlyList<RunClaim> claims = await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<RunClaim> claims = await (store.Queues.Heartbeats is { } heartbeats
+            ? heartbeats.BeatAsync(beat.Worker, beat.Progress, cancellationToken)
+            : SaveBeatAsync(beat, cancellationToken)).ConfigureAwait(false);
         return [.. claims.Where(claim => claim.Worker == beat.Worker)];
     }
 
@@ -78,9 +73,24 @@ internal sealed class QueueDesk(
         return new(runs, runs.Count > 0 || isOvertaken || hasKeys || request.IsSure ? TimeSpan.Zero : null, hasKeys);
     }
 
+    private async Task<IReadOnlyList<RunClaim>> SaveBeatAsync(Beat beat, CancellationToken cancellationToken)
+    {
+        for (bool isSaved = false; !isSaved;)
+        {
+            WorkMark mark = await store.Queues.FindMarkAsync(beat.Worker, cancellationToken).ConfigureAwait(false);
+            mark = mark with { Progress = beat.Progress, SilentMilliseconds = 0 };
+            isSaved = await store.SaveAsync(new() { Mark = mark }, cancellationToken).ConfigureAwait(false);
+        }
+
+        return await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     private async Task<(IReadOnlyList<JobRun> Runs, bool IsOvertaken)> TakeAsync(
         ExchangeRuns request, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        if (store.Queues.Heartbeats is { } heartbeats)
+            await heartbeats.PrepareAsync(cancellationToken).ConfigureAwait(false);
+
         RunLine line = new(request.Queue, RunStage.Ready, request.Free) { Until = now, Except = request.Except ?? [] };
         WorkMark? turn = null;
         if (options.Value.TotalQueueLimits.TryGetValue(request.Queue, out int total))

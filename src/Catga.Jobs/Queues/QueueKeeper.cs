@@ -15,6 +15,7 @@ internal sealed class QueueKeeper : IDisposable
 
     private readonly Meter _meter = new(CatgaTelemetry.MeterName);
     private readonly QueueSurvey _survey;
+    private readonly DeclaredJobWatch _jobs;
     private readonly QueueKeys _keys;
     private readonly JobHistory _history;
     private readonly WorkProgress _progress;
@@ -24,8 +25,14 @@ internal sealed class QueueKeeper : IDisposable
     private int _surveys;
 
     public QueueKeeper(
-        QueueSurvey survey, QueueKeys keys, JobHistory history, WorkMonitor monitor, ILogger<QueueKeeper> logger)
+        QueueSurvey survey,
+        DeclaredJobWatch jobs,
+        QueueKeys keys,
+        JobHistory history,
+        WorkMonitor monitor,
+        ILogger<QueueKeeper> logger)
     {
+        _jobs = jobs;
         (_survey, _keys, _history, _progress, _logger) = (survey, keys, history, monitor.Watch("queues"), logger);
         _meter.CreateObservableGauge(
             CatgaTelemetry.QueueLength, () => _queues.SelectMany(MeasureLength), "{run}", "The runs in a queue.");
@@ -58,7 +65,8 @@ internal sealed class QueueKeeper : IDisposable
             return false;
 
         (_queues, _surveyedAt) = (await _survey.ReadAsync(cancellationToken).ConfigureAwait(false), now);
-        Report(string.Join(' ', _queues.Select(queue => queue.Problem).OfType<string>()));
+        string? ofJobs = await _jobs.LookAsync(now, cancellationToken).ConfigureAwait(false);
+        Report(string.Join(' ', _queues.Select(queue => queue.Problem).Append(ofJobs).OfType<string>()));
 
         // Ids expire, and a history can have grown in many small steps.
         bool trims = ++_surveys % SurveysBetweenTrims == 0;

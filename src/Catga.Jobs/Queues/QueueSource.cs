@@ -26,6 +26,7 @@ internal sealed class QueueSource(
 
     private static readonly TimeSpan PollingInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ComparingInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeOfDoubt = TimeSpan.FromMinutes(2);
 
     // Without the attribute, a follower would ask the leader for work in applications that never enqueue any.
     private readonly string[] _ofLeader =
@@ -39,6 +40,7 @@ internal sealed class QueueSource(
     private DateTimeOffset _nextLook;
     private DateTimeOffset _nextPoll;
     private DateTimeOffset _nextComparison;
+    private DateTimeOffset _doubtsUntil;
     private bool _hasKeys;
 
     public JobSignal Signal { get; } = signals.Of(queue);
@@ -77,12 +79,18 @@ internal sealed class QueueSource(
             Free = free,
             IsSure = isWoken && !_hasKeys && now < _nextPoll,
             Except = [.. except, .. _unknown],
-            Known =
-                running.Count + ended.Count > 0 && now >= _nextComparison ? [.. running.Select(run => run.Id)] : null,
+            Known = (running.Count + ended.Count > 0 || now < _doubtsUntil) && now >= _nextComparison
+                ? [.. running.Select(run => run.Id)]
+                : null,
         };
         _nextPoll = request.IsSure ? _nextPoll : now + PollingInterval;
         _nextComparison = request.Known is null ? _nextComparison : now + ComparingInterval;
+
+        // If the request fails, the store may still have given runs to this worker, also somewhat later.
+        DateTimeOffset doubtedUntil = _doubtsUntil;
+        _doubtsUntil = now + TimeOfDoubt;
         ExchangedRuns answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        _doubtsUntil = doubtedUntil;
         _hasKeys |= answer.HasKeys;
         _nextLook = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
         return new(await ChooseAsync(answer.Runs, running, cancellationToken).ConfigureAwait(false), _nextLook);

@@ -71,6 +71,7 @@ internal sealed class JobAttempt(
             Caller = run.Caller,
             Headers = run.Headers is null ? null : ContextHeaders.Join(run.Headers),
         };
+        bool hasSucceeded = false;
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, context, content)
             {
@@ -80,9 +81,23 @@ internal sealed class JobAttempt(
                 Run = active,
                 EndRun = run.Queue is null ? null : () => EndAsync(active),
             },
-            (services, token) => target.SendAsync(services, commands.Read(run, target, content), token),
+            async (services, token) =>
+            {
+                CatgaResult<object?> result =
+                    await target.SendAsync(services, commands.Read(run, target, content), token).ConfigureAwait(false);
+                hasSucceeded = result.IsSuccess;
+
+                // A handler can leave its loop when it is cancelled, and return a success for half of its work.
+                if (run.Queue is not null && !active.IsCommitting)
+                    token.ThrowIfCancellationRequested();
+                return result;
+            },
             active.Cancelled).ConfigureAwait(false);
-        if (outcome.Result.Error is not { } error)
+        if (outcome.Exception is { } failure)
+            JobLog.Failed(logger, failure, run.Message, run.Id);
+
+        // What goes wrong after the commit, such as the disposal of a service, must not cause another attempt.
+        if (outcome.Result.Error is not { } error || (hasSucceeded && outcome.IsCertain))
             return new(run, active.IsCommitting && outcome.IsCertain ? AttemptEnd.Committed : AttemptEnd.Succeeded);
 
         active.IsCommitting = false;
@@ -98,8 +113,10 @@ internal sealed class JobAttempt(
     {
         if (outcome.Exception is { } failure)
         {
-            JobLog.Failed(logger, failure, run.Message, run.Id);
-            return new(run, Failures.IsPermanent(failure) ? AttemptEnd.Refused : AttemptEnd.Failed, error.Message)
+            AttemptEnd thrown = Failures.IsPermanent(failure) ? AttemptEnd.Refused : AttemptEnd.Failed;
+
+            // If a behavior has thrown after the commit, only an attempt with the same id gets the recorded answer.
+            return new(run, outcome.IsCertain ? AttemptEnd.Unknown : thrown, error.Message)
             {
                 StackTrace = Texts.Cut(failure.ToString(), LongestStackTrace),
             };
@@ -113,6 +130,7 @@ internal sealed class JobAttempt(
         AttemptEnd end = outcome.End switch
         {
             CommandEnd.Answered when isFinal => AttemptEnd.Refused,
+            CommandEnd.TimedOut when outcome.IsCertain => AttemptEnd.Unknown,
             CommandEnd.Answered or CommandEnd.TimedOut => AttemptEnd.Failed,
             _ => AttemptEnd.Unknown,
         };

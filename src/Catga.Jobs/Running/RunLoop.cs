@@ -14,6 +14,7 @@ internal sealed class RunLoop(
     IRunSource source, JobAttempt attempt, ActiveRuns process, TimeProvider clock, ILogger logger)
 {
     private static readonly TimeSpan LastSaveLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeToGather = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
@@ -85,6 +86,23 @@ internal sealed class RunLoop(
         {
             await change.WaitAsync(TimeSpan.FromMilliseconds(pause), clock, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await GatherAsync().ConfigureAwait(false);
+    }
+
+    // It costs the store nearly as much to take one run as to take five. The time is a real one, because the clock of a
+    // test can stand.
+    private async Task GatherAsync()
+    {
+        for (Task? limit = null; limit?.IsCompleted != true;)
+        {
+            Task change = source.Signal.Changed.Next;
+            if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _running.Count)
+                return;
+
+            limit ??= Task.Delay(TimeToGather, TimeProvider.System);
+            await Task.WhenAny(change, limit).ConfigureAwait(false);
         }
     }
 

@@ -11,14 +11,8 @@ internal interface IQueueStore
     /// <summary>Whether the transaction of a handler holds up all other writers, and so also the heartbeat.</summary>
     bool WaitsForHandlers => false;
 
-    /// <summary>Adds a run in the transaction of the caller, if there is one.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="scope">
-    /// The services of the caller, who can have begun a transaction; null if there are none.
-    /// </param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>False if there is a run with this id.</returns>
-    ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken);
+    /// <summary>Stores the heartbeats; null if they are changes like all others.</summary>
+    IHeartbeatStore? Heartbeats => null;
 
     /// <summary>Finds the first runs of a line, in the order of <see cref="JobRun.StartAt"/>.</summary>
     ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken);
@@ -35,6 +29,7 @@ internal interface IQueueStore
     /// <summary>
     /// Stores a success in the transaction of its handler, unless the run was changed after its claim.
     /// </summary>
+    /// <remarks>A store can also return true, and then refuse the commit.</remarks>
     ValueTask<bool> TryEndAsync(JobRun ended);
 
     /// <summary>Reads who has the runs that are running.</summary>

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Text.Encodings.Web;
 
 namespace Catga.Jobs;
@@ -46,8 +48,21 @@ public sealed record RunSearch
 
     internal bool IsNewestFirst => IsPart || State is not (JobRunState.Waiting or JobRunState.Running);
 
-    /// <summary>The text as it stands in JSON, which escapes letters such as ü, and signs such as +.</summary>
-    internal string? EscapedText => Text is null ? null : JavaScriptEncoder.Default.Encode(Text);
+    /// <summary>
+    /// The text as it stands in JSON, which escapes letters such as ü, and signs such as +. The codes of ü and Ü differ,
+    /// so there are four forms: as given, in small letters, in capitals, and with a capital in front of each word.
+    /// </summary>
+    [SuppressMessage("Globalization", "CA1308", Justification = "Small letters are one of the forms.")]
+    internal string[] Escape() =>
+    [
+        .. ((string[])
+        [
+            Text!,
+            Text!.ToLowerInvariant(),
+            Text.ToUpperInvariant(),
+            CultureInfo.InvariantCulture.TextInfo.ToTitleCase(Text.ToLowerInvariant()),
+        ]).Select(form => JavaScriptEncoder.Default.Encode(form).ToLowerInvariant()),
+    ];
 
     internal bool Matches(JobRun run) =>
         (Id is null || Id == run.Id)
@@ -59,7 +74,8 @@ public sealed record RunSearch
         && !(run.StartAt > Until)
         && !Except.Contains(run.Message)
         && (Text is null || Has(run.Message, Text) || Has(run.Job, Text) || Has(run.Error, Text)
-            || Has(run.Content, Text) || Has(run.Content, EscapedText!));
+            || Has(run.Content, Text) || (run.Content.Contains('\\', StringComparison.Ordinal)
+                && Array.Exists(Escape(), form => Has(run.Content, form))));
 
     /// <summary>Puts what several places have found into the order of the search, and cuts the page out.</summary>
     internal IReadOnlyList<JobRun> Page(IEnumerable<JobRun> runs) =>

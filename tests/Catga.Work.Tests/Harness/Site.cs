@@ -27,6 +27,11 @@ internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposa
     /// <summary>Changes the options of a replica, by its number.</summary>
     internal Action<int, JobOptions>? Configure { get; init; }
 
+    internal Action<IServiceCollection>? More { get; init; }
+
+    /// <summary>The most connections of each replica.</summary>
+    internal int PoolSize { get; init; } = 100;
+
     internal ConcurrentQueue<Call> Calls { get; } = [];
 
     /// <summary>Handlers can wait for this.</summary>
@@ -61,7 +66,8 @@ internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposa
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder(["--environment=Production"]);
         builder.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(_start));
-        Register(builder.Services, Replicas.Count, Connect);
+        int number = Replicas.Count;
+        Register(builder.Services, number, options => Connect(options, number));
         IHost host = builder.Build();
         _hosts.Add(host);
         await using (AsyncServiceScope scope = host.Services.CreateAsyncScope())
@@ -150,21 +156,27 @@ internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposa
         _log.Dispose();
     }
 
-    private void Connect(DbContextOptionsBuilder options) => _ = store switch
+    private void Connect(DbContextOptionsBuilder options, int replica)
     {
-        StoreKind.Postgres => options.UseNpgsql(
-            $"{servers.Postgres};Database={_database};Connection Idle Lifetime=2;Connection Pruning Interval=1"),
-        StoreKind.MariaDb =>
-            options.UseMySql($"{servers.MariaDb};Database={_database}", new MariaDbServerVersion("10.11")),
-        _ => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, _database)}"),
-    };
+        // Equal connection strings would share a pool.
+        string own = $"Database={_database};Maximum Pool Size={PoolSize};Application Name=replica{replica}";
+        _ = store switch
+        {
+            StoreKind.Postgres =>
+                options.UseNpgsql($"{servers.Postgres};{own};Connection Idle Lifetime=2;Connection Pruning Interval=1"),
+            StoreKind.MariaDb => options.UseMySql($"{servers.MariaDb};{own}", new MariaDbServerVersion("10.11")),
+            _ => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, _database)}"),
+        };
+    }
 
-    private void Register(IServiceCollection services, int number, Action<DbContextOptionsBuilder>? database) =>
-        services
-        .AddLogging(logging => logging.ClearProviders().AddProvider(_log).SetMinimumLevel(LogLevel.Warning))
-        .AddSingleton(new Script($"replica {number}") { Act = ActAsync })
-        .AddWorkshop(database)
-        .AddJobs(options => Configure?.Invoke(number, options));
+    private void Register(IServiceCollection services, int number, Action<DbContextOptionsBuilder>? database)
+    {
+        services.AddLogging(logging => logging.ClearProviders().AddProvider(_log).SetMinimumLevel(LogLevel.Warning))
+            .AddSingleton(new Script($"replica {number}") { Act = ActAsync })
+            .AddWorkshop(database)
+            .AddJobs(options => Configure?.Invoke(number, options));
+        More?.Invoke(services);
+    }
 
     private Task ActAsync(Call call)
     {

@@ -178,6 +178,18 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     }
 
     [Fact]
+    public async Task A_search_ignores_the_case_of_letters_that_JSON_escapes()
+    {
+        await using Site site = await new Site(servers, store).StartAsync(replicas: 1);
+        await site.EnqueueAsync(new Book("Ömer Müller"));
+        await site.RunUntilIdleAsync();
+
+        foreach (string text in (string[])["MÜLLER", "müller", "ömer müller"])
+            Assert.Single(await site.FindAsync(new RunSearch { Text = text }));
+        Assert.Empty(await site.FindAsync(new RunSearch { Text = "Möller" }));
+    }
+
+    [Fact]
     public async Task Another_replica_sees_the_progress_of_a_run_and_stops_it()
     {
         await using Site site = new(servers, store)

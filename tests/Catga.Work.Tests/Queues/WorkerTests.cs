@@ -1,6 +1,5 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Work.Tests.Harness;
-using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Time.Testing;
 using WorkNode;
@@ -87,26 +86,6 @@ public sealed class WorkerTests(TestServers servers)
         await site.StopAsync(0);
 
         Assert.True(await site.FindAsync(id) is { State: JobRunState.Waiting, Starts: 0, Failures: 0 });
-    }
-
-    [Fact]
-    public async Task A_command_joins_a_transaction_that_the_application_has_begun_itself()
-    {
-        await using Site site = await new Site(servers, StoreKind.Postgres).StartAsync(replicas: 1);
-
-        foreach (string text in (string[])["undone", "kept"])
-        {
-            await using AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope();
-            await using IDbContextTransaction transaction =
-                await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.BeginTransactionAsync(Cancelled);
-            IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
-            (await jobs.EnqueueAsync(new Book(text), Guid.NewGuid(), Cancelled)).GetValueOrThrow();
-            await (text == "kept" ? transaction.CommitAsync(Cancelled) : transaction.RollbackAsync(Cancelled));
-        }
-
-        await site.AdvanceUntilAsync(
-            "the run", async () => await site.ReadQueueAsync("default") is { Waiting: 0, Running: 0 });
-        Assert.Equal(["kept"], await site.ReadEffectsAsync());
     }
 
     [Theory]

@@ -26,6 +26,20 @@ public sealed class StoppingTheScheduler(TestServers servers)
     }
 
     [Fact]
+    public async Task A_process_reports_a_job_that_the_process_with_the_scheduler_does_not_declare()
+    {
+        int node = 0;
+        await using Office office = new(Sqlite)
+        {
+            More = services => services.AddSchedule(new Note("tick"), TimeSpan.FromDays(1), $"job{node++}"),
+        };
+
+        await office.StartClusterAsync();
+
+        await office.WaitForLogAsync("This process declares jobs that no process runs: job1.", step: 15);
+    }
+
+    [Fact]
     public async Task Sixty_large_mails_for_one_time_run_with_the_replicated_store()
     {
         await using Office office = new(null)

@@ -5,9 +5,6 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
 {
     private const int MostRemovedAtOnce = 200;
 
-    public ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken) =>
-        store.SaveAsync(new() { Runs = [run] }, cancellationToken);
-
     public ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken) =>
         store.ReadAsync(
             entries => KeysOf(entries, line).Take(line.Max).Select(key => entries.RunOf(key, isQueued: true)),

@@ -1,0 +1,38 @@
+using Catga.Jobs.Running;
+using Catga.Starting;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Notices the jobs that this process declares, and that the process with the scheduler does not run.</summary>
+internal sealed class DeclaredJobWatch(IRunStore store, DeclaredJobs declared)
+{
+    private const int MostWatched = 200;
+
+    // About five minutes. During an update, an old process can have the scheduler for a while.
+    private const int LooksOfPatience = 20;
+
+    private Dictionary<(string Name, DateTimeOffset? Due), int> _late = [];
+
+    /// <summary>Compares the jobs with the last look, and returns a sentence about those that stand still.</summary>
+    internal async Task<string?> LookAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        string[] names = [.. declared.Names.Take(MostWatched)];
+        if (names.Length == 0)
+            return null;
+
+        IReadOnlyList<JobRecord> stored = await store.FindJobsAsync(names, cancellationToken).ConfigureAwait(false);
+        IEnumerable<(string Name, DateTimeOffset? Due)> late =
+        [
+            .. names.Except(stored.Select(job => job.Name), StringComparer.Ordinal)
+                .Select(name => (name, (DateTimeOffset?)null)),
+            .. stored.Where(job => job is { IsPaused: false, RunsAllMissed: false } && job.NextRun < now)
+                .Select(job => (job.Name, job.NextRun)),
+        ];
+        _late = late.ToDictionary(job => job, job => _late.GetValueOrDefault(job) + 1);
+        string[] standing = [.. _late.Where(job => job.Value > LooksOfPatience).Select(job => job.Key.Name)];
+        return standing.Length == 0
+            ? null
+            : $"This process declares jobs that no process runs: {StartReport.List(standing)}. Any process can get the "
+                + "scheduler, so all of them must declare the same jobs.";
+    }
+}
