@@ -1,5 +1,4 @@
 using Catga.Dashboard.Tests.Browsing;
-using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,14 +18,14 @@ internal sealed class Bookkeeper : INotificationHandler<OrderPlaced>
 
     public const decimal Unreadable = 13;
 
-    /// <summary>The message of such an order is retried for ever.</summary>
+    /// <summary>The message of such an order fails, and waits long for its next attempt.</summary>
     public const decimal ForTheBank = 14;
 
     public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken) =>
-        notification.Total == ForTheBank ? throw new BusUnavailableException("The bank does not answer.")
+        notification.Total == ForTheBank ? throw new IOException("The bank does not answer.")
         : notification.Total == Unreadable
         && !File.Exists(Path.Combine(Environment.GetEnvironmentVariable(Folder)!, Glasses))
-            ? throw new InvalidOperationException("The bookkeeper cannot read this order without glasses.")
+            ? throw new CatgaException(CatgaError.Permanent("The bookkeeper cannot read this order without glasses."))
             : ValueTask.CompletedTask;
 }
 
@@ -38,7 +37,7 @@ internal sealed class BookkeeperStartup : IHostingStartup
         if (Environment.GetEnvironmentVariable(Bookkeeper.Folder) is null)
             return;
         builder.ConfigureServices(services => services
-            .Configure<OutboxRelayOptions>(options => options.MaxAttempts = 1)
+            .Configure<OutboxRelayOptions>(options => options.FirstRetryDelay = options.MaxRetryDelay = TimeSpan.FromHours(1))
             .AddNotificationHandler<OrderPlaced, Bookkeeper>());
     }
 }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
+using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Raft.Hosting.Storage.Files;
 using Catga.Telemetry;
@@ -16,7 +17,7 @@ namespace Catga.Store.Tests.Telemetry;
 
 /// <summary>
 /// Three nodes with a store. One HTTP request to a follower causes a command, which the leader runs, and a message.
-/// Everything is recorded before the tests start.
+/// An enqueued command comes before it. Everything is recorded before the tests start.
 /// </summary>
 public sealed class ObservedCluster : IAsyncLifetime
 {
@@ -58,21 +59,24 @@ public sealed class ObservedCluster : IAsyncLifetime
 
         // Other tests of this process are recorded too, so the request has a trace that the caller chooses.
         ActivityTraceId trace = ActivityTraceId.CreateRandom();
-        TaskCompletionSource handled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using SemaphoreSlim handled = new(0);
         using ActivityListener ends = new()
         {
             ShouldListenTo = source => source.Name == "Catga",
             ActivityStopped = activity =>
             {
                 if (activity.TraceId == trace && activity.Kind == ActivityKind.Consumer)
-                    handled.TrySetResult();
+                    handled.Release();
             },
         };
         ActivitySource.AddActivityListener(ends);
+        using (new Activity("Stocktaking").SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded).Start())
+            (await leader.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Restock())).GetValueOrThrow();
+        await handled.WaitAsync().InTimeAsync();
         using HttpClient client = new();
         client.DefaultRequestHeaders.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom()}-01");
         Assert.Equal("sold 1", await client.GetStringAsync($"{follower.Urls.First()}/buy").InTimeAsync());
-        await handled.Task.InTimeAsync();
+        await handled.WaitAsync().InTimeAsync();
         IOutboxStore outbox = leader.Services.GetRequiredService<IOutboxStore>();
         await Eventually.HoldsAsync(
             () => outbox.GetPendingAsync(1).AsTask().GetAwaiter().GetResult().Count == 0, "the end of the message");
@@ -96,8 +100,17 @@ public sealed class ObservedCluster : IAsyncLifetime
     private static void Configure(WebApplicationBuilder builder)
     {
         StoreClusterTests.Configure(builder);
+        builder.Services.AddRequestHandler<Restock, Unit, RestockHandler>().AddJobs();
         builder.Services.AddOpenTelemetry()
             .WithTracing(tracing => tracing.AddCatgaInstrumentation())
             .WithMetrics(metrics => metrics.AddCatgaInstrumentation());
+    }
+
+    internal sealed record Restock : ICommand;
+
+    internal sealed class RestockHandler : IRequestHandler<Restock, Unit>
+    {
+        public ValueTask<CatgaResult<Unit>> HandleAsync(Restock request, CancellationToken cancellationToken) =>
+            new(Unit.Value);
     }
 }
