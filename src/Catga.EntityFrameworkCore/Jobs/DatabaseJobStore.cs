@@ -247,8 +247,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         CancellationToken cancellationToken)
         where TRow : class
     {
-        Task<List<TRow>> ReadAsync(DbContext context, CancellationToken token) =>
-            query(context, context.Set<TRow>().AsNoTracking()).ToListAsync(token);
+        Task<List<TRow>> ReadAsync(DbContext context, CancellationToken cancellationToken) =>
+            query(context, context.Set<TRow>().AsNoTracking()).ToListAsync(cancellationToken);
 
         // A transaction sees its own changes.
         List<TRow> rows = await (_current.Transaction is { IsElsewhere: false } transaction

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Transactions;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
@@ -17,7 +18,7 @@ internal sealed class RunInsertion(ApplicationDatabase database, CurrentTransact
         ? null
         : scope?.GetRequiredService<ScopeContexts>().All.FirstOrDefault(context =>
             database.ContextType.IsInstanceOfType(context) && ScopeContexts.IsAlive(context)
-            && (context.Database.CurrentTransaction is not null || System.Transactions.Transaction.Current is not null));
+            && (context.Database.CurrentTransaction is not null || Transaction.Current is not null));
 
     /// <summary>Returns false if there is a run with this id.</summary>
     internal async ValueTask<bool> TryAddAsync(JobRun run, DbContext? own, CancellationToken cancellationToken)

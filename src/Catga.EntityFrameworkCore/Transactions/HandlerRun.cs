@@ -85,8 +85,7 @@ internal sealed class HandlerRun<TState, TResponse>(
 
     private async Task<CatgaResult<TResponse>> AttemptAsync(bool canRepeat, CancellationToken cancellationToken)
     {
-        _uncertain = null;
-        _reply = null;
+        (_uncertain, _reply) = (null, null);
         using OtherContexts others =
             new(context, services.GetRequiredService<ScopeContexts>(), parts.Contexts, requestType);
         HandlerTransaction transaction = new(context, services)
@@ -129,10 +128,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         }
         catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
         {
-            throw new InvalidOperationException(
-                $"{failure.Message} Catga begins a transaction for {requestType.Name}. Remove your own one, or give "
-                + "the handler [NotTransactional], and no [Transactional].",
-                failure);
+            throw SecondTransaction(failure);
         }
         finally
         {
@@ -225,6 +221,11 @@ internal sealed class HandlerRun<TState, TResponse>(
             return OutcomeUnknown(inDatabase.TransactionId, failure);
         }
     }
+
+    private InvalidOperationException SecondTransaction(Exception failure) => new(
+        $"{failure.Message} Catga begins a transaction for {requestType.Name}. Remove your own one, or give the "
+        + "handler [NotTransactional], and no [Transactional].",
+        failure);
 
     private CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
         parts.Commands.Current?.CommandId ?? transactionId,

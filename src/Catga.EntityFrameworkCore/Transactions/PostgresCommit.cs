@@ -106,10 +106,9 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         {
             DbParameter[] values = [.. condition.Parameters.Cast<DbParameter>()];
             condition.Parameters.Clear();
-            Add(
-                batch,
-                $"WITH changed AS ({condition.CommandText} RETURNING 1) "
-                + $"SELECT ('{Refusal}' || COUNT(*))::int FROM changed HAVING COUNT(*) <> 1").Parameters.AddRange(values);
+            string checking = $"WITH changed AS ({condition.CommandText} RETURNING 1) "
+                + $"SELECT ('{Refusal}' || COUNT(*))::int FROM changed HAVING COUNT(*) <> 1";
+            Add(batch, checking).Parameters.AddRange(values);
         }
 
         if (batch.BatchCommands.Count == 0)

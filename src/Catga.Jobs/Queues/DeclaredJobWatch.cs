@@ -3,7 +3,7 @@ using Catga.Starting;
 
 namespace Catga.Jobs.Queues;
 
-/// <summary>Notices the jobs that this process declares, and that the process with the scheduler does not run.</summary>
+/// <summary>Notices the jobs that this process declares, and that the scheduler of another one does not run.</summary>
 internal sealed class DeclaredJobWatch(IRunStore store, DeclaredJobs declared)
 {
     private const int MostWatched = 200;

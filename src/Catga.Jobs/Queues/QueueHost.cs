@@ -52,7 +52,7 @@ internal sealed class QueueHost(
         WorkRunner runner = new(FirstPause, (failure, pause) => JobLog.UpkeepFailed(logger, failure, pause), clock);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
-            runner.RunAsync(token => KeepAsync(token, stoppingToken), stoppingToken),
+            runner.RunAsync(token => KeepAsync(queue => ServeLeftQueue(queue, stoppingToken), token), stoppingToken),
             store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(_loops.Values).ConfigureAwait(false);
@@ -74,7 +74,7 @@ internal sealed class QueueHost(
         _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
     }
 
-    private async Task KeepAsync(CancellationToken cancellationToken, CancellationToken stoppingToken)
+    private async Task KeepAsync(Action<string> serve, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -87,7 +87,7 @@ internal sealed class QueueHost(
             {
                 Volatile.Write(ref _mayRemoveWorkers, 1);
                 foreach (QueueStatus left in keeper.Queues.Where(queue => queue is { Due: > 0, Name.Length: > 0 }))
-                    ServeLeftQueue(left.Name, stoppingToken);
+                    serve(left.Name);
             }
         }
     }

@@ -34,7 +34,7 @@ internal sealed class RunLoop(
             {
                 try
                 {
-                    await TakeTurnAsync(handlers.Token, cancellationToken).ConfigureAwait(false);
+                    await TakeTurnAsync(handlers, cancellationToken).ConfigureAwait(false);
                     failures = 0;
                 }
                 catch (Exception failure)
@@ -55,7 +55,7 @@ internal sealed class RunLoop(
         }
     }
 
-    private async Task TakeTurnAsync(CancellationToken handlers, CancellationToken cancellationToken)
+    private async Task TakeTurnAsync(CancellationTokenSource handlers, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         source.Progress.Begin();
@@ -63,15 +63,16 @@ internal sealed class RunLoop(
         AttemptOutcome[] ended = TakeEnded();
         TakenRuns taken = new([], clock.GetUtcNow() + LongestPause);
         if (process.IsStopping)
-            await source.EndAsync(ended, handlers).ConfigureAwait(false);
+            await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
         else
-            taken = await source.ExchangeAsync(ended, [.. _running.Keys.Select(each => each.Run)], handlers)
+            taken = await source.ExchangeAsync(ended, [.. _running.Keys.Select(each => each.Run)], handlers.Token)
                 .ConfigureAwait(false);
 
+        CancellationToken ofHandlers = handlers.Token;
         foreach (ActiveRun active in taken.Runs.Select(run => new ActiveRun(run)))
         {
             process.Add(active);
-            _running.Add(active, Task.Run(() => AttemptAsync(active, handlers), CancellationToken.None));
+            _running.Add(active, Task.Run(() => AttemptAsync(active, ofHandlers), CancellationToken.None));
         }
 
         ForgetSaved();

@@ -49,8 +49,8 @@ public sealed record RunSearch
     internal bool IsNewestFirst => IsPart || State is not (JobRunState.Waiting or JobRunState.Running);
 
     /// <summary>
-    /// The text as it stands in JSON, which escapes letters such as ü, and signs such as +. The codes of ü and Ü differ,
-    /// so there are four forms: as given, in small letters, in capitals, and with a capital in front of each word.
+    /// The text as it stands in JSON, which escapes letters such as ü, and signs such as +. The codes of ü and Ü
+    /// differ, so there are four forms: as given, in small letters, in capitals, and with each word capitalized.
     /// </summary>
     [SuppressMessage("Globalization", "CA1308", Justification = "Small letters are one of the forms.")]
     internal string[] Escape() =>
