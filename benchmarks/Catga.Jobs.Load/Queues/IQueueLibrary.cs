@@ -29,10 +29,12 @@ public sealed class Tally
         Interlocked.Increment(ref _count);
     }
 
+    /// <summary>Waits for a number of commands, but at most 30 s, because a library can leave one for later.</summary>
     public async Task WaitForAsync(int count)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        while (Count < count)
+        long start = Stopwatch.GetTimestamp();
+        while (Count < count && Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(30))
             await timer.WaitForNextTickAsync();
     }
 }

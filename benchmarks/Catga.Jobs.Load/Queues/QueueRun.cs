@@ -80,6 +80,14 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         // Runs that arrive one by one are put behind their key at once. These have all come together.
         while (hasKey && (await worker.Jobs.ReadQueuesAsync()).Value.Sum(queue => queue.Due) > 1)
             await Task.Delay(TimeSpan.FromSeconds(1));
+
+        // The server would renew its statistics within a minute. Until then, it may read all runs behind the key.
+        await using (NpgsqlConnection database = new(connection))
+        {
+            await database.OpenAsync();
+            await JobRows.ExecuteAsync(database, "ANALYZE \"CatgaWork\"");
+        }
+
         return new(await MeasureRateAsync(), Megabytes: GC.GetTotalMemory(forceFullCollection: true) / 1e6);
     }
 
