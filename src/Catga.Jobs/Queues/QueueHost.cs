@@ -49,7 +49,7 @@ internal sealed class QueueHost(
         foreach (string queue in store.WhyNoQueues is null ? rules.Queues : [])
             StartLoop(queue, JobOptions.DefaultPlaces, stoppingToken);
 
-        WorkRunner runner = new(FirstPause, (failure, pause) => JobLog.UpkeepFailed(logger, failure, pause), clock);
+        WorkRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
             runner.RunAsync(token => KeepAsync(queue => ServeLeftQueue(queue, stoppingToken), token), stoppingToken),
@@ -64,12 +64,22 @@ internal sealed class QueueHost(
         await process.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    // The host can stop the replicated store before this service.
+    private WorkRunner CreateRunner(Action<ILogger, Exception, TimeSpan> log, WorkProgress? progress) => new(
+        FirstPause,
+        (failure, pause) =>
+        {
+            if (!process.IsStopping || store.FindRefusal(failure) is null)
+                log(logger, failure, pause);
+        },
+        clock,
+        progress);
+
     private void StartLoop(string queue, int defaultPlaces, CancellationToken cancellationToken)
     {
         int places = options.Value.QueueLimits.TryGetValue(queue, out int limit) ? limit : defaultPlaces;
         QueueSource source = ActivatorUtilities.CreateInstance<QueueSource>(services, queue, places);
-        WorkRunner runner =
-            new(FirstPause, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock, source.Progress);
+        WorkRunner runner = CreateRunner(JobLog.StoreFailed, source.Progress);
         RunLoop loop = new(source, attempt, process, clock, logger);
         _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
     }

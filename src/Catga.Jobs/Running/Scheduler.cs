@@ -48,8 +48,16 @@ internal sealed class Scheduler(
     {
         Progress.Begin();
         (_node, _interrupted) = (node, null);
-        await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
-        await new RunLoop(this, attempt, process, clock, logger).RunAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
+            await new RunLoop(this, attempt, process, clock, logger).RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (process.IsStopping && store.FindRefusal(failure) is not null)
+        {
+            // The host can stop the replicated store before the scheduler, whose own stop follows.
+            await Task.Delay(Timeout.InfiniteTimeSpan, clock, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public LeadershipTerm? FindLeadership(JobRun run) => _node.Leadership;

@@ -49,9 +49,10 @@ internal sealed class WorkRunner(
                 if (permit is not null && !end.IsCancellationRequested)
                     await work(permit, end.Token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (end.IsCancellationRequested)
+            catch (OperationCanceledException)
+                when (end.IsCancellationRequested || cancellationToken.IsCancellationRequested)
             {
-                // The work has done as it was told.
+                // The work has done as it was told. A linked token is cancelled a moment after the first one.
             }
             catch (Exception failure)
             {

@@ -1,0 +1,22 @@
+using Catga.Background;
+
+namespace Catga.Tests.Background;
+
+public sealed class WorkRunnerTests
+{
+    [Fact]
+    public async Task A_stop_while_the_runner_waits_for_its_permit_is_no_failure()
+    {
+        List<Exception> failures = [];
+        WorkRunner runner = new(TimeSpan.FromSeconds(1), (failure, _) => failures.Add(failure), TimeProvider.System);
+        using CancellationTokenSource stop = new();
+        TaskCompletionSource<IWorkPermit?> never = new();
+        Task running = runner.RunAsync<IWorkPermit>(
+            token => new(never.Task.WaitAsync(token)), static (_, _) => Task.CompletedTask, stop.Token);
+
+        await stop.CancelAsync();
+        await running;
+
+        Assert.Empty(failures);
+    }
+}
