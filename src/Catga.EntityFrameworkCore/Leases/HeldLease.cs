@@ -38,24 +38,31 @@ internal sealed class HeldLease : IWorkPermit
     {
         // The clocks of two processes can run at different speeds, so this one ends before another one takes over.
         TimeSpan longestSilence = _lease.Length * 0.75;
-        for (long confirmed = _clock.GetTimestamp();
-            !_lease.EndsInSilence || _clock.GetElapsedTime(confirmed) <= longestSilence;)
+        TimeSpan pause = _lease.RenewalInterval;
+        for (long confirmed = _clock.GetTimestamp(); ;)
         {
-            await Task.Delay(_lease.RenewalInterval, _clock, _givenBack.Token).ConfigureAwait(false);
+            await Task.Delay(pause, _clock, _givenBack.Token).ConfigureAwait(false);
             long now = _clock.GetTimestamp();
             try
             {
                 // SQLite blocks the thread while another transaction writes, and that can be the thread of a timer.
                 if (!await Task.Run(() => _lease.RenewAsync(Token, _givenBack.Token)).ConfigureAwait(false))
                     break;
+
+                // A slow renewal has still found that no other process has the lease. The next one follows at once.
                 confirmed = now;
+                pause = _clock.GetElapsedTime(now) < _lease.RenewalInterval ? _lease.RenewalInterval : TimeSpan.Zero;
             }
             catch (Exception failure) when (!_givenBack.IsCancellationRequested)
             {
                 WorkLeaseLog.RenewalFailed(_logger, failure, _lease.Resource);
+                pause = _lease.RenewalInterval;
+                if (_lease.EndsInSilence && _clock.GetElapsedTime(confirmed) > longestSilence)
+                    break;
             }
         }
 
+        WorkLeaseLog.Lost(_logger, _lease.Resource);
         await _lost.CancelAsync().ConfigureAwait(false);
     }
 }
@@ -66,6 +73,11 @@ internal static partial class WorkLeaseLog
     [LoggerMessage(EventId = 4700, Level = LogLevel.Warning,
         Message = "This process cannot confirm to the database that it still does the work '{Work}'")]
     internal static partial void RenewalFailed(ILogger logger, Exception exception, string work);
+
+    [LoggerMessage(EventId = 4701, Level = LogLevel.Warning,
+        Message = "This process has lost the lease of the work '{Work}', so what it has begun can be done again. If "
+            + "the process or its database is often as slow as this, raise Catga:Database:RelayLease")]
+    internal static partial void Lost(ILogger logger, string work);
 
     [LoggerMessage(EventId = 4750, Level = LogLevel.Warning,
         Message = "This process has ended {Count} database sessions of another one, which has been silent for "

@@ -100,6 +100,7 @@ internal sealed class BrokerSession : IAsyncDisposable
     /// <summary>Closes the connections. The broker then has the messages again that are not acknowledged.</summary>
     public async ValueTask DisposeAsync()
     {
+        await _publisher.CloseAsync().ConfigureAwait(false);
         await using (Connection.ConfigureAwait(false))
         {
             if (_receiving is not null)

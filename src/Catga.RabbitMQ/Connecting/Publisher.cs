@@ -1,6 +1,7 @@
 using Catga.RabbitMQ.Formats;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
+using RabbitMQ.Client.Exceptions;
 
 namespace Catga.RabbitMQ.Connecting;
 
@@ -18,10 +19,19 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
     internal static readonly CreateChannelOptions Confirms = new(
         publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
 
+    /// <summary>
+    /// How long a message that is on its way may still be confirmed after its caller or the session has stopped.
+    /// Without the confirm, the outbox publishes it again. The time is real, because the clock of a test can stand.
+    /// </summary>
+    private static readonly TimeSpan TimeToConfirm = TimeSpan.FromSeconds(2);
+
     private readonly Lock _sync = new();
+    private readonly TaskCompletionSource _allConfirmed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IChannel? _channel;
     private Task<IChannel>? _opening;
     private volatile bool _isRefused;
+    private int _unconfirmed;
+    private bool _isClosed;
 
     internal async ValueTask PublishAsync(
         Publication publication, bool requiresQueue, CancellationToken cancellationToken)
@@ -29,17 +39,63 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
         IChannel channel = _channel is { IsOpen: true } open
             ? open
             : await OpenOnceAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-        await channel.BasicPublishAsync(
-            publication.Exchange,
-            publication.RoutingKey,
-            requiresQueue,
-            publication.Properties,
-            publication.Body,
-            cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        using CancellationTokenSource late = new();
+        using CancellationTokenRegistration stop = cancellationToken.UnsafeRegister(
+            static source => ((CancellationTokenSource)source!).CancelAfter(TimeToConfirm), late);
+        Begin();
+        try
+        {
+            await channel.BasicPublishAsync(
+                publication.Exchange,
+                publication.RoutingKey,
+                requiresQueue,
+                publication.Properties,
+                publication.Body,
+                late.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            End();
+        }
+
         if (!_isRefused)
             return;
         _isRefused = false;
         report(null);
+    }
+
+    /// <summary>Accepts no more messages, and waits for the confirms of those that are on their way.</summary>
+    internal async Task CloseAsync()
+    {
+        lock (_sync)
+        {
+            _isClosed = true;
+            if (_unconfirmed == 0)
+                return;
+        }
+
+        await _allConfirmed.Task.WaitAsync(TimeToConfirm, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void Begin()
+    {
+        lock (_sync)
+        {
+            if (_isClosed)
+                throw new AlreadyClosedException(new(ShutdownInitiator.Application, Constants.ReplySuccess, "Closing"));
+            _unconfirmed++;
+        }
+    }
+
+    private void End()
+    {
+        lock (_sync)
+        {
+            if (--_unconfirmed == 0 && _isClosed)
+                _allConfirmed.TrySetResult();
+        }
     }
 
     private Task<IChannel> OpenOnceAsync()

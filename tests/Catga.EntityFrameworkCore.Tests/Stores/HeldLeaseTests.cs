@@ -1,0 +1,100 @@
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Leases;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Raft.Processes.Tests.Harness;
+using Catga.Tests;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.EntityFrameworkCore.Tests.Stores;
+
+/// <summary>A relay that ends in the middle of its work can publish messages twice, so it needs a reason.</summary>
+public sealed class HeldLeaseTests(TestServers servers)
+{
+    private readonly FakeTimeProvider _clock = new();
+    private readonly RecordedLines _log = new();
+    private readonly BeforeOpening _opening = new();
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_renewal_that_has_waited_for_other_writers_keeps_the_lease()
+    {
+        await using TestDatabase shop = CreateShop();
+        WorkLease lease = shop.Get<WorkLease>();
+        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        _opening.Once(() => _clock.Advance(lease.Length));
+
+        await RenewAsync(lease, held);
+
+        Assert.False(held.Ending.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task The_log_says_that_another_process_has_taken_the_lease()
+    {
+        await using TestDatabase shop = CreateShop();
+        WorkLease lease = shop.Get<WorkLease>();
+        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        await shop.ReadAsync(context => context.Set<FenceRow>()
+            .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, row => row.Token + 1), Cancelled));
+
+        await RenewAsync(lease, held);
+
+        Assert.True(held.Ending.IsCancellationRequested);
+        Assert.Single(_log, line => line.Contains("has lost the lease of the work 'outbox'", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_lease_ends_when_renewals_have_failed_for_three_quarters_of_it()
+    {
+        await using TestDatabase shop = CreateShop();
+        WorkLease lease = shop.Get<WorkLease>();
+        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        List<bool> hasEnded = [];
+
+        for (int renewal = 0; renewal < 4; renewal++)
+        {
+            _opening.Once(() => throw new IOException("The database is away."));
+            await RenewAsync(lease, held);
+            hasEnded.Add(held.Ending.IsCancellationRequested);
+        }
+
+        Assert.Equal([false, false, false, true], hasEnded);
+    }
+
+    private TestDatabase CreateShop() => TestDatabase.Create(
+        servers,
+        DatabaseKind.Sqlite,
+        _clock,
+        _opening,
+        services => services.AddOutboxRelay().AddLogging(logging => logging.AddProvider(_log)));
+
+    private Task RenewAsync(WorkLease lease, HeldLease held)
+    {
+        _clock.Advance(lease.RenewalInterval);
+        return Poll.UntilAsync(
+            "the next renewal waits, or the lease has ended",
+            () => Task.FromResult(_clock.ActiveTimers > 0 || held.Ending.IsCancellationRequested));
+    }
+
+    private sealed class BeforeOpening : DbConnectionInterceptor
+    {
+        private Action? _next;
+
+        internal void Once(Action action) => Volatile.Write(ref _next, action);
+
+        public override ValueTask<InterceptionResult> ConnectionOpeningAsync(
+            DbConnection connection,
+            ConnectionEventData eventData,
+            InterceptionResult result,
+            CancellationToken cancellationToken = default)
+        {
+            Interlocked.Exchange(ref _next, null)?.Invoke();
+            return new(result);
+        }
+    }
+}

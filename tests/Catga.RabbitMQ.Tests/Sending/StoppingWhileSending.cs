@@ -1,0 +1,44 @@
+using Catga.Cluster.Tests.Fakes;
+using Catga.Messaging;
+using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Tests.Broker;
+using RabbitMQ.Client;
+
+namespace Catga.RabbitMQ.Tests.Sending;
+
+/// <summary>A message that the broker has, but that counts as not published, goes out a second time.</summary>
+[Trait("Kind", "RealTime")]
+public sealed class StoppingWhileSending(TestBroker broker)
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("the relay")]
+    [InlineData("the connection")]
+    public async Task Each_message_that_the_broker_has_got_counts_as_published(string stopped)
+    {
+        await using TestService shop = await TestService.StartAsync(broker);
+        string queue = $"{shop.Name}-copies";
+        await using IConnection connection = await broker.ConnectAsync();
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        _ = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
+        await channel.QueueDeclareAsync(queue, durable: true, exclusive: false, autoDelete: false, cancellationToken: Cancelled);
+        await channel.QueueBindAsync(queue, shop.Name, "#", cancellationToken: Cancelled);
+        using CancellationTokenSource relay = new();
+        int published = 0;
+        Task sending = Task.WhenAll(Enumerable.Range(0, 50).Select(async order =>
+        {
+            while (true)
+            {
+                await shop.Get<IMessageBus>().PublishAsync(shop.Get<MessageWriter>().Write(new OrderPlaced(order, 9.99m)), relay.Token);
+                Interlocked.Increment(ref published);
+            }
+        }));
+        await Eventually.HoldsAsync(() => Volatile.Read(ref published) > 200, "messages are published");
+
+        await (stopped == "the relay" ? relay.CancelAsync() : shop.Get<BrokerConnection>().StopAsync(Cancelled));
+
+        await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.Equal((uint)published, await channel.QueueDeleteAsync(queue, cancellationToken: Cancelled));
+    }
+}
