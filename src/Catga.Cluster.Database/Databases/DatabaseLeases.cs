@@ -106,6 +106,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
         catch (Exception failure)
         {
             _ = Interlocked.Exchange(ref _connection, null)?.DisposeAfterAsync(running);
+            await _database.NoteFailureAsync(failure, cancellationToken).ConfigureAwait(false);
             if (failure is DbException { SqlState: "42P01" or "42S02" } || IsSqliteWithoutTable(failure))
             {
                 throw new InvalidOperationException(

@@ -15,7 +15,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     private readonly Subscribers<LeaseEngine> _subscribers;
     private readonly CancellationTokenSource _stopped = new();
     private Task _running = Task.CompletedTask;
-    private NodeDescription? _rival;
+    private volatile NodeDescription? _rival;
     private volatile bool _isFailing;
 
     public LeaseEngine(
@@ -37,7 +37,8 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     public EngineLeadership? Leadership => _node.Leadership;
 
     private string? Problem => _store.AwaitedLock
-        ?? (_isFailing ? "This node cannot reach the leases of the cluster. Its log says why." : null);
+        ?? (_isFailing ? "This node cannot reach the leases of the cluster. Its log says why." : null)
+        ?? (_rival is null ? null : "Another process has the name of this node. The log says which one.");
 
     public IDisposable OnChanged(Action changed) => _subscribers.Add(_ => changed());
 
@@ -157,10 +158,12 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         {
             try
             {
-                await _node.TakeTurnAsync(_stopped.Token).ConfigureAwait(false);
-                if (told is not null)
+                bool hasWatched = await _node.TakeTurnAsync(_stopped.Token).ConfigureAwait(false);
+                if (hasWatched && told is not null)
                     LeaseLog.Recovered(_logger);
-                (latest, told, pause, _isFailing) = (null, null, _rules.Turn, false);
+                if (hasWatched)
+                    (latest, told, _isFailing) = (null, null, false);
+                pause = _rules.Turn;
             }
             catch (Exception failure) when (!_stopped.IsCancellationRequested)
             {
@@ -197,9 +200,9 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     private void TellRival()
     {
         NodeDescription? rival = _node.IsListening ? _node.Rival : null;
-        if (rival is not null && rival.Machine != _rival?.Machine)
+        (NodeDescription? before, _rival) = (_rival, rival);
+        if (rival is not null && rival.Machine != before?.Machine)
             LeaseLog.NameIsTaken(_logger, _rules.Self.NodeId, rival.Machine, rival.Endpoint);
-        _rival = rival;
     }
 }
 

@@ -18,8 +18,9 @@ internal static partial class LeaseLog
 
     [LoggerMessage(EventId = 4303, Level = LogLevel.Error,
         Message = "This node cannot take part in the cluster, because a process on {Machine} has the same name, "
-            + "{NodeId}, and the address {Endpoint}. Give each node an address of its own in "
-            + "Cluster:LocalNodeEndpoint. If the other process has ended, this node takes its place by itself")]
+            + "{NodeId}, and the address {Endpoint}. Give each node its own Cluster:NodeId if you set one, and "
+            + "otherwise its own address in Cluster:LocalNodeEndpoint. If the other process has ended, this node takes "
+            + "its place by itself")]
     internal static partial void NameIsTaken(ILogger logger, string nodeId, string machine, string endpoint);
 
     [LoggerMessage(EventId = 4304, Level = LogLevel.Warning,

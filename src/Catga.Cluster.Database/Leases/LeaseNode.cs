@@ -69,11 +69,12 @@ internal sealed class LeaseNode : IDisposable
     private TimeSpan Now => _clock.GetElapsedTime(0);
 
     /// <summary>Does what is due next: a renewal, or a look at the leases.</summary>
-    public async Task TakeTurnAsync(CancellationToken cancellationToken)
+    /// <returns>False if the node has only shown that it runs, which says nothing about the leader's lease.</returns>
+    public async Task<bool> TakeTurnAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await RunAsync(DoNextAsync, cancellationToken).ConfigureAwait(false);
+            return await RunAsync(DoNextAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception) when (_quick is not null && !cancellationToken.IsCancellationRequested)
         {
@@ -172,7 +173,7 @@ internal sealed class LeaseNode : IDisposable
             await _own.RenewAsync(cancellationToken).ConfigureAwait(false);
         else
             await WatchAsync(cancellationToken).ConfigureAwait(false);
-        return true;
+        return leads || !_hasAnnounced;
     }
 
     // The store has failed. If the others can take this node for ended, it must stop leading before they take over.

@@ -27,7 +27,7 @@ internal sealed class HandOver(
         try
         {
             changed.Fire();
-            LeadershipLog.HandingOver(logger, successor ?? "the follower with the newest log");
+            LeadershipLog.HandingOver(logger, successor ?? "another node");
             leadershipTerm.Work.TimeToFinish = longest;
             await leadershipTerm.Work.EndAsync().ConfigureAwait(false);
             await AwaitAsync(leadershipTerm.Work, cancellationToken).ConfigureAwait(false);

@@ -14,6 +14,8 @@ namespace Catga.EntityFrameworkCore.Tables;
 internal sealed class ApplicationDatabase(
     IServiceScopeFactory scopes, Type contextType, ProcessMark mark, IOptions<EntityFrameworkOptions> options)
 {
+    private readonly ReadOnlySessions _readOnly = new();
+
     internal Type ContextType => contextType;
 
     /// <summary>The number that names this process in the database.</summary>
@@ -33,9 +35,31 @@ internal sealed class ApplicationDatabase(
     internal async Task<T> RunAsync<T>(
         Func<DbContext, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
+        try
+        {
+            AsyncServiceScope scope = Open(out DbContext context);
+            await using (scope.ConfigureAwait(false))
+                return await work(context, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            await NoteFailureAsync(failure, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Lets the next attempt have a new connection, if a failure shows the old ones as useless.</summary>
+    internal async Task NoteFailureAsync(Exception failure, CancellationToken cancellationToken)
+    {
+        if (!_readOnly.MustEnd(failure))
+            return;
+
         AsyncServiceScope scope = Open(out DbContext context);
         await using (scope.ConfigureAwait(false))
-            return await work(context, cancellationToken).ConfigureAwait(false);
+        {
+            await ReadOnlySessions.EndAsync(context, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Database.Tests.Faults;
@@ -49,6 +50,53 @@ public sealed class Problems(TestServers servers)
 
         await RecoverAsync(
             DatabaseKind.Postgres, connection, "does not exist", () => database.Database.EnsureCreatedAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task After_a_failover_it_gives_up_the_connections_that_stay_read_only()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, $"{connection};Pooling=false");
+        string role = $"role_{Guid.NewGuid():N}";
+        await RunAsync(database, $"CREATE ROLE {role} LOGIN; GRANT ALL ON ALL TABLES IN SCHEMA public TO {role}");
+        await RunAsync(database, $"ALTER ROLE {role} SET default_transaction_read_only = on");
+
+        await RecoverAsync(
+            DatabaseKind.Postgres, connection.Replace("Username=postgres", $"Username={role}", StringComparison.Ordinal),
+            "in a read-only transaction",
+            () => RunAsync(database, $"ALTER ROLE {role} RESET default_transaction_read_only"));
+    }
+
+    [Fact]
+    public async Task A_problem_with_the_lease_of_the_leader_is_not_over_when_the_node_has_renewed_its_own()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
+        await RunAsync(database, """ALTER TABLE "CatgaLeases" ADD CONSTRAINT nobody CHECK ("Name" <> 'leader')""");
+        await using Replicas replica = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count: 1);
+
+        await replica.UntilAsync("the node has renewed its lease", () => database.Database
+            .SqlQuery<long>($"""SELECT "Version" AS "Value" FROM "CatgaLeases" """).AnyAsync(version => version > 5, Cancelled));
+
+        Assert.Single(replica.Log, line => line.Contains("The leases can", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_health_check_and_the_log_say_that_two_replicas_have_the_same_name()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using Replicas replicas = await Replicas.StartAsync(
+            DatabaseKind.Postgres, connection, more: services => services.Configure<RaftClusterConfiguration>(node => node.NodeId = "shop"));
+
+        await replicas.UntilAsync("the log names the setting, and a node leads", () => Task.FromResult(
+            replicas.Log.Any(line => line.Contains("its own Cluster:NodeId", StringComparison.Ordinal))
+            && replicas.Nodes.Count(node => Replicas.CoordinatorOf(node).IsLeader) == 1));
+
+        int second = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 1 : 0;
+        HealthReportEntry health = await replicas.CheckHealthAsync(second).WaitAsync(PatienceOfProbe, Cancelled);
+        Assert.Equal(
+            (HealthStatus.Unhealthy, "Another process has the name of this node. The log says which one."),
+            (health.Status, health.Description));
     }
 
     /// <summary>Starts a replica with a problem, and removes the problem when the replica has reported it.</summary>

@@ -17,11 +17,10 @@ public sealed class SteadyLeaders(TestServers servers)
     [Fact(Explicit = true)]
     public async Task No_leader_changes_while_the_cores_are_busy()
     {
-        // With the lowest priority, the loops take what is left, and other work on the machine goes on.
         Process[] loops =
         [
             .. Enumerable.Range(0, Environment.ProcessorCount)
-                .Select(_ => Process.Start("nice", ["-n", "19", "sh", "-c", "while :; do :; done"])),
+                .Select(_ => Process.Start("sh", ["-c", "while :; do :; done"])),
         ];
         try
         {

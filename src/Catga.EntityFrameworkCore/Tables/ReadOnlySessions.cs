@@ -1,0 +1,40 @@
+using System.Data.Common;
+using System.Diagnostics;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Tables;
+
+/// <summary>Gets rid of the connections to a server of PostgreSQL that has become read-only in a failover.</summary>
+/// <remarks>
+/// They still work, so the pool would hand them out for ever, although a new one would reach the new primary. Npgsql
+/// empties its pool when the server ends a session. Behind a pooler, this also ends a session of the pooler.
+/// </remarks>
+internal sealed class ReadOnlySessions
+{
+    private const string ReadOnlyTransaction = "25006";
+
+    // The server may really be read-only. Then not each failure must cost all connections.
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private long _lastEnd;
+
+    /// <summary>Whether a failure says that a session is read-only, and none was ended a moment ago.</summary>
+    internal bool MustEnd(Exception failure)
+    {
+        long last = Volatile.Read(ref _lastEnd);
+        return failure.GetBaseException() is DbException { SqlState: ReadOnlyTransaction }
+            && Stopwatch.GetElapsedTime(last) >= Pause
+            && Interlocked.CompareExchange(ref _lastEnd, Stopwatch.GetTimestamp(), last) == last;
+    }
+
+    /// <summary>Ends a session. The statement that does this always fails.</summary>
+    internal static async Task EndAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        if (!context.UsesPostgres())
+            return;
+
+        await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
+        await context.AskSessionAsync("SELECT pg_terminate_backend(pg_backend_pid())", cancellationToken)
+            .ConfigureAwait(false);
+    }
+}
