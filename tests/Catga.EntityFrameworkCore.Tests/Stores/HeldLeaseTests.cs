@@ -12,13 +12,15 @@ using Microsoft.Extensions.Logging;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 /// <summary>A relay that ends in the middle of its work can publish messages twice, so it needs a reason.</summary>
-public sealed class HeldLeaseTests(TestServers servers)
+public sealed class HeldLeaseTests(TestServers servers) : IDisposable
 {
     private readonly FakeTimeProvider _clock = new();
     private readonly RecordedLines _log = new();
     private readonly BeforeOpening _opening = new();
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _log.Dispose();
 
     [Fact]
     public async Task A_renewal_that_has_waited_for_other_writers_keeps_the_lease()
