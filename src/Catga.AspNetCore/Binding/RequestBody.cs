@@ -111,8 +111,12 @@ internal static class RequestBody
         return isPresent;
     }
 
-    /// <summary>Gets the body as UTF-8.</summary>
-    private static Stream JsonOf(HttpContext context)
+    // A small body cannot contain a name that is too long.
+    private static Stream JsonOf(HttpContext context) => context.Request.ContentLength <= NameLimitStream.MostBytes
+        ? Utf8Of(context)
+        : new NameLimitStream(Utf8Of(context));
+
+    private static Stream Utf8Of(HttpContext context)
     {
         if (!context.Request.HasJsonContentType())
             throw WrongType(context, "JSON");

@@ -55,7 +55,7 @@ internal sealed class TextFormat
 
     /// <summary>Divides <c>Draft,Sent</c> for a list of an enum. With flags, this could also be one item.</summary>
     internal StringValues ItemsOf(StringValues text) => IsList && Single.IsEnum && !IsFlags(Single)
-        ? text.SelectMany(each => (each ?? "").Split(',', MostItemsInText)).ToArray()
+        ? text.SelectMany(each => Divide(each ?? "")).ToArray()
         : text;
 
     /// <summary>Reads the value.</summary>
@@ -70,6 +70,10 @@ internal sealed class TextFormat
 
         return _item is null ? _parse(text.ToString(), out value) : TryReadList(ItemsOf(text), _item, out value);
     }
+
+    // Split stores the places of all commas, also if it has a limit. A text that keeps its commas is refused later.
+    private static string[] Divide(string text) =>
+        text.AsSpan().Count(',') < MostItemsInText ? text.Split(',') : [text];
 
     private bool HasEmptyValue() => IsText || (Single != typeof(Uri) && _parse("", out _));
 

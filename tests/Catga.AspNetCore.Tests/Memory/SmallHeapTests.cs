@@ -18,6 +18,9 @@ public sealed class SmallHeapTests
 {
     private const string Marker = "CATGA_TESTS_SMALL_HEAP";
     private const int LargestBody = 30_000_000;
+
+    // A request that needs more than half of the heap fits only if the pools of .NET happen to be empty.
+    private const int MostAllocatedBytes = 256 << 20;
     private const string Json = "application/json";
     private const string Fields = "application/x-www-form-urlencoded";
     private const string Multipart = "multipart/form-data; boundary=b";
@@ -35,9 +38,10 @@ public sealed class SmallHeapTests
         ("/imports", """{"text":"|a|"}""", Json, 204),
         ("/imports/5", """{"text":"|a|""", Json, 400),
         ("/lines/5", """{|"a":0,|"a":0}""", Json, 400),
-        ("/imports/5", """{"|a|":0}""", Json, 204),
+        ("/imports/5", """{"|a|":0}""", Json, 400),
         ("/imports/5", """{"byName":{"|a|":{"q":0}}}""", Json, 400),
         ("/imports/5", """{"byName":{"|a|":1}}""", Json, 400),
+        ("/imports", """{"byName":{"|a|":1}}""", Json, 400),
         ("/forms/5", Part + "file; filename=a\r\n\r\n|a|\r\n--b--\r\n", Multipart, 204),
         ("/forms/5", Part + "text\r\n\r\n|a|\r\n--b--\r\n", Multipart, 204),
         ("/forms/5", Part + "colors\r\n\r\n|1,|1\r\n--b--\r\n", Multipart, 400),
@@ -103,9 +107,13 @@ public sealed class SmallHeapTests
         foreach ((string path, string shape, string type, int status) in Bodies)
         {
             using RepeatedContent body = BodyOf(shape, type);
+            long before = GC.GetTotalAllocatedBytes(precise: true);
             Answer answer = await server.SendAsync("POST", path, body);
+            long allocated = GC.GetTotalAllocatedBytes(precise: true) - before;
             if ((int)answer.Status != status || answer.Text.Length > 20_000)
                 faults.Add($"{path} {shape}: {answer.Status} {answer.Text[..Math.Min(200, answer.Text.Length)]}");
+            if (allocated > MostAllocatedBytes && !Rounds.IsLong)
+                faults.Add(string.Create(CultureInfo.InvariantCulture, $"{path} {shape}: {allocated} bytes"));
         }
 
         Assert.True(faults.Count == 0, string.Join('\n', faults));

@@ -1,0 +1,81 @@
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Passes JSON on, and refuses it as soon as the name of a member or a key is too long.</summary>
+/// <remarks>
+/// If a value is wrong, System.Text.Json puts the names above it into its exception, and needs thirteen times their
+/// size for that. One name of 30 MB would fill a heap of 512 MiB.
+/// </remarks>
+/// <param name="json">The JSON in UTF-8.</param>
+internal sealed class NameLimitStream(Stream json) : Stream
+{
+    /// <summary>The longest name. All names above a value then have at most 16 MB, at the usual depth of 64.</summary>
+    internal const int MostBytes = 250_000;
+
+    private bool _isInText;
+    private bool _isEscaped;
+    private long _lastTextBytes;
+
+    public override bool CanRead => true;
+
+    public override bool CanWrite => false;
+
+    public override bool CanSeek => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        int read = await json.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        Check(buffer.Span[..read]);
+        return read;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Flush()
+    {
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+            json.Dispose();
+        base.Dispose(disposing);
+    }
+
+    // In JSON, a colon outside of a text always follows a name.
+    private void Check(ReadOnlySpan<byte> part)
+    {
+        foreach (byte each in part)
+        {
+            if (_isInText)
+            {
+                _isInText = _isEscaped || each != '"';
+                _isEscaped = !_isEscaped && each == '\\';
+                _lastTextBytes += _isInText ? 1 : 0;
+            }
+            else if (each == '"')
+            {
+                _isInText = true;
+                _lastTextBytes = 0;
+            }
+            else if (each == ':' && _lastTextBytes > MostBytes)
+            {
+                throw BadRequest.Of(CatgaError.Invalid(
+                    $"A name in the body has {_lastTextBytes} bytes. It can have at most {MostBytes}."));
+            }
+        }
+    }
+}
