@@ -13,12 +13,15 @@ internal sealed class LeaderFence(LeadershipScope scope, IClusterEngine engine, 
 {
     public async ValueTask<bool> IsOpenAsync(DbContext context, IdleLimit limit, CancellationToken cancellationToken)
     {
-        if (engine is not LeaseEngine || scope.LeadershipTerm is not { } leadershipTerm)
+        if (engine is not LeaseEngine leases || scope.LeadershipTerm is not { } leadershipTerm)
             return true;
 
         string idleLimit = await limit.PrepareAsync(rules.LongestIdle, cancellationToken).ConfigureAwait(false);
-        return await FenceTable
+        bool isOpen = await FenceTable
             .HoldsAsync(context, LeaseRecord.Leader, leadershipTerm.FencingToken, idleLimit, cancellationToken)
             .ConfigureAwait(false);
+        if (!isOpen)
+            leases.NoteRefusal(leadershipTerm.Term);
+        return isOpen;
     }
 }

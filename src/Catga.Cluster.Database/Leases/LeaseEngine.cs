@@ -17,6 +17,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     private Task _running = Task.CompletedTask;
     private volatile NodeDescription? _rival;
     private volatile bool _isFailing;
+    private long _refusedTerm;
 
     public LeaseEngine(
         ILeaseStore store, LeaseRules rules, IHostApplicationLifetime lifetime, ILogger<LeaseEngine> logger,
@@ -41,6 +42,9 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         ?? (_rival is null ? null : "Another process has the name of this node. The log says which one.");
 
     public IDisposable OnChanged(Action changed) => _subscribers.Add(_ => changed());
+
+    /// <summary>Takes note that the database has refused a commit of a term. The next turn finds out why.</summary>
+    public void NoteRefusal(long term) => Volatile.Write(ref _refusedTerm, term);
 
     public async ValueTask<EngineLeadership?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
         (await ProveAsync(needsVersion: false, cancellationToken).ConfigureAwait(false))?.Leadership;
@@ -158,6 +162,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         {
             try
             {
+                await EndRefusedTermAsync().ConfigureAwait(false);
                 bool hasWatched = await _node.TakeTurnAsync(_stopped.Token).ConfigureAwait(false);
                 if (hasWatched && told is not null)
                     LeaseLog.Recovered(_logger);
@@ -184,6 +189,16 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
             TellRival();
             await Task.Delay(NextPause(pause), _clock, _stopped.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // If this node still has the lease, no successor has closed the fence. Only a new term writes the fence again.
+    private async Task EndRefusedTermAsync()
+    {
+        if (Interlocked.Exchange(ref _refusedTerm, 0) is not 0 and long term
+            && await _node.EndIfHeldAsync(term, _stopped.Token).ConfigureAwait(false))
+        {
+            LeaseLog.FenceChanged(_logger);
         }
     }
 

@@ -27,4 +27,9 @@ internal static partial class LeaseLog
         Message = "Etcd keeps more than {Count} old revisions, and each renewal of a lease adds one. Without "
             + "compaction, it becomes full, and nobody can write. Start etcd with --auto-compaction-retention=1h")]
     internal static partial void HistoryGrows(ILogger logger, long count);
+
+    [LoggerMessage(EventId = 4305, Level = LogLevel.Warning,
+        Message = "The database has refused a commit of this leader, because somebody has deleted or changed the row "
+            + "'leader' of CatgaFences. This node ends its term, and the next election writes the row again")]
+    internal static partial void FenceChanged(ILogger logger);
 }

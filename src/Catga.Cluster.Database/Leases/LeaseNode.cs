@@ -130,6 +130,18 @@ internal sealed class LeaseNode : IDisposable
         },
         cancellationToken);
 
+    /// <summary>Ends a term, but does not release the lease, because the work of the leader can still run.</summary>
+    /// <returns>Whether the store still had the lease of this term.</returns>
+    public Task<bool> EndIfHeldAsync(long term, CancellationToken cancellationToken) => RunAsync(
+        async limited =>
+        {
+            if (_leader.Record?.Epoch != term || !await _leader.TryRenewAsync(limited).ConfigureAwait(false))
+                return false;
+            await _leader.EndAsync().ConfigureAwait(false);
+            return true;
+        },
+        cancellationToken);
+
     /// <summary>Removes a node from the list of members.</summary>
     /// <returns>Whether the list no longer contains the node; null when this node does not lead.</returns>
     public Task<bool?> RemoveAsync(string nodeId, CancellationToken cancellationToken) => RunAsync<bool?>(
