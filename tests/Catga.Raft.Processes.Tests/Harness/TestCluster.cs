@@ -95,19 +95,13 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Waits until all running nodes have applied all that the leader has committed.</summary>
-    public Task SettleAsync() => Poll.UntilAsync("all nodes have applied the same", async () =>
-    {
-        ClusterNode leader = await LeaderAsync();
-        if (await leader.Client.StatusAsync() is not { IsLeader: true } status)
-            return false;
-        foreach (ClusterNode node in Running)
-        {
-            if (await node.Client.StatusAsync() is not { } other || other.Applied < status.Commit)
-                return false;
-        }
+    public Task SettleAsync() => AwaitAppliedAsync(leader => leader.Commit);
 
-        return true;
-    });
+    /// <summary>Waits until all running nodes have applied the leader's whole log. No client must write.</summary>
+    /// <remarks>
+    /// The leader can answer a write before its status shows the commit, but not before it shows the entry.
+    /// </remarks>
+    public Task DrainAsync() => AwaitAppliedAsync(leader => leader.LastIndex);
 
     public async ValueTask DisposeAsync()
     {
@@ -116,6 +110,20 @@ internal sealed class TestCluster : IAsyncDisposable
         KeepLogs();
         Directory.Delete(_folder, recursive: true);
     }
+
+    private Task AwaitAppliedAsync(Func<NodeStatus, long> goal) => Poll.UntilAsync("all nodes are level", async () =>
+    {
+        ClusterNode leader = await LeaderAsync();
+        if (await leader.Client.StatusAsync() is not { IsLeader: true } status)
+            return false;
+        foreach (ClusterNode node in Running)
+        {
+            if (await node.Client.StatusAsync() is not { } other || other.Applied < goal(status))
+                return false;
+        }
+
+        return true;
+    });
 
     private ClusterNode AddNode(Uri endpoint, string[] around, NetworkLab? lab)
     {

@@ -36,7 +36,7 @@ internal sealed class History
     /// </summary>
     public async Task ProveAsync(TestCluster cluster)
     {
-        await cluster.SettleAsync();
+        await cluster.DrainAsync();
         List<IReadOnlyList<AppliedWrite>> nodes = [];
         foreach (ClusterNode node in cluster.Running)
             nodes.Add(await node.Client.OperationsAsync());
