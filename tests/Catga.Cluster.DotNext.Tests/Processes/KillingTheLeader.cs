@@ -10,7 +10,9 @@ public sealed class KillingTheLeader
     private const int Clients = 8;
     private const int AnswersBetween = 100;
 
-    [Fact]
+    // The order system kills a leader under load too, and the contract changes the leaders of this engine. So this runs
+    // only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task Every_answer_is_true_while_leaders_are_killed_under_load()
     {
         await using PrinterCluster cluster = await PrinterCluster.StartAsync();

@@ -36,7 +36,8 @@ public sealed class RecoveringOrders : IDisposable
         Assert.DoesNotContain(lost, await first.GetAsync("/orders?customer=recovered"), StringComparison.Ordinal);
     }
 
-    [Fact]
+    // RecoveryTests checks the same with nodes in one process, so this runs only in eng/faults.
+    [Fact(Explicit = true)]
     public async Task When_two_of_three_disks_are_lost_the_survivor_has_all_orders_and_takes_new_ones()
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
