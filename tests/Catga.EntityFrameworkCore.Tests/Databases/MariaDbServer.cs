@@ -20,10 +20,13 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
     // The server refuses to run as root, unless that is said.
     private static string User => $"--user={Environment.UserName}";
 
+    // A server that starts deletes all temporary tables in this folder, also those of other servers.
+    private string TemporaryTables => $"--tmpdir={folder}";
+
     public async Task StartAsync()
     {
         await Command.RunAsync(
-            "mariadb-install-db", "--no-defaults", User, $"--datadir={_data}",
+            "mariadb-install-db", "--no-defaults", User, $"--datadir={_data}", TemporaryTables,
             "--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve");
         await ContinueAsync();
     }
@@ -47,7 +50,7 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
             {
                 "--no-defaults", User, $"--datadir={_data}", $"--socket={_socket}", "--skip-networking",
                 "--max-connections=400", "--open-files-limit=1024", "--table-open-cache=200",
-                "--innodb-flush-log-at-trx-commit=0", "--innodb-buffer-pool-size=64M",
+                "--innodb-flush-log-at-trx-commit=0", "--innodb-buffer-pool-size=64M", TemporaryTables,
                 $"--log-error={Path.Combine(folder, "mariadb.log")}",
             },
         })!;
