@@ -69,7 +69,10 @@ internal sealed class StatusPublisher(
                 .. from member in RunningNode.BootstrapOf(options)
                    select new HostMember
                    {
-                       Node = null, Endpoint = member, IsVoter = false, IsConnected = member == endpoint,
+                       Node = member == endpoint ? RunningNode.NameOf(options) : null,
+                       Endpoint = member,
+                       IsVoter = false,
+                       IsConnected = member == endpoint,
                    },
             ],
         };
