@@ -14,11 +14,13 @@ namespace Catga.Testing;
 public sealed class TestCluster : IAsyncDisposable
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestStop = TimeSpan.FromSeconds(10);
 
     private readonly SharedLog _log = new();
     private readonly RunningClock _clock = new();
     private readonly LostReply _lostReply = new();
     private readonly List<TestNode> _nodes = [];
+    private bool _isDisposed;
 
     private TestCluster()
     {
@@ -131,10 +133,21 @@ public sealed class TestCluster : IAsyncDisposable
     public Task<JobRun> RunNextJobAsync(string? name = null, TimeSpan? timeout = null) =>
         new NextJob(this, name, timeout ?? DefaultTimeout).RunAsync();
 
-    /// <summary>Stops all nodes.</summary>
+    /// <summary>Stops all nodes. Their background work gets ten seconds to end.</summary>
     /// <returns>A task that completes when the nodes have stopped.</returns>
     public async ValueTask DisposeAsync()
     {
+        if (Interlocked.Exchange(ref _isDisposed, value: true))
+            return;
+
+        // Without a leader, no node hands its work over to another one that stops too.
+        _log.Elect(leader: null);
+
+        // A disposal alone does not wait, so work could still use what the test removes next, such as its database.
+        // A killed node, or one whose start has failed, can fail to stop. That must not hide the result of the test.
+        using CancellationTokenSource limit = new(LongestStop);
+        await Task.WhenAll(_nodes.Select(node => node.Application.StopAsync(limit.Token)))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (TestNode node in _nodes)
             await node.Application.DisposeAsync().ConfigureAwait(false);
         _clock.Dispose();

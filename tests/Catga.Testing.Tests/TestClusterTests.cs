@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Catga.Testing.Tests;
 
@@ -29,6 +30,23 @@ public sealed class TestClusterTests
         Assert.Equal("node3", result.Value);
         Assert.Same(last, cluster.Leader);
         Assert.Equal(["node1", "node2"], cluster.Followers.Select(node => node.Name));
+    }
+
+    [Fact]
+    public async Task A_disposed_cluster_has_stopped_the_services_of_all_nodes_also_of_a_killed_one()
+    {
+        TestCluster cluster = await StartAsync();
+        CancellationToken[] stopped =
+        [
+            .. cluster.Nodes.Select(node =>
+                node.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped),
+        ];
+        cluster.Kill(cluster.Nodes[1]);
+
+        await cluster.DisposeAsync();
+        await cluster.DisposeAsync();
+
+        Assert.Equal([true, true, true], stopped.Select(token => token.IsCancellationRequested));
     }
 
     [Fact]
