@@ -31,15 +31,16 @@ public sealed class LostConnectionTests(TestBroker broker) : IDisposable
             },
             AddDatabase);
 
-        int packed = 0;
+        int placed = 0;
         for (int number = 0; number < orders; number++)
         {
             if (number % 20 == 10)
             {
-                // A message whose connection is lost 20 times, each time before it is handled, counts as failed.
-                await Poll.UntilAsync("more parcels are packed", async () => await CountParcelsAsync(shop) > packed);
+                // The broker counts a message as failed if it has delivered it 20 times, even if it only waited behind
+                // others. So each connection lasts until it has worked through what the one before it has left.
+                await Poll.UntilAsync("a new order has a parcel", async () => await CountParcelsAsync(shop) > placed);
                 await InterruptAsync(shop);
-                packed = await CountParcelsAsync(shop);
+                placed = number;
             }
 
             Assert.True((await SendAsync(shop, new PlaceOrder(Guid.NewGuid(), "tea"))).IsSuccess);
