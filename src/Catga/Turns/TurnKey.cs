@@ -13,6 +13,7 @@ internal sealed class TurnKey(PropertyInfo member)
 
     /// <summary>Finds the key of a handler for one of its messages.</summary>
     /// <exception cref="InvalidOperationException">The handler names no key, or the message lacks it.</exception>
+    [UnconditionalSuppressMessage("Trimming", "IL2065", Justification = "A missing property stops the start.")]
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A missing property stops the start.")]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A missing property stops the start.")]
     internal static TurnKey Of(ChainPart handler, Type message)
