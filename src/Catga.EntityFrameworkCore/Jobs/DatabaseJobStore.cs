@@ -29,12 +29,14 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         CurrentTransaction current,
         ServedDatabase served,
         RelayNotifications notifications,
+        ProcessWatch processes,
         IOptions<EntityFrameworkOptions> options,
         TimeProvider clock,
         ILogger<WorkLease> logger)
     {
         // A long job must survive a restart of the database. On SQLite, its own transaction holds the renewal up.
-        _lease = new(database, options, clock, logger) { Resource = "jobs", EndsInSilence = false };
+        _lease = new(database, options, clock, logger) { Resource = FenceRow.Jobs, EndsInSilence = false };
+        processes.Leases[_lease.Resource] = _lease;
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);

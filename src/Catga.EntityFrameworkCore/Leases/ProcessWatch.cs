@@ -13,8 +13,9 @@ namespace Catga.EntityFrameworkCore.Leases;
 /// <remarks>
 /// The database cannot tell a frozen process from a handler that waits for another service, so each process changes a
 /// row of the fences again and again. The row has the name <c>process/{id}/{lease in milliseconds}</c>, and the last
-/// token with which the process has published messages. The watch keeps a connection for itself, because handlers that
-/// wait for a frozen process can take all others.
+/// token with which the process has published messages. A process that has run the jobs has a second row for that
+/// token, whose name ends with <c>/jobs</c>. The watch keeps a connection for itself, because handlers that wait for a
+/// frozen process can take all others.
 /// </remarks>
 internal sealed class ProcessWatch(
     ApplicationDatabase database,
@@ -33,6 +34,14 @@ internal sealed class ProcessWatch(
     private Task _running = Task.CompletedTask;
     private DateTime _shownUntil;
     private int _failures;
+
+    /// <summary>The leases that this process can take, by the name of their work.</summary>
+    /// <remarks>
+    /// It wants that of the jobs only when it leads, and on MariaDB that of the relay only when it has messages. The
+    /// watch tells them what it reads, or their wait would begin only then.
+    /// </remarks>
+    internal ConcurrentDictionary<string, WorkLease> Leases { get; } =
+        relay is null ? [] : new() { [relay.Resource] = relay };
 
     private TimeSpan Lease => options.Value.RelayLease;
 
@@ -115,8 +124,8 @@ internal sealed class ProcessWatch(
                 // Only the pauses count. While the database does not answer, no process can show that it runs.
                 silences = signs.ToDictionary(
                     sign => sign, sign => silences.TryGetValue(sign, out TimeSpan time) ? time + waited : default);
-                foreach ((Sign sign, TimeSpan silence) in silences)
-                    await JudgeAsync(context, sign, silence, limit.Token).ConfigureAwait(false);
+                foreach (IGrouping<Owner, Sign> rows in signs.GroupBy(sign => sign.Owner!))
+                    await JudgeAsync(context, rows, rows.Min(row => silences[row]), limit.Token).ConfigureAwait(false);
             }
 
             _failures = 0;
@@ -132,52 +141,80 @@ internal sealed class ProcessWatch(
         // The value must change each time, also if the clock stands still, and in a column without fractions.
         DateTime until = clock.GetUtcNow().UtcDateTime + Lease;
         _shownUntil = until > _shownUntil.AddSeconds(1) ? until : _shownUntil.AddSeconds(1);
-        TableStatements fences = new(context, typeof(FenceRow));
-        (string, object?) name = (nameof(FenceRow.Resource), OwnName);
-        (string, object?)[] values =
-            [(nameof(FenceRow.Token), relay?.LastToken ?? 0), (nameof(FenceRow.HeldUntil), _shownUntil)];
-        if (await fences.Update(values, name).RunAsync(cancellationToken).ConfigureAwait(false) == 0)
-            await fences.Insert([name, .. values]).RunAsync(cancellationToken).ConfigureAwait(false);
+        await WriteAsync(context, OwnName, relay?.LastToken ?? 0, cancellationToken).ConfigureAwait(false);
         mark.UseFor(Lease);
+        if (Leases.GetValueOrDefault(FenceRow.Jobs)?.LastToken is { } jobs)
+            await WriteAsync(context, $"{OwnName}/{FenceRow.Jobs}", jobs, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<IReadOnlyList<Sign>> ReadAsync(DbContext context, CancellationToken cancellationToken) =>
-    [
-        .. (await context.Set<FenceRow>()
-            .Where(row => row.Resource.StartsWith(Prefix) && row.HeldUntil != null)
+    private async Task WriteAsync(DbContext context, string row, long token, CancellationToken cancellationToken)
+    {
+        TableStatements fences = new(context, typeof(FenceRow));
+        (string, object?) name = (nameof(FenceRow.Resource), row);
+        (string, object?)[] values = [(nameof(FenceRow.Token), token), (nameof(FenceRow.HeldUntil), _shownUntil)];
+        if (await fences.Update(values, name).RunAsync(cancellationToken).ConfigureAwait(false) == 0)
+            await fences.Insert([name, .. values]).RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<IReadOnlyList<Sign>> ReadAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<Sign> rows = await context.Set<FenceRow>()
+            .Where(row => row.Resource.StartsWith(Prefix)
+                || row.Resource == FenceRow.Outbox || row.Resource == FenceRow.Jobs)
+            .Where(row => row.HeldUntil != null)
             .Select(row => new { row.Resource, row.Token, row.HeldUntil })
             .CreateDbCommand()
             .ReadAsync(static row => new Sign(row.GetString(0), row.GetInt64(1), row.GetDateTime(2)), cancellationToken)
-            .ConfigureAwait(false))
-            .Where(sign => sign.Name != OwnName),
-    ];
+            .ConfigureAwait(false);
+        foreach (Sign row in rows)
+            Leases.GetValueOrDefault(row.Name)?.NoteRow(row.Token, row.Time);
+        return [.. rows.Where(row => row.Owner is { } owner && owner.Id != mark.Id)];
+    }
 
-    private async Task JudgeAsync(DbContext context, Sign sign, TimeSpan silence, CancellationToken cancellationToken)
+    private async Task JudgeAsync(
+        DbContext context, IGrouping<Owner, Sign> rows, TimeSpan silence, CancellationToken cancellationToken)
     {
-        if (sign.Name.Split('/') is not [_, var id, var lease, ..]
-            || !long.TryParse(id, CultureInfo.InvariantCulture, out long process)
-            || !long.TryParse(lease, CultureInfo.InvariantCulture, out long milliseconds))
-        {
-            return;
-        }
-
-        bool isSilent = silence.TotalMilliseconds >= milliseconds;
-        if (!_ended.TryRemove(process, out _) && !isSilent)
+        bool hasEnded = _ended.TryRemove(rows.Key.Id, out _);
+        if (!hasEnded && silence.TotalMilliseconds < rows.Key.Milliseconds)
             return;
 
-        int sessions = await ProcessMark.EndSessionsAsync(context, process, cancellationToken).ConfigureAwait(false);
+        int sessions =
+            await ProcessMark.EndSessionsAsync(context, rows.Key.Id, cancellationToken).ConfigureAwait(false);
         if (sessions > 0)
             WorkLeaseLog.SessionsEnded(logger, sessions, silence);
 
-        // On MariaDB, a process begins to watch the lease of the relay only when it has messages.
         TableStatements fences = new(context, typeof(FenceRow));
-        (string, object?)[] held =
-            [(nameof(FenceRow.Resource), FenceRow.Outbox), (nameof(FenceRow.Token), sign.RelayToken)];
-        await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
-            .ConfigureAwait(false);
-        await fences.Delete((nameof(FenceRow.Resource), sign.Name)).RunAsync(cancellationToken).ConfigureAwait(false);
+        foreach (Sign sign in rows)
+        {
+            // The leases of a process that is only silent end by themselves.
+            if (hasEnded)
+            {
+                (string, object?)[] held =
+                    [(nameof(FenceRow.Resource), sign.Work), (nameof(FenceRow.Token), sign.Token)];
+                await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
+                    .ConfigureAwait(false);
+                Leases.GetValueOrDefault(sign.Work)?.NoteFreed();
+            }
+
+            await fences.Delete((nameof(FenceRow.Resource), sign.Name)).RunAsync(cancellationToken)
+                .ConfigureAwait(false);
+        }
     }
 
-    /// <summary>The row of another process, as it was read.</summary>
-    private sealed record Sign(string Name, long RelayToken, DateTime Time);
+    /// <summary>A row as it was read.</summary>
+    private sealed record Sign(string Name, long Token, DateTime Time)
+    {
+        /// <summary>The process that writes the row; null if it is not the row of a process.</summary>
+        internal Owner? Owner => Name.Split('/') is [_, var id, var lease, ..]
+            && long.TryParse(id, CultureInfo.InvariantCulture, out long process)
+            && long.TryParse(lease, CultureInfo.InvariantCulture, out long milliseconds)
+                ? new(process, milliseconds)
+                : null;
+
+        /// <summary>The lease to which the token belongs.</summary>
+        internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceRow.Outbox;
+    }
+
+    /// <summary>A process, and the length of its lease.</summary>
+    private sealed record Owner(long Id, long Milliseconds);
 }

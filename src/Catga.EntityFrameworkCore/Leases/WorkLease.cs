@@ -17,8 +17,9 @@ internal sealed class WorkLease(
     TimeProvider clock,
     ILogger<WorkLease> logger)
 {
+    private readonly ChangeSignal _freed = new();
     private long? _held;
-    private (Lease Lease, long At)? _seen;
+    private volatile Sight? _seen;
 
     /// <summary>The name of the work in the table of fencing tokens.</summary>
     internal string Resource { get; init; } = FenceRow.Outbox;
@@ -41,11 +42,19 @@ internal sealed class WorkLease(
     /// <summary>Takes the lease and keeps it. If another process has it, returns null after a pause.</summary>
     internal async ValueTask<HeldLease?> TakeOrWaitAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
+        Task freed = _freed.Next;
         if (await TryTakeAsync(cancellationToken).ConfigureAwait(false) is { } token)
             return new(this, token, clock, logger);
-        await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
+        await freed.WaitAsync(pause, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
         return null;
     }
+
+    /// <summary>Takes note of the row, so that its silence counts before this process wants the lease.</summary>
+    internal void NoteRow(long token, DateTime heldUntil) => See(new Lease(token, heldUntil));
+
+    /// <summary>Ends the pause, because the lease of a process that has ended was given back.</summary>
+    internal void NoteFreed() => _freed.Fire();
 
     /// <summary>Takes the lease if no other process has it.</summary>
     /// <returns>The next fencing token; null when another process has the lease.</returns>
@@ -59,7 +68,7 @@ internal sealed class WorkLease(
             cancellationToken).ConfigureAwait(false);
         if (found is not [{ } lease])
             return await AddAsync(cancellationToken).ConfigureAwait(false);
-        if (lease.HeldUntil is not null && lease.Token != _held && !IsAbandoned(lease))
+        if (lease.HeldUntil is not null && lease.Token != _held && clock.GetElapsedTime(See(lease).Since) < Length)
             return null;
 
         long next = lease.Token + 1;
@@ -100,15 +109,14 @@ internal sealed class WorkLease(
         return isAdded ? new FencingToken((_held = first.Token).Value) : null;
     }
 
-    private bool IsAbandoned(Lease lease)
-    {
-        if (_seen is not { } seen || seen.Lease != lease)
-            _seen = seen = (lease, clock.GetTimestamp());
-        return clock.GetElapsedTime(seen.At) >= Length;
-    }
+    // If two threads come at once, the wait can only become longer.
+    private Sight See(Lease lease) =>
+        _seen is { } seen && seen.Lease == lease ? seen : _seen = new Sight(lease, clock.GetTimestamp());
 
     private IQueryable<FenceRow> Rows(DbContext context) =>
         context.Set<FenceRow>().Where(fence => fence.Resource == Resource);
 
     private sealed record Lease(long Token, DateTime? HeldUntil);
+
+    private sealed record Sight(Lease Lease, long Since);
 }

@@ -4,6 +4,7 @@ using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Jobs;
 using Catga.Raft.Processes.Tests.Harness;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,6 +22,8 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     private Pooler? _pooler;
 
     public static TheoryData<Route> Routes => Pooler.Routes;
+
+    public static MatrixTheoryData<Route, string> Leases => new([Route.Postgres, Route.MariaDb], ["outbox", "jobs"]);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -67,19 +70,66 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
         Assert.Single(await ReadAsync(database => database.Set<FenceRow>().ToArrayAsync(Cancelled)));
     }
 
-    [Fact]
-    public async Task The_lease_of_the_relay_is_free_as_soon_as_its_process_is_known_to_have_ended()
+    [Theory]
+    [MemberData(nameof(Leases))]
+    public async Task A_lease_is_free_as_soon_as_its_process_is_known_to_have_ended(Route route, string work)
     {
-        await StartAsync(Route.Postgres);
-        Assert.NotNull(await _processes[0].Services.GetRequiredService<WorkLease>().TryTakeAsync(Cancelled));
+        await StartAsync(route);
+        Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(Cancelled));
         await PassAsync(1, 0);
-        WorkLease next = _processes[1].Services.GetRequiredService<WorkLease>();
-        Assert.Null(await next.TryTakeAsync(Cancelled));
+        Assert.Null(await LeaseOf(1, work).TryTakeAsync(Cancelled));
+        Task<HeldLease?> waiting = LeaseOf(1, work).TakeOrWaitAsync(Round, Cancelled).AsTask();
 
-        _processes[1].Services.GetRequiredService<ProcessWatch>()
-            .NoteEnded(_processes[0].Services.GetRequiredService<ProcessMark>().Id);
+        NoteEnd(of: 0, to: 1);
 
-        await Poll.UntilAsync("the lease is free", async () => await next.TryTakeAsync(Cancelled) is not null);
+        await Poll.UntilAsync("the wait ends", () => Task.FromResult(waiting.IsCompleted));
+        await using HeldLease? taken = await waiting ?? await LeaseOf(1, work).TakeOrWaitAsync(TimeSpan.Zero, Cancelled);
+        Assert.NotNull(taken);
+    }
+
+    [Theory]
+    [MemberData(nameof(Leases))]
+    public async Task The_end_of_a_former_holder_does_not_free_a_lease(Route route, string work)
+    {
+        await StartAsync(route);
+        await LeaseOf(0, work).ReleaseAsync((await LeaseOf(0, work).TryTakeAsync(Cancelled))!.Value, Cancelled);
+        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(Cancelled));
+        await PassAsync(1, 0);
+        string former = $"process/{_processes[0].Services.GetRequiredService<ProcessMark>().Id}/";
+
+        NoteEnd(of: 0, to: 1);
+
+        await Poll.UntilAsync("its rows are removed", () => ReadAsync(async database =>
+            !await database.Set<FenceRow>().AnyAsync(row => row.Resource.StartsWith(former), Cancelled)));
+        Assert.Null(await LeaseOf(0, work).TryTakeAsync(Cancelled));
+    }
+
+    [Theory]
+    [MemberData(nameof(Leases))]
+    public async Task A_process_that_wants_a_lease_late_does_not_wait_for_it_a_second_time(Route route, string work)
+    {
+        await StartAsync(route);
+        Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(Cancelled));
+
+        await PassAsync(RoundsOfALease + 1, 1);
+
+        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(Cancelled));
+    }
+
+    [Theory]
+    [MemberData(nameof(Leases))]
+    public async Task A_lease_that_is_renewed_stays_with_its_process(Route route, string work)
+    {
+        await StartAsync(route);
+        FencingToken held = (await LeaseOf(0, work).TryTakeAsync(Cancelled))!.Value;
+
+        for (int round = 0; round < RoundsOfALease * 2; round++)
+        {
+            await PassAsync(1, 0, 1);
+            Assert.True(await LeaseOf(0, work).RenewAsync(held, Cancelled));
+        }
+
+        Assert.Null(await LeaseOf(1, work).TryTakeAsync(Cancelled));
     }
 
     public async ValueTask DisposeAsync()
@@ -108,6 +158,9 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
                 .AddSingleton<WorkLease>()
                 .BuildServiceProvider();
             _processes.Add((services, clock));
+
+            // As in a host, the store of the jobs is created before the services start.
+            _ = services.GetRequiredService<IJobStore>();
             await services.GetRequiredService<ProcessWatch>().StartAsync(Cancelled);
             await PassAsync(0, process);
         }
@@ -118,6 +171,12 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
             return database.SaveChangesAsync(Cancelled);
         });
     }
+
+    private WorkLease LeaseOf(int process, string work) =>
+        _processes[process].Services.GetRequiredService<ProcessWatch>().Leases[work];
+
+    private void NoteEnd(int of, int to) => _processes[to].Services.GetRequiredService<ProcessWatch>()
+        .NoteEnded(_processes[of].Services.GetRequiredService<ProcessMark>().Id);
 
     /// <summary>Gives some processes one round after the other, and waits for the end of the last one.</summary>
     private async Task PassAsync(int rounds, params int[] processes)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Sales;
 using Catga.Cluster.Database.Tests.Servers;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Raft.Processes.Tests.Harness;
 using ReplicaNode;
@@ -36,13 +37,14 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>
     internal static async Task KillAsync(SaleReplicas replicas, string name)
     {
-        (Times commands, Times events) = (new(), new());
+        (Times commands, Times events, Times jobs) = (new(), new(), new());
         for (int round = 0; round < Rounds.Of(brief: 2, extended: 30); round++)
         {
             await replicas.LeaderAsync();
             await replicas.RunAWhileAsync();
             LedgerProcess leader = await replicas.LeaderAsync();
             LedgerProcess[] others = [.. replicas.Nodes.Where(node => node != leader)];
+            long? jobToken = await FindJobTokenAsync(replicas);
 
             long killed = Stopwatch.GetTimestamp();
             await leader.KillAsync();
@@ -52,12 +54,22 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
             commands.AddSince(killed);
             await SaleReplicas.PublisherAsync(sales[0], others);
             events.AddSince(killed);
+            if (jobToken is not null)
+            {
+                await Poll.UntilAsync("another node runs the jobs", async () => await FindJobTokenAsync(replicas) > jobToken);
+                jobs.AddSince(killed);
+            }
+
             await SaleReplicas.ReturnAsync(leader);
         }
 
         TestContext.Current.SendDiagnosticMessage(
-            "{0}: a forwarded command after {1}; its event after {2}", name, commands, events);
+            "{0}: a forwarded command after {1}; its event after {2}; the lease of the jobs after {3}", name, commands, events, jobs);
     }
+
+    /// <summary>Returns the token of the lease of the jobs; null with the single calls, whose leader takes none.</summary>
+    private static Task<long?> FindJobTokenAsync(SaleReplicas replicas) => replicas.ReadAsync(
+        database => FenceTable.FindAsync(database, FenceRow.Jobs, TestContext.Current.CancellationToken));
 
     private async Task KillAsync(Setup setup, Route route)
     {

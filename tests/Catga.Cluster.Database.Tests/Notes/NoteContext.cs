@@ -46,7 +46,7 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaLeases();
+        modelBuilder.AddCatgaTables().AddCatgaLeases().AddCatgaJobs();
 }
 
 /// <summary>Something that a leader has written.</summary>

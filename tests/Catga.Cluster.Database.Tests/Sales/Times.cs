@@ -13,6 +13,9 @@ internal sealed class Times
     public override string ToString()
     {
         double[] all = [.. _seconds.Order()];
+        if (all.Length == 0)
+            return "(not measured)";
+
         double median = (all[(all.Length - 1) / 2] + all[all.Length / 2]) / 2;
         return $"{median:0.00} s (median of {all.Length}), at most {all[^1]:0.00} s";
     }
