@@ -24,6 +24,7 @@ internal sealed class LeasedRelay(
     private static readonly FencingToken Newest = new(long.MaxValue);
 
     private bool _areNotified;
+    private bool _hasWaited;
 
     /// <summary>How long this process keeps the lease without a message, and waits while another one has it.</summary>
     private TimeSpan Pause => _areNotified || lease.RenewalInterval < options.Value.PollingInterval
@@ -45,7 +46,13 @@ internal sealed class LeasedRelay(
         _areNotified = await notifications.IsSupportedAsync(cancellationToken).ConfigureAwait(false);
         if (!_areNotified && relay.Progress?.Failure is null)
             await watch.WaitAsync(Newest, cancellationToken).ConfigureAwait(false);
-        return await lease.TakeOrWaitAsync(Pause, cancellationToken).ConfigureAwait(false);
+        HeldLease? held = await lease.TakeOrWaitAsync(Pause, cancellationToken).ConfigureAwait(false);
+
+        // Behind a pooler, no notification arrives, and a new relay has not yet found a message of another process.
+        if (held is not null && _hasWaited && _areNotified)
+            watch.ExpectOthers();
+        _hasWaited = held is null;
+        return held;
     }
 
     private async Task RelayAsync(HeldLease held, CancellationToken cancellationToken)

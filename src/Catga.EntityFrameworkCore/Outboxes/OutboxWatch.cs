@@ -39,6 +39,9 @@ internal sealed class OutboxWatch(
 
     internal void StartRelay() => _relayStarted.TrySetResult();
 
+    /// <summary>Uses the short interval for a while, because other processes probably store messages.</summary>
+    internal void ExpectOthers() => _othersAreActiveUntil = Now + Activity;
+
     /// <summary>Waits for a message that can be published.</summary>
     /// <returns>A newer fencing token, which ends the wait; null when there is a message.</returns>
     internal async Task<FencingToken?> WaitAsync(FencingToken token, CancellationToken cancellationToken)
@@ -55,7 +58,7 @@ internal sealed class OutboxWatch(
             if (found == Fenced)
                 return await database.RunAsync(FindTokenAsync, cancellationToken).ConfigureAwait(false);
             if (found == Ready && !isExpected)
-                _othersAreActiveUntil = Now + Activity;
+                ExpectOthers();
             if (found == Ready)
                 return null;
             if (found == DueSoon)

@@ -1,11 +1,16 @@
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Leases;
+using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Messaging;
 using Catga.Raft.Processes.Tests.Harness;
+using Catga.Testing;
 using Catga.Tests;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OutboxShop;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
@@ -39,6 +44,35 @@ public sealed class IdleTests(TestServers servers)
         Assert.InRange(connections.Count - before, 1, 60);
         foreach (IHostedService service in shop.Get<IEnumerable<IHostedService>>())
             await service.StopAsync(TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task A_relay_that_has_taken_over_soon_finds_a_message_whose_notification_is_lost()
+    {
+        FakeTimeProvider clock = new();
+        RecordingMessageBus bus = new();
+        await using TestDatabase former =
+            TestDatabase.Create(servers, DatabaseKind.Postgres, more: services => services.AddOutboxRelay());
+        await using TestDatabase next = TestDatabase.Open(DatabaseKind.Postgres, former.Connection, clock,
+            more: services => services.AddSingleton<IMessageBus>(bus).AddOutboxRelay());
+        Assert.NotNull(await former.Get<WorkLease>().TryTakeAsync(TestContext.Current.CancellationToken));
+
+        // Without the service that listens, this is the same as behind a pooler.
+        LeasedRelay relay = next.Get<IEnumerable<IHostedService>>().OfType<LeasedRelay>().Single();
+        await relay.StartAsync(TestContext.Current.CancellationToken);
+        await AwaitPauseAsync(clock, timers: 1);
+        while (next.Get<WorkLease>().LastToken is null)
+        {
+            clock.Advance(next.Get<WorkLease>().RenewalInterval);
+            await AwaitPauseAsync(clock, timers: 1);
+        }
+
+        await AwaitPauseAsync(clock, timers: 2);
+        Assert.True((await former.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"))).IsSuccess);
+        clock.Advance(new EntityFrameworkOptions().PollingInterval);
+
+        await Poll.UntilAsync("The message is published", () => Task.FromResult(bus.Published.Count == 1));
+        await relay.StopAsync(TestContext.Current.CancellationToken);
     }
 
     // One timer removes old replies, and one looks for messages. On PostgreSQL, another one keeps the lease.
