@@ -119,6 +119,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
         services.Add(new ServiceDescriptor(typeof(IPublisher), typeof(Mediator), ServiceLifetime.Transient));
         services.TryAdd(new ServiceDescriptor(
             typeof(INotificationPublisher), typeof(SequentialPublisher), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(ChosenDefaults), typeof(ChosenDefaults), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(ChainReport), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(StartCheck), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));

@@ -22,6 +22,7 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
 
         SettingsReader root = new(configuration.GetSection(SettingsSection.Root));
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
+        _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
         root.CheckNames();
         Report(root, report);
 

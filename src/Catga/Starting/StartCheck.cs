@@ -10,6 +10,7 @@ internal sealed class StartCheck(
     IEnumerable<IStartCheck> checks,
     IEnumerable<ProcessPart> parts,
     IServiceProvider services,
+    ChosenDefaults defaults,
     ServiceSetup? setup = null,
     ILogger<StartCheck>? logger = null) : IHostedService
 {
@@ -19,6 +20,8 @@ internal sealed class StartCheck(
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         StartReport report = new(_parts, isStrict: setup is not null);
+        if (defaults.Version is < 1 or > ChosenDefaults.Newest)
+            report.Refuse($"{ChosenDefaults.Setting} is {defaults.Version}; it must be 1 or {ChosenDefaults.Newest}.");
         foreach (IStartCheck check in checks)
             await check.CheckAsync(report, cancellationToken).ConfigureAwait(false);
 
@@ -28,6 +31,8 @@ internal sealed class StartCheck(
         if (report.Refusals.Count > 0)
             throw new InvalidOperationException(string.Join(Environment.NewLine, report.Refusals));
 
+        if (defaults.Version is null)
+            StartLog.OldDefaults(_logger, ChosenDefaults.Newest);
         if (_parts.Length > 0 && _logger.IsEnabled(LogLevel.Information))
         {
             string lines = string.Concat(Enum.GetValues<PartKind>().Select(Describe));
@@ -52,4 +57,9 @@ internal static partial class StartLog
 
     [LoggerMessage(EventId = 1401, Level = LogLevel.Warning, Message = "{Problem}")]
     internal static partial void Problem(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 1402, Level = LogLevel.Information,
+        Message = "Catga runs with the defaults of version 1. Set Catga:Defaults to {Newest} for the recommended ones, "
+            + "which docs/upgrading.md lists, or to 1 to keep these")]
+    internal static partial void OldDefaults(ILogger logger, int newest);
 }

@@ -126,6 +126,7 @@ public sealed class SettingsPageTests
                 from property in type.GetProperties()
                 where !property.PropertyType.Name.EndsWith("Options", StringComparison.Ordinal)
                 select (Path: type == typeof(RaftClusterConfiguration) ? "Cluster" : $"Cluster:{type.Name[..^"Options".Length]}", Property: property))
+            .Concat(typeof(CatgaOptions).GetProperties().Select(property => (Path: SettingsSection.Root, Property: property)))
             .ToDictionary(
                 each => $"{each.Path}:{each.Property.Name}",
                 each => (each.Property, each.Property.GetValue(each.Path switch
