@@ -32,10 +32,11 @@ internal sealed partial class FloorPlan
                                                 Polly.Core, Microsoft.AspNetCore.App
                                                 carries Catga.Cluster.Analyzers
 
+                  Catga.EntityFrameworkCore  -> Catga, Catga.Cluster.Abstractions, Microsoft.EntityFrameworkCore.Relational,
+                                                Npgsql
+                  Catga.Jobs                 -> Catga, Catga.Cluster.Abstractions, Cronos
+                  Catga.RabbitMQ             -> Catga, Catga.Cluster.Abstractions, RabbitMQ.Client
         floor 2   Catga.Cluster.Abstractions -> Catga
-                  Catga.EntityFrameworkCore  -> Catga, Microsoft.EntityFrameworkCore.Relational, Npgsql
-                  Catga.Jobs                 -> Catga, Cronos
-                  Catga.RabbitMQ             -> Catga, RabbitMQ.Client
                   Catga.AspNetCore           -> Catga, Microsoft.AspNetCore.App
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation
