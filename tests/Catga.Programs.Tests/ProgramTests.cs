@@ -1,0 +1,46 @@
+using Catga.Releases.Tests;
+
+namespace Catga.Programs.Tests;
+
+/// <summary>
+/// Guards the behaviour of programs. Each file in <c>Samples/{release}</c> is a program with its own assertions, which
+/// was right on that release. CONTRIBUTING.md says how to add one.
+/// </summary>
+[Trait("Kind", "Slow")]
+public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
+{
+    public static TheoryData<string> All => [.. SampleProgram.FindAll().Select(program => program.Name)];
+
+    public static TheoryData<string> Released =>
+        [.. SampleProgram.FindAll().Where(program => program.Commit is not null).Select(program => program.Name)];
+
+    [Theory(SkipTestWithoutData = true)]
+    [MemberData(nameof(Released))]
+    [Trait("Suite", "Full")]
+    public async Task A_program_that_was_compiled_for_a_release_passes_there_and_today(string name)
+    {
+        SampleProgram program = new(name);
+        Libraries released = await Libraries.BuildAsync(new Release(program.Commit!));
+        byte[] assembly = program.Compile(released);
+
+        await RunAsync(program, assembly, released);
+        await RunAsync(program, assembly, Libraries.Today);
+    }
+
+    [Theory]
+    [MemberData(nameof(All))]
+    [Trait("Suite", "Full")]
+    public Task A_program_passes_when_it_is_compiled_again(string name)
+    {
+        SampleProgram program = new(name);
+
+        return RunAsync(program, program.Compile(Libraries.Today), Libraries.Today);
+    }
+
+    private async Task RunAsync(SampleProgram program, byte[] assembly, Libraries libraries)
+    {
+        TestContext.Current.TestOutputHelper?.WriteLine($"The program runs on the libraries of {libraries.Root}.");
+        await using Stage stage = new(servers);
+        await stage.RunAsync(libraries.Load(assembly, program.Package));
+    }
+}
