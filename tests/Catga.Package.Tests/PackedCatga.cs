@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Reflection;
+using System.Text.Json;
 using System.Xml.Linq;
 using Catga.Package.Tests;
 
@@ -59,9 +60,19 @@ public sealed class PackedCatga : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(MachinePackages);
+        Directory.CreateDirectory(OwnPackages);
+
+        // The other projects of the solution make no packages, and may not have been restored.
+        IEnumerable<string> projects = ((string[])["src", "templates"])
+            .SelectMany(folder => Directory.GetDirectories(Path.Combine(Repository, folder)))
+            .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
+            .Select(project => Path.GetRelativePath(Repository, project));
+        string filter = Path.Combine(_folder.FullName, "Packages.slnf");
+        var solution = new { path = Path.Combine(Repository, "Catga.sln"), projects };
+        await System.IO.File.WriteAllTextAsync(filter, JsonSerializer.Serialize(new { solution }));
         await DotNet.RunAsync(
             Repository, new Dictionary<string, string>(StringComparer.Ordinal),
-            "pack", "Catga.sln", "--no-build", "--configuration", Configuration,
+            "pack", filter, "--no-build", "--configuration", Configuration,
             "--output", _folder.FullName, "-p:NamesPackageFolder=true", $"-p:MinVerVersionOverride={Version}");
     }
 
