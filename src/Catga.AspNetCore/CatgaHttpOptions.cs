@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Catga.AspNetCore;
 
-/// <summary>Decides how errors become HTTP responses.</summary>
+/// <summary>Decides how requests are read, and how errors become HTTP responses.</summary>
 public sealed class CatgaHttpOptions
 {
     /// <summary>
@@ -38,6 +38,17 @@ public sealed class CatgaHttpOptions
     /// <summary>The name of the header that <see cref="IdempotencyKey"/> reads, such as <c>x-requestid</c>.</summary>
     /// <value>Default: <c>Idempotency-Key</c>.</value>
     public string IdempotencyHeader { get; set; } = IdempotencyKey.Header;
+
+    /// <summary>What attributes such as <c>[Authorize]</c> on a request or its handler do to the endpoint.</summary>
+    /// <value>Default: <see cref="EndpointAttributeMode.Default"/>, with which the log names each conflict.</value>
+    public EndpointAttributeMode Attributes { get; set; }
+
+    /// <summary>Whether a value with several meanings, such as the date <c>02/03/2026</c>, gets 400.</summary>
+    /// <value>
+    /// Default: null, which means true with the defaults of version 2, <c>UseDatabase</c> or <c>UseReplicatedStore</c>.
+    /// Other programs get a warning, and refuse only what is most likely misread, such as the number <c>1,5</c>.
+    /// </value>
+    public bool? RefusesAmbiguousValues { get; set; }
 
     /// <summary>Changes the response for an error, for example to add a link.</summary>
     /// <value>Default: null.</value>

@@ -3,10 +3,7 @@ using Catga.Dispatch;
 
 namespace Catga.AspNetCore;
 
-/// <summary>
-/// Finds the attributes of a request and of its handler. They become metadata of the endpoint, as the attributes of a
-/// function do in minimal APIs, so that the middleware obeys <c>[Authorize]</c> and all others.
-/// </summary>
+/// <summary>Finds the attributes of a request and of its handler, such as <c>[Authorize]</c>.</summary>
 internal static class EndpointAttributes
 {
     internal static object[] Of(HandlerRoute route, RouteCatalog catalog)
@@ -34,6 +31,11 @@ internal static class EndpointAttributes
                 .Where(attribute => attribute is not IEndpointNameMetadata),
         ];
     }
+
+    /// <summary>Whether the request has a behavior that is not from Catga, and that can read the attributes.</summary>
+    internal static bool HasOwnBehavior(HandlerRoute route, RouteCatalog catalog) => Array.Exists(
+        catalog.BehaviorsOf(route),
+        behavior => behavior.Type.Namespace?.Split('.')[0] != nameof(Catga));
 
     private static IEnumerable<MemberInfo> PlacesIn(Type handler, Type service) =>
         !handler.IsInterface && handler.GetInterfaces().Contains(service)

@@ -1,5 +1,6 @@
 using Catga.AspNetCore.Binding;
 using Catga.AspNetCore.Description;
+using Catga.AspNetCore.Protection;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Routing.Patterns;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
@@ -36,7 +37,7 @@ internal sealed class RequestEndpoint<TRequest>
     internal required EndpointAnswer<TRequest> Answer { get; init; }
 
     /// <summary>The attributes of the request and of its handler.</summary>
-    internal required IReadOnlyList<object> Attributes { get; init; }
+    internal required AttributeSelection Attributes { get; init; }
 
     /// <summary>Adds the endpoint to the application or to a group.</summary>
     /// <exception cref="InvalidOperationException">A member of the request has no source.</exception>
@@ -76,6 +77,8 @@ internal sealed class RequestEndpoint<TRequest>
         foreach (var filter in filters.Reverse())
             send = filter(context, send);
 
+        object[] protection = [.. ProtectionOf(endpoint, binder)];
+        EndpointDemands demands = new([.. endpoint.Metadata, .. protection], _endpoints.ServiceProvider);
         CatgaHttpOptions http = OptionsOf<CatgaHttpOptions>();
         return
         [
@@ -84,13 +87,13 @@ internal sealed class RequestEndpoint<TRequest>
                 (request, received) =>
                     send(EndpointFilterInvocationContext.Create(received, (TRequest)request, received)),
                 _throwsOnBadRequest),
-            .. ProtectionOf(endpoint, binder),
+            .. protection,
             .. EndpointDescription.OfInput(
                 typeof(TRequest), binder, endpoint.RoutePattern, OptionsOf<JsonOptions>().SerializerOptions),
             .. EndpointDescription.OfHeader(binder, typeof(IdempotencyKey), http.IdempotencyHeader),
             Answer.Description,
             .. EndpointDescription.OfErrors(http.CommonStatuses),
-            .. Attributes,
+            .. Attributes.For(demands, received => ReadAsync(binder, received)),
         ];
     }
 
@@ -99,6 +102,12 @@ internal sealed class RequestEndpoint<TRequest>
         binder is MemberBinder { ReadsForm: true } && !endpoint.Metadata.OfType<IAntiforgeryMetadata>().Any()
             ? [new RequireAntiforgeryTokenAttribute()]
             : [];
+
+    private async Task<object> ReadAsync(RequestBinder binder, HttpContext context)
+    {
+        var request = (TRequest)(await binder.BindAsync(context).ConfigureAwait(false)).Request;
+        return _prepare is null ? request : _prepare(request, context);
+    }
 
     private async Task<IResult> SendAsync(TRequest request, HttpContext context)
     {
@@ -114,6 +123,8 @@ internal sealed class RequestEndpoint<TRequest>
 
         if (MissingMembers.Find(context, prepared) is { } error)
             throw BadRequest.Of(error);
+        if (!await RequestAsResource.StillAcceptsAsync(context, prepared).ConfigureAwait(false))
+            return TypedResults.StatusCode(StatusCodes.Status403Forbidden);
 
         ISender sender = context.RequestServices.GetRequiredService<ISender>();
         return await Answer.SendAsync(sender, prepared, context.RequestAborted).ConfigureAwait(false);

@@ -94,7 +94,9 @@ public static class RequestEndpointExtensions
         RequestEndpoint<TRequest> endpoint = new(endpoints, method, RoutePatternFactory.Parse(pattern), prepare)
         {
             Answer = EndpointAnswer.For<TRequest>(route.HandlerService),
-            Attributes = EndpointAttributes.Of(route, catalog),
+            Attributes = new(
+                typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
+                EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
         return endpoint.Map();
     }

@@ -32,10 +32,14 @@ public sealed class AttributeTests(AttributeTests.Endpoints endpoints) : IClassF
 
     [Theory]
     [InlineData("/other")]
-    [InlineData("/closed/open")]
+    [InlineData("/open")]
     [InlineData("/closed/theirs")]
     public async Task A_request_without_the_attribute_or_with_AllowAnonymous_is_open(string path) =>
         Assert.Equal(HttpStatusCode.OK, (await endpoints.Server.SendAsync("GET", path)).Status);
+
+    [Fact]
+    public async Task AllowAnonymous_on_a_request_does_not_open_a_protected_group() =>
+        Assert.Equal(HttpStatusCode.Unauthorized, (await endpoints.Server.SendAsync("GET", "/closed/open")).Status);
 
     [Theory]
     [InlineData("/small")]
@@ -129,6 +133,7 @@ public sealed class AttributeTests(AttributeTests.Endpoints endpoints) : IClassF
                 app.MapGet<ByMethod>("/method");
                 app.MapGet<ByReplacement>("/replaced");
                 app.MapGet<Other>("/other");
+                app.MapGet<Open>("/open");
                 app.MapPost<Small>("/small");
                 app.MapGroup("/closed").RequireAuthorization().MapGet<Open>("/open");
                 app.MapGroup("/closed").RequireAuthorization().MapGet("/theirs", [AllowAnonymous] () => 1);

@@ -29,7 +29,7 @@ internal sealed class TestServer : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.None);
-        builder.Services.AddCatga();
+        builder.Services.AddCatga().UseDefaults(2);
         builder.Services.AddOpenApi();
         if (explainsErrors)
             builder.Services.AddCatgaExceptionHandler();

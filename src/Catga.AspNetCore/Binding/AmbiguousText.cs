@@ -13,8 +13,7 @@ internal static partial class AmbiguousText
     private const int Longest = 1_000;
     private const int Months = 12;
 
-    // Only the point shows that the commas separate thousands. Many countries write 1,500 for one and a half.
-    [GeneratedRegex(@"^\s*[+-]?[0-9]{1,3}(,[0-9]{3})+\.[0-9]+\s*$", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\s*[+-]?[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?\s*$", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex GroupedNumber { get; }
 
     [GeneratedRegex(
@@ -26,26 +25,47 @@ internal static partial class AmbiguousText
         @"^\s*(?<month>[0-9]{1,2})[-./](?<day>[0-9]{1,2})[-./][0-9]{4}", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex YearLast { get; }
 
+    // Countries that write dates with points put the day first, but .NET reads the month first.
+    [GeneratedRegex(@"^\s*[0-9]{1,2}\.\s*[0-9]", Options, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex DateWithPoints { get; }
+
     // .NET reads 36:00:00 as 36 days, but 23:00:00 as 23 hours.
     [GeneratedRegex(
         @"^\s*-?0*(2[4-9]|[3-9][0-9]|[1-9][0-9]{2,}):[0-9]+:[0-9.]+\s*$", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex HoursAsDays { get; }
 
-    /// <summary>Returns the test for the texts of a type; null if each of its texts has one meaning.</summary>
-    internal static Func<string, bool>? TestFor(Type type)
+    /// <summary>Says how likely the client means something else than the value that .NET has read.</summary>
+    internal static Doubt DoubtOf(string text, object? value) => value switch
     {
-        Func<string, bool>? test = null;
-        if (type == typeof(decimal) || type == typeof(double) || type == typeof(float) || type == typeof(Half))
-            test = static text => text.Contains(',') && !GroupedNumber.IsMatch(text);
-        else if (type == typeof(DateTime) || type == typeof(DateTimeOffset) || type == typeof(DateOnly))
-            test = static text => !IsClearDate(text);
-        else if (type == typeof(TimeSpan))
-            test = HoursAsDays.IsMatch;
-        return test is null ? null : text => text.Length > Longest || test(text);
+        Enum choice => DoubtOfChoice(text, choice),
+        not (decimal or double or float or Half or DateTime or DateTimeOffset or DateOnly or TimeSpan) => Doubt.None,
+        _ when text.Length > Longest || IsOverflow(text, value) => Doubt.Strong,
+        TimeSpan => HoursAsDays.IsMatch(text) ? Doubt.Strong : Doubt.None,
+        DateTime or DateTimeOffset or DateOnly =>
+            IsClearDate(text) ? Doubt.None : DateWithPoints.IsMatch(text) ? Doubt.Strong : Doubt.Slight,
+        _ => text.Contains(',') ? DoubtOfCommas(text) : Doubt.None,
+    };
+
+    // Only the point shows that the commas separate thousands. Many countries write 1,500 for one and a half.
+    private static Doubt DoubtOfCommas(string text) =>
+        !GroupedNumber.IsMatch(text) ? Doubt.Strong : text.Contains('.') ? Doubt.None : Doubt.Slight;
+
+    // Enum.TryParse accepts any number, and combines the bits of several names also if the enum has no flags.
+    private static Doubt DoubtOfChoice(string text, Enum value)
+    {
+        Type type = value.GetType();
+        if (!type.IsDefined(typeof(FlagsAttribute), inherit: false))
+            return text.Contains(',') ? Doubt.Strong : Enum.IsDefined(type, value) ? Doubt.None : Doubt.Slight;
+
+        Int128 unnamed = Enum.GetValuesAsUnderlyingType(type).Cast<object>()
+            .Aggregate(BitsOf(value), (left, each) => left & ~BitsOf(each));
+        return unnamed == 0 ? Doubt.None : Doubt.Slight;
     }
 
+    private static Int128 BitsOf(object number) => (Int128)Convert.ToDecimal(number, CultureInfo.InvariantCulture);
+
     /// <summary>Whether a number was too large for its type, so that .NET has read it as infinity.</summary>
-    internal static bool IsOverflow(string text, object? value) =>
+    private static bool IsOverflow(string text, object? value) =>
         value switch
         {
             double number => double.IsInfinity(number),

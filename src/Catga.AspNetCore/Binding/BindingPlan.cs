@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
-using Catga.Starting;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing.Patterns;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
@@ -41,9 +40,7 @@ internal sealed class BindingPlan
 
     private bool IsCompletedLater { get; }
 
-    private BindingProblems Problems => new(
-        _services.GetRequiredService<ILogger<BindingPlan>>(),
-        isStrict: _services.GetService<ServiceSetup>() is not null);
+    private BindingProblems Problems => field ??= new(_services);
 
     private bool HasBody => Method != HttpMethods.Get && Method != HttpMethods.Delete;
 
@@ -78,6 +75,7 @@ internal sealed class BindingPlan
         return new MemberBinder(_shape, sources!)
         {
             Json = _json,
+            Ambiguous = new(_services),
             ReadsForm = readsForm,
             IsCompletedLater = IsCompletedLater,
             RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType)
@@ -131,20 +129,20 @@ internal sealed class BindingPlan
         if (!IsCompletedLater && !_request.ParameterType.IsDefined(typeof(JsonConverterAttribute))
             && inJson.FirstOrDefault(member => member.IsRequired && _json.CannotCreate(member)) is { } never)
         {
-            throw new InvalidOperationException(
+            Problems.AlwaysFails(
                 $"{SourceFinder.Describe(never)} cannot be read from JSON, because {never.Type.Name} is an interface "
                 + "or an abstract class. Use a class, add [JsonDerivedType] or a converter, or add [FromServices].");
         }
     }
 
     /// <summary>Refuses a member that needs the body after another one has read it.</summary>
-    private static void RefuseSecondBody(MemberSource[] sources)
+    private void RefuseSecondBody(MemberSource[] sources)
     {
         if (sources.OfType<WholeBodySource>().FirstOrDefault() is { } first
             && Array.Find(sources, other => other != first && other is WholeBodySource or { Place: ValuePlace.Form })
                 is { } second)
         {
-            throw new InvalidOperationException(
+            Problems.AlwaysFails(
                 $"{SourceFinder.Describe(second.Member)} has no source: {first.Member.Name} is the whole body. Remove "
                 + "[FromBody], or put both values into one type.");
         }

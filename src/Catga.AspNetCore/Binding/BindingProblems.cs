@@ -1,10 +1,23 @@
+using System.Collections.Concurrent;
+using Catga.Starting;
+
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Reports members of a request that do not get the values which their code suggests.</summary>
-/// <param name="logger">Gets the warnings.</param>
-/// <param name="isStrict">Whether such a member stops the mapping.</param>
-internal sealed class BindingProblems(ILogger logger, bool isStrict)
+internal sealed class BindingProblems(IServiceProvider services)
 {
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<BindingPlan>>();
+    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+
+    /// <summary>Reports a member that fails each request which needs it. The other endpoints can still work.</summary>
+    internal void AlwaysFails(string problem)
+    {
+        if (services.GetService<ChosenDefaults>() is { AreStrict: true })
+            throw new InvalidOperationException(problem);
+        if (_reported.TryAdd(problem, true))
+            BindingLog.CannotBeRead(_logger, problem);
+    }
+
     internal void CannotBeSet(string member, string request) => Report(
         BindingLog.CannotBeSet,
         $"The member {member} of {request} cannot be set, so the values that clients send for it are ignored. Make it "
@@ -22,14 +35,14 @@ internal sealed class BindingProblems(ILogger logger, bool isStrict)
 
     private void Report(Action<ILogger, string> warn, string problem)
     {
-        if (isStrict)
+        if (services.GetService<ServiceSetup>() is not null)
             throw new InvalidOperationException(problem + ".");
 
-        warn(logger, problem);
+        warn(_logger, problem);
     }
 }
 
-/// <summary>Event ids 1900 to 1999.</summary>
+/// <summary>Event ids 1900 to 1949.</summary>
 internal static partial class BindingLog
 {
     [LoggerMessage(EventId = 1900, Level = LogLevel.Warning, Message = "{Problem}")]
@@ -40,4 +53,10 @@ internal static partial class BindingLog
 
     [LoggerMessage(EventId = 1902, Level = LogLevel.Warning, Message = "{Problem}")]
     internal static partial void CanBeSet(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 1903, Level = LogLevel.Warning,
+        Message = "A client has sent {What} for the member {Member} of {Request}, and this was {Outcome}. Set "
+            + "CatgaHttpOptions.RefusesAmbiguousValues (Catga:Http:RefusesAmbiguousValues) to true to refuse all "
+            + "ambiguous values, or to false to accept them")]
+    internal static partial void Ambiguous(ILogger logger, string what, string member, string request, string outcome);
 }

@@ -43,6 +43,8 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             return Convert(value, input);
         if (isInQuery || !unnamed.IsInDoubt(body))
             return MemberValue.Missing;
+        if (input.Ambiguous.Accepts(unnamed.Member, Doubt.Slight, "a name that the request has too"))
+            return MemberValue.Missing;
 
         string other = unnamed.Member.JsonName;
         return input.Refuse(

@@ -5,9 +5,16 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
 {
     internal static bool Reads(Type type) => type == typeof(IFormFile) || Lists.ItemOf(type) == typeof(IFormFile);
 
-    /// <summary>Whether a member of the request itself takes the files of a field.</summary>
-    internal static bool HasPlace(string field, RequestInput input) => input.Sources.Any(source =>
-        CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.Takes(field, input)));
+    /// <summary>Whether the form can have files in a field although a member has got none.</summary>
+    internal static bool AcceptsName(string field, RequestMember member, RequestInput input) =>
+        input.Sources.Any(source =>
+            CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.Takes(field, input)))
+        || input.Ambiguous.Accepts(member, Doubt.Slight, "a file with another name, which is ignored,");
+
+    /// <summary>Whether the form can have more files for a member than it takes.</summary>
+    internal static bool AcceptsSurplus(RequestMember member, RequestInput input) => input.Ambiguous.Accepts(
+        member, input.Sources.Any(source => CanReadAllFiles(source.Member.Type)) ? Doubt.Slight : Doubt.Strong,
+        "too many files");
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
@@ -26,7 +33,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
         return files switch
         {
             [] => MemberValue.Missing,
-            [var file] => MemberValue.Of(file),
+            [var file, ..] when files.Length == 1 || AcceptsSurplus(Member, input) => MemberValue.Of(file),
             _ => input.Refuse(Name, $"{Name} takes one file, but the form has {files.Length}."),
         };
     }
@@ -38,7 +45,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
             return;
         foreach (string field in input.Form?.Files.Select(file => file.Name) ?? [])
         {
-            if (!HasPlace(field, input))
+            if (!AcceptsName(field, Member, input))
                 input.Refuse(field, $"{field} is not a file of the request, and the form has no file {Name}.");
         }
     }

@@ -6,11 +6,11 @@ namespace Catga.AspNetCore.Binding;
 /// Gives the files of a form to an object with <c>[FromForm]</c>. ASP.NET Core fills only one type of list with files,
 /// and drops a second file for one property.
 /// </summary>
-internal sealed class FormObjectFiles(Type type, FormPaths paths)
+internal sealed class FormObjectFiles(RequestMember member, FormPaths paths)
 {
     private readonly PropertyInfo[] _properties =
     [
-        .. type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+        .. member.Type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true } && FileSource.Reads(property.PropertyType)),
     ];
 
@@ -29,15 +29,18 @@ internal sealed class FormObjectFiles(Type type, FormPaths paths)
                 lacksFile = true;
             else if (property.PropertyType != typeof(IFormFile))
                 property.SetValue(created, Lists.Create(property.PropertyType, files));
-            else if (files is [var file])
-                property.SetValue(created, file);
+            else if (files.Length == 1 || FileSource.AcceptsSurplus(member, input))
+                property.SetValue(created, files[0]);
             else
                 input.Refuse(files[0].Name, $"{files[0].Name} takes one file, but the form has {files.Length}.");
         }
 
         foreach ((string field, int count) in left.CountBy(file => file.Name, StringComparer.OrdinalIgnoreCase))
         {
-            if (IsLost(paths.TypeAt(paths.PathOf(field)), count) ?? (lacksFile && !FileSource.HasPlace(field, input)))
+            bool isRefused = IsLost(paths.TypeAt(paths.PathOf(field)), count) is { } isLost
+                ? isLost && !FileSource.AcceptsSurplus(member, input)
+                : lacksFile && !FileSource.AcceptsName(field, member, input);
+            if (isRefused)
                 input.Refuse(field, $"The request has no place for the files in {field}.");
         }
     }

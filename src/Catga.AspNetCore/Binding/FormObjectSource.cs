@@ -21,7 +21,7 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
 
     private readonly FormPaths _paths = new(member.Type, name);
 
-    private FormObjectFiles Files => field ??= new(Member.Type, _paths);
+    private FormObjectFiles Files => field ??= new(Member, _paths);
 
     internal override async ValueTask<MemberValue> ReadAsync(RequestInput input)
     {
@@ -55,7 +55,7 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
         {
             string path = _paths.PathOf(field);
             if (path.Length == 0 && !StringValues.IsNullOrEmpty(sent))
-                input.Refuse(field, BadRequest.WrongValue(field));
+                RefuseTextForObject(field, input);
             else if (_paths.TypeAt(path) is not { } type || TextFormat.Of(type) is not { } format)
                 fields[path] = sent;
             else if (format.IsBlank(sent) && (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null))
@@ -70,10 +70,17 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
         return numbered;
     }
 
-    /// <summary>Returns the text as ASP.NET Core understands it, or refuses the field.</summary>
-    private static StringValues Check(string field, StringValues text, TextFormat format, RequestInput input)
+    // The field can also be a button that has the name of the object.
+    private void RefuseTextForObject(string field, RequestInput input)
     {
-        if (format.TryRead(text, out object? value))
+        if (!input.Ambiguous.Accepts(Member, Doubt.Slight, "a field that is ignored"))
+            input.Refuse(field, BadRequest.WrongValue(field));
+    }
+
+    /// <summary>Returns the text as ASP.NET Core understands it, or refuses the field.</summary>
+    private StringValues Check(string field, StringValues text, TextFormat format, RequestInput input)
+    {
+        if (format.TryRead(text, Member, input, out object? value))
             return value is bool or Enum or string ? value.ToString() : format.ItemsOf(text);
         input.Refuse(field, BadRequest.WrongValue(field));
         return default;

@@ -48,6 +48,8 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
 {
     internal required JsonContract Json { get; init; }
 
+    internal required AmbiguousValues Ambiguous { get; init; }
+
     internal required bool ReadsForm { get; init; }
 
     /// <summary>Whether the application sets members after this. Then, a missing one is not a mistake yet.</summary>
@@ -69,7 +71,7 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
 
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context)
     {
-        RequestInput input = new(context, sources);
+        RequestInput input = new(context, sources, Ambiguous);
         if (ReadsForm)
             input.Form = await RequestBody.ReadFormAsync(context).ConfigureAwait(false);
         if (ReadsBody && await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is { } text)
@@ -105,13 +107,18 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
             return;
 
         input.Body = body;
-        if (Unnamed?.Is(body) is true)
+        if (IsUnnamed(body))
             input.Unnamed = Unnamed;
         else if (body.FirstToken != JsonTokenType.StartObject)
             throw BadRequest.Of(CatgaError.Invalid("The body must be an object in JSON."));
         else if (RefusesUnknownMembers)
             RefuseUnknownMembers(body, input);
     }
+
+    // A misspelt name would otherwise replace the object with an empty one.
+    private bool IsUnnamed(JsonBody body) => Unnamed is { } unnamed
+        && (unnamed.Is(body) || (unnamed.CouldBe(body)
+            && Ambiguous.Accepts(unnamed.Member, Doubt.Strong, "a body that may not be meant")));
 
     private void RefuseUnknownMembers(JsonBody body, RequestInput input)
     {

@@ -76,10 +76,12 @@ internal static class RequestBody
     {
         if (!await IsPresentAsync(context).ConfigureAwait(false))
             return null;
-        if (!context.Request.HasFormContentType)
-            throw WrongType(context, "a form");
+
+        // Without a valid token, even HasFormContentType throws an exception.
         if (context.Features.Get<IAntiforgeryValidationFeature>() is { IsValid: false })
             throw BadRequest.Of(CatgaError.Invalid("The form has no valid antiforgery token."));
+        if (!context.Request.HasFormContentType)
+            throw WrongType(context, "a form");
         try
         {
             return await context.Request.ReadFormAsync(context.RequestAborted).ConfigureAwait(false);

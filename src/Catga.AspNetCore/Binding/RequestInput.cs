@@ -1,11 +1,13 @@
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>What one HTTP request contains, and everything that is wrong with it.</summary>
-internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources)
+internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources, AmbiguousValues ambiguous)
 {
     private readonly List<(string Field, string Sentence)> _problems = [];
 
     internal HttpContext Context { get; } = context;
+
+    internal AmbiguousValues Ambiguous => ambiguous;
 
     /// <summary>The sources of all members.</summary>
     internal IReadOnlyList<MemberSource> Sources => sources;

@@ -4,10 +4,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>
-/// Reads values of one type from text, as ASP.NET Core does for routes, queries and headers. A text that can have
-/// several meanings is refused.
-/// </summary>
+/// <summary>Reads values of one type from text, as ASP.NET Core does for routes, queries and headers.</summary>
 internal sealed class TextFormat
 {
     // A form has at most as many fields by default. One text with commas must not make a larger list.
@@ -59,8 +56,8 @@ internal sealed class TextFormat
         : text;
 
     /// <summary>Reads the value.</summary>
-    /// <returns>False if the text does not fit the type.</returns>
-    internal bool TryRead(StringValues text, out object? value)
+    /// <returns>False if the text does not fit the type, or is refused because it has several meanings.</returns>
+    internal bool TryRead(StringValues text, RequestMember member, RequestInput input, out object? value)
     {
         if (_type == typeof(StringValues))
         {
@@ -68,8 +65,18 @@ internal sealed class TextFormat
             return true;
         }
 
-        return _item is null ? _parse(text.ToString(), out value) : TryReadList(ItemsOf(text), _item, out value);
+        return _item is null
+            ? ParseOne(text.ToString(), out value)
+            : TryReadList(ItemsOf(text), ParseOne, out value);
+
+        bool ParseOne(string one, out object? read) =>
+            _parse(one, out read)
+            && input.Ambiguous.Accepts(member, DoubtOf(one, read), "a text with several meanings");
     }
+
+    // In a list of flags, Read,Write can be one item or two.
+    private Doubt DoubtOf(string text, object? value) =>
+        IsList && text.Contains(',') && IsFlags(Single) ? Doubt.Slight : AmbiguousText.DoubtOf(text, value);
 
     // Split stores the places of all commas, also if it has a limit. A text that keeps its commas is refused later.
     private static string[] Divide(string text) =>
@@ -77,16 +84,16 @@ internal sealed class TextFormat
 
     private bool HasEmptyValue() => IsText || (Single != typeof(Uri) && _parse("", out _));
 
-    private bool TryReadList(StringValues text, Type item, out object? value)
+    private bool TryReadList(StringValues text, Parse parse, out object? value)
     {
         value = null;
         object?[] items = new object?[text.Count];
         for (int index = 0; index < text.Count; index++)
         {
             string each = text[index] ?? "";
-            if (each.Length == 0 && Nullable.GetUnderlyingType(item) is not null)
+            if (each.Length == 0 && _item != Single)
                 continue;
-            if ((Single.IsEnum && each.Contains(',')) || !_parse(each, out items[index]))
+            if (!parse(each, out items[index]))
                 return false;
         }
 
@@ -97,18 +104,6 @@ internal sealed class TextFormat
     private static Parse? ParserOf(Type declared)
     {
         Type type = Nullable.GetUnderlyingType(declared) ?? declared;
-        Parse? parse = PlainParserOf(type);
-        return parse is null || AmbiguousText.TestFor(type) is not { } isAmbiguous
-            ? parse
-            : (string text, out object? value) =>
-            {
-                value = null;
-                return !isAmbiguous(text) && parse(text, out value) && !AmbiguousText.IsOverflow(text, value);
-            };
-    }
-
-    private static Parse? PlainParserOf(Type type)
-    {
         if (type == typeof(string) || type == typeof(StringValues))
             return Plain;
         if (type == typeof(bool))
@@ -122,20 +117,10 @@ internal sealed class TextFormat
         return type.IsEnum ? EnumParserOf(type) : OwnParserOf(type);
     }
 
-    // Enum.TryParse accepts any number, and combines the bits of several names also if the enum has no flags.
-    private static Parse EnumParserOf(Type type)
-    {
-        bool isFlags = IsFlags(type);
-        Int128 flags = Enum.GetValuesAsUnderlyingType(type).Cast<object>()
-            .Aggregate(Int128.Zero, (all, each) => all | BitsOf(each));
-        return (string text, out object? value) =>
-            (Enum.TryParse(type, text, out value) || Enum.TryParse(type, text, ignoreCase: true, out value))
-            && (isFlags ? (BitsOf(value) & ~flags) == 0 : !text.Contains(',') && Enum.IsDefined(type, value));
-    }
+    private static Parse EnumParserOf(Type type) => (string text, out object? value) =>
+        Enum.TryParse(type, text, out value) || Enum.TryParse(type, text, ignoreCase: true, out value);
 
     private static bool IsFlags(Type type) => type.IsDefined(typeof(FlagsAttribute), inherit: false);
-
-    private static Int128 BitsOf(object number) => (Int128)Convert.ToDecimal(number, CultureInfo.InvariantCulture);
 
     private static bool IsFalse(string? text) => bool.TryParse(text, out bool value) && !value;
 

@@ -28,12 +28,12 @@ internal sealed class TextSource(RequestMember member, ValuePlace place, string 
         {
             // As in minimal APIs, a parameter that is a list is empty if the client names no item.
             return format.IsList && Member.Parameter is { HasDefaultValue: false }
-                && format.TryRead(text, out object? none)
+                && format.TryRead(text, Member, input, out object? none)
                 ? MemberValue.Of(none)
                 : Query?.Read(input) ?? MemberValue.Missing;
         }
 
-        return format.TryRead(text, out object? value)
+        return format.TryRead(text, Member, input, out object? value)
             ? MemberValue.Of(value)
             : input.Refuse(Name, BadRequest.WrongValue(Name));
     }

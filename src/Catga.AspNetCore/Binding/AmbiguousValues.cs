@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using Catga.Starting;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Decides about values that can be read, but perhaps not as the client means them.</summary>
+internal sealed class AmbiguousValues(IServiceProvider services)
+{
+    private readonly ConcurrentDictionary<(RequestMember, Doubt), bool> _reported = new();
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<AmbiguousValues>>();
+
+    private readonly bool? _areRefused =
+        services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.RefusesAmbiguousValues
+        ?? (services.GetService<ChosenDefaults>() is { AreStrict: true } ? true : null);
+
+    /// <summary>Whether a value is accepted. If the application has not decided that, the log says it once.</summary>
+    /// <param name="member">The member that the value is for.</param>
+    /// <param name="doubt">How likely a mistake is.</param>
+    /// <param name="what">Describes the value, without any text of the client.</param>
+    internal bool Accepts(RequestMember member, Doubt doubt, string what)
+    {
+        if (doubt == Doubt.None)
+            return true;
+        if (_areRefused is { } areRefused)
+            return !areRefused;
+
+        bool accepts = doubt == Doubt.Slight;
+        if (_reported.TryAdd((member, doubt), true))
+            BindingLog.Ambiguous(_logger, what, member.Name, member.Owner.Name, accepts ? "accepted" : "not accepted");
+        return accepts;
+    }
+}
+
+/// <summary>How likely it is that a value does not arrive as the client means it.</summary>
+internal enum Doubt
+{
+    None,
+
+    /// <summary>Correct clients send such values, for example <c>02/03/2026</c> for February 3.</summary>
+    Slight,
+
+    /// <summary>The value would most likely be changed or lost, for example <c>1,5</c>, which becomes 15.</summary>
+    Strong,
+}

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using Catga.Starting;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
+
+namespace Catga.AspNetCore.Protection;
+
+/// <summary>Decides which attributes of a request and of its handler become metadata of an endpoint.</summary>
+/// <param name="request">The name of the request.</param>
+/// <param name="attributes">All attributes.</param>
+/// <param name="hasOwnBehavior">Whether a behavior of the application runs, which may check them too.</param>
+/// <param name="services">The services of the application.</param>
+internal sealed class AttributeSelection(
+    string request, object[] attributes, bool hasOwnBehavior, IServiceProvider services)
+{
+    private const string Setting = "CatgaHttpOptions.Attributes (Catga:Http:Attributes)";
+
+    // ASP.NET Core builds an endpoint several times.
+    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+
+    private EndpointAttributeMode Mode => services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.Attributes;
+
+    /// <summary>Returns the metadata to add.</summary>
+    /// <param name="demands">What the endpoint demands itself.</param>
+    /// <param name="read">Builds the request, for policies that need it as their resource.</param>
+    internal IReadOnlyList<object> For(EndpointDemands demands, Func<HttpContext, Task<object>> read)
+    {
+        if (Mode is EndpointAttributeMode.Ignore or EndpointAttributeMode.Override)
+            return Mode == EndpointAttributeMode.Ignore ? [] : attributes;
+
+        bool overrides = Mode == EndpointAttributeMode.Default && services.GetService<ServiceSetup>() is not null
+            && services.GetService<ChosenDefaults>() is not { AreNew: true };
+        ReportConflicts(demands, overrides);
+        if (overrides)
+            return attributes;
+
+        List<object> selected = [.. attributes.Where(attribute => !demands.AreLiftedBy(attribute))];
+        if (attributes.OfType<IAllowAnonymous>().Any())
+            LimitAllowAnonymous(selected, demands);
+        else if (selected.Exists(EndpointDemands.IsAuthorization))
+            CompleteAuthorize(selected, demands, read);
+        return selected;
+    }
+
+    private void ReportConflicts(EndpointDemands demands, bool overrides)
+    {
+        foreach (object attribute in attributes)
+        {
+            string name = $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
+            if (demands.AreLiftedBy(attribute))
+            {
+                Report(LogLevel.Warning, overrides
+                    ? $"{name} of {request} lifts a protection of its endpoint. Set {Setting} to Override if you "
+                        + "want that, and otherwise to Restrict"
+                    : $"{name} of {request} does not apply, because it would lift a protection of its endpoint. If "
+                        + $"you want that, say so where you map the request, or set {Setting} to Override");
+            }
+            else if (demands.AreChangedBy(attribute))
+            {
+                Report(LogLevel.Warning,
+                    $"{name} of {request} can change a protection that its endpoint already has. Set {Setting} to "
+                    + "Restrict if you want that, or to Ignore if the attributes are only for your own code");
+            }
+        }
+    }
+
+    // The attribute only cancels [Authorize] among the other attributes, such as that of a base class.
+    private void LimitAllowAnonymous(List<object> selected, EndpointDemands demands)
+    {
+        if (demands.NeedsAuthorization)
+        {
+            selected.RemoveAll(EndpointDemands.IsAuthorization);
+        }
+        else if (!selected.Exists(EndpointDemands.IsAuthorization))
+        {
+            // It would also open what cannot be seen here, such as a middleware that asks for an API key.
+            selected.RemoveAll(attribute => attribute is IAllowAnonymous);
+            Report(LogLevel.Information,
+                $"[AllowAnonymous] of {request} is not in the metadata of its endpoint. If your own middleware looks "
+                + $"for it there, call AllowAnonymous() on the endpoint, or set {Setting} to Override");
+        }
+    }
+
+    private void CompleteAuthorize(List<object> selected, EndpointDemands demands, Func<HttpContext, Task<object>> read)
+    {
+        IAuthorizeData[] named = [.. selected.OfType<IAuthorizeData>()];
+        Task<AuthorizationPolicy?>? combined = services.GetService<IAuthorizationPolicyProvider>() is { } policies
+            ? AuthorizationPolicy.CombineAsync(policies, named)
+            : null;
+        if (demands.Fallback is { } fallback)
+            selected.Add(Keep(fallback, EndpointDemands.IfKnown(combined)));
+
+        const string Remedy = $"If your own code checks the attributes of all requests, set {Setting} to Ignore";
+        if (combined is not { Exception: null })
+        {
+            Report(LogLevel.Warning,
+                $"The endpoint of {request} fails, because [Authorize] needs AddAuthorization() and a policy that "
+                + $"ASP.NET Core knows. {Remedy}");
+        }
+        else if (hasOwnBehavior)
+        {
+            Report(LogLevel.Information, $"[Authorize] of {request} is checked before its behaviors run. {Remedy}");
+        }
+
+        if (hasOwnBehavior && Array.Exists(named, each => !string.IsNullOrEmpty(each.Policy)))
+            selected.Add(new RequestAsResource(demands, read));
+    }
+
+    // ASP.NET Core drops the fallback policy for an endpoint with any [Authorize], also with a weaker one.
+    private AuthorizationPolicy Keep(AuthorizationPolicy fallback, AuthorizationPolicy? own)
+    {
+        bool isImplied =
+            fallback is { Requirements: [DenyAnonymousAuthorizationRequirement], AuthenticationSchemes: [] }
+            && own?.Requirements.Any(RequestAsResource.IsAboutUser) is true;
+        if (!isImplied)
+        {
+            Report(LogLevel.Warning,
+                $"The endpoint of {request} demands both its [Authorize] and the fallback policy. If the attribute "
+                + $"is enough, call RequireAuthorization() on the endpoint, or set {Setting} to Override");
+        }
+
+        // Each further scheme would be a further way in.
+        return own is { AuthenticationSchemes.Count: > 0 } ? new(fallback.Requirements, []) : fallback;
+    }
+
+    private void Report(LogLevel level, string problem)
+    {
+        ILogger logger = services.GetRequiredService<ILogger<AttributeSelection>>();
+        if (Mode == EndpointAttributeMode.Default && _reported.TryAdd(problem, true))
+            ProtectionLog.Attribute(logger, level, problem);
+    }
+}
+
+/// <summary>Event ids 1950 to 1999.</summary>
+internal static partial class ProtectionLog
+{
+    [LoggerMessage(EventId = 1950, Message = "{Problem}")]
+    internal static partial void Attribute(ILogger logger, LogLevel level, string problem);
+
+    [LoggerMessage(EventId = 1951, Level = LogLevel.Debug,
+        Message = "A policy could not be checked with the request as its resource, so the caller stays refused")]
+    internal static partial void NoResource(ILogger logger, Exception exception);
+}
