@@ -153,7 +153,7 @@ public sealed class RaftClusterConfiguration
         return read;
     }
 
-    internal void Read(IConfiguration configuration)
+    internal void Read(IConfiguration configuration, bool isStrict = false)
     {
         SettingsReader section = new(configuration.GetSection(SectionName));
         LocalNodeEndpoint = section.Text(nameof(LocalNodeEndpoint)) ?? LocalNodeEndpoint;
@@ -175,10 +175,33 @@ public sealed class RaftClusterConfiguration
         MapHealth = section.Flag(nameof(MapHealth), MapHealth);
         ReadForwarding(section.Section(nameof(Forwarding)));
         ReadMembership(section.Section(nameof(Membership)));
-        section.Leave("Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft");
+        string[] parts = ["Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft"];
+        section.Leave(parts);
+        if (!isStrict)
+            TolerateSimilarNames(configuration, section, parts);
         section.CheckNames();
         Unreadable = section.Mistakes;
         UnknownSettings = section.Warnings;
+    }
+
+    // A name such as NodeIp can belong to the application. It stays refused where a typing error would lose data or
+    // open the cluster, as with Members, Secret and PersistentStatePath.
+    private static void TolerateSimilarNames(IConfiguration configuration, SettingsReader section, string[] parts)
+    {
+        string[] harmless =
+        [
+            nameof(NodeId), nameof(Metadata), nameof(ElectionTimeout), nameof(HeartbeatInterval),
+            nameof(HandOverTimeout), .. parts,
+        ];
+        foreach (IConfigurationSection setting in configuration.GetSection(SectionName).GetChildren())
+        {
+            if (!harmless.Contains(setting.Key, StringComparer.OrdinalIgnoreCase)
+                && Array.Find(harmless, known => Spelling.IsSimilar(setting.Key, known)) is { } similar)
+            {
+                section.Leave(setting.Key);
+                section.Warnings.Add($"{setting.Path} (similar to {similar})");
+            }
+        }
     }
 
     private void ReadForwarding(SettingsReader section)

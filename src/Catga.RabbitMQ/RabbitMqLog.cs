@@ -39,4 +39,15 @@ internal static partial class RabbitMqLog
         Message = "The queue {Queue} now delivers {Count} messages in advance, as many as can be handled before the "
             + "broker stops waiting")]
     internal static partial void PrefetchChanged(ILogger logger, string queue, int count);
+
+    [LoggerMessage(EventId = 4608, Level = LogLevel.Warning,
+        Message = "The message {MessageId} has another id in its content. Repeats are recognized by the property "
+            + "message_id. Set Catga:RabbitMq:PrefersIdInContent to true if a repeat can have a new property, and "
+            + "otherwise to false")]
+    internal static partial void TwoIds(ILogger logger, Guid messageId);
+
+    [LoggerMessage(EventId = 4609, Level = LogLevel.Warning,
+        Message = "The broker has refused a second connection, so one connection sends and receives. Allow two for "
+            + "each process, or receiving stops while the broker is short of memory or disk space. {Reason}")]
+    internal static partial void OneConnection(ILogger logger, string reason);
 }

@@ -69,6 +69,10 @@ public sealed class RabbitMqOptions
     /// <value>Default: null.</value>
     public Func<JsonElement, Guid>? MessageId { get; set; }
 
+    /// <summary>Whether <see cref="MessageId"/> also finds the id of a message that has the property.</summary>
+    /// <value>Default: null, which means false, with one warning if a message has two different ids.</value>
+    public bool? PrefersIdInContent { get; set; }
+
     /// <summary>
     /// The maximum size of a message in bytes. Larger ones are refused before they are sent. It is also the limit for
     /// enqueued and received messages, unless <c>MessageSerializerOptions.MaxPayloadBytes</c> is set.

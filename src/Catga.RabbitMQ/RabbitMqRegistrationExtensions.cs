@@ -63,6 +63,7 @@ public static class RabbitMqRegistrationExtensions
         services.AddSingleton<QueueTopology>();
         services.AddSingleton<Lanes>();
         services.AddSingleton<IStartCheck, LaneCheck>();
+        services.AddSingleton<IStartCheck, ExchangeNameCheck>();
         services.AddSingleton<MessageAttempts>();
         services.AddSingleton<RetriedMessages>();
         services.AddSingleton<MessageHandling>();

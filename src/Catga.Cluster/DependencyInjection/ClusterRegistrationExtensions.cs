@@ -180,7 +180,7 @@ public static class ClusterRegistrationExtensions
         if (provider.GetService<IConfiguration>() is not { } configuration)
             return;
 
-        settings.Read(configuration);
+        settings.Read(configuration, isStrict: provider.GetService<ChosenDefaults>() is { AreStrict: true });
         if (provider.GetService<ILogger<RaftClusterConfiguration>>() is not { } logger)
             return;
         if (settings.UnknownSettings.Count > 0)

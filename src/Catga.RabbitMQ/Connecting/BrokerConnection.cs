@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
 
 namespace Catga.RabbitMQ.Connecting;
 
@@ -104,7 +105,7 @@ internal sealed class BrokerConnection(
     private async Task RunSessionAsync(CancellationToken cancellationToken)
     {
         IConnection connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
-        BrokerSession session = new(connection, ConnectAsync, problem => Problem = problem);
+        BrokerSession session = new(connection, ConnectAgainAsync, problem => Problem = problem);
         await using (session.ConfigureAwait(false))
         {
             await session.UseChannelAsync(
@@ -133,6 +134,20 @@ internal sealed class BrokerConnection(
 
     private Task<IConnection> ConnectAsync(CancellationToken cancellationToken) =>
         BrokerFactory.ConnectAsync(options.Value, application.ApplicationName, cancellationToken);
+
+    // The broker can limit the connections of a user. If it is down instead, the first connection ends the session.
+    private async Task<IConnection?> ConnectAgainAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ConnectAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (BrokerUnreachableException failure)
+        {
+            RabbitMqLog.OneConnection(logger, BrokerErrors.Describe(failure));
+            return null;
+        }
+    }
 
     private Task ReportAsync(string? problem)
     {

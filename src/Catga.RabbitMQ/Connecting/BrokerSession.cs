@@ -14,15 +14,15 @@ internal sealed class BrokerSession : IAsyncDisposable
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Publisher _publisher;
-    private readonly Func<CancellationToken, Task<IConnection>> _connect;
+    private readonly Func<CancellationToken, Task<IConnection?>> _connect;
     private IConnection? _receiving;
 
     /// <summary>Begins a session on an open connection.</summary>
     /// <param name="connection">The connection for everything but receiving.</param>
-    /// <param name="connect">Opens another connection.</param>
+    /// <param name="connect">Opens another connection, or returns null if the broker refuses it.</param>
     /// <param name="report">Says why nothing can be published; null when it is possible again.</param>
     internal BrokerSession(
-        IConnection connection, Func<CancellationToken, Task<IConnection>> connect, Action<string?> report)
+        IConnection connection, Func<CancellationToken, Task<IConnection?>> connect, Action<string?> report)
     {
         (Connection, _connect) = (connection, connect);
         _publisher = new(connection, End, report);
@@ -38,6 +38,9 @@ internal sealed class BrokerSession : IAsyncDisposable
     internal async Task<IConnection> OpenForReceivingAsync(CancellationToken cancellationToken)
     {
         _receiving = await _connect(cancellationToken).ConfigureAwait(false);
+        if (_receiving is null)
+            return Connection;
+
         _receiving.ConnectionShutdownAsync += EndAsync;
         return _receiving;
     }

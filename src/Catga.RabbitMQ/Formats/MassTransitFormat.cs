@@ -93,13 +93,19 @@ internal sealed class MassTransitFormat(
             TraceParent = content.TraceParent ?? delivery.BasicProperties.ReadText(MassTransitEnvelope.ActivityId),
             Headers = ContextHeaders.Join(delivery.BasicProperties.ReadHeaders(), content.Headers),
         };
-        MessageEnvelope[] known =
-        [
-            .. from message in messages.DistinctBy(each => each.Name)
-            where content.Names.Contains(NameOf(message.Type), StringComparer.OrdinalIgnoreCase)
-            select envelope with { Name = message.Name },
-        ];
-        return known.Length > 0 ? known : [envelope];
+        return Find(NameOf) ?? Find(type => _options.NameOf?.Invoke(type) ?? MassTransitNames.WithoutUrn(type))
+            ?? [envelope];
+
+        MessageEnvelope[]? Find(Func<Type, string> nameOf)
+        {
+            MessageEnvelope[] known =
+            [
+                .. from message in messages.DistinctBy(each => each.Name)
+                where content.Names.Contains(nameOf(message.Type), StringComparer.OrdinalIgnoreCase)
+                select envelope with { Name = message.Name },
+            ];
+            return known.Length > 0 ? known : null;
+        }
     }
 
     public Publication? WriteFailure(BasicDeliverEventArgs delivery, IEnumerable<Exception> causes) =>

@@ -9,18 +9,23 @@ internal static class MassTransitNames
     internal const string Urn = "urn:message:";
 
     /// <summary>Returns the name of a type, such as <c>Shop:OrderPlaced</c>. Its URN contains the same name.</summary>
-    internal static string Of(Type type)
+    internal static string Of(Type type) => Of(type, readsUrn: true);
+
+    /// <summary>Returns the name that a sender uses which ignores <c>[MessageUrn]</c>, as 19c72f5 does.</summary>
+    internal static string WithoutUrn(Type type) => Of(type, readsUrn: false);
+
+    private static string Of(Type type, bool readsUrn)
     {
         if (type.GetCustomAttribute<MessageNameAttribute>(inherit: false) is { } given)
             return given.Name;
-        if (FindArgument(type, "MassTransit.MessageUrnAttribute") is { } urn)
+        if (readsUrn && FindArgument(type, "MassTransit.MessageUrnAttribute") is { } urn)
             return urn;
 
         string name = type.Name.Split('`')[0];
         for (Type? outer = type.DeclaringType; outer is not null; outer = outer.DeclaringType)
             name = $"{outer.Name}+{name}";
         string arguments = type.IsConstructedGenericType
-            ? $"[[{string.Join("],[", type.GenericTypeArguments.Select(Of))}]]"
+            ? $"[[{string.Join("],[", type.GenericTypeArguments.Select(each => Of(each, readsUrn)))}]]"
             : "";
         return type.Namespace is null ? $"{name}{arguments}" : $"{type.Namespace}:{name}{arguments}";
     }

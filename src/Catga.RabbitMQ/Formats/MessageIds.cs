@@ -2,21 +2,51 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Catga.Messaging.Foreign;
+using Microsoft.Extensions.Logging;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Finds the id of a received message. A repeat must have the same one.</summary>
-internal static class MessageIds
+internal sealed class MessageIds(RabbitMqOptions options, ILogger logger)
 {
+    private volatile bool _hasWarned;
+
     /// <summary>Finds the id in the properties, or where the options say.</summary>
     /// <exception cref="FormatException">The message has no id.</exception>
-    internal static Guid Find(
-        IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> content, RabbitMqOptions options)
+    internal Guid Find(IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> content)
+    {
+        if (options.MessageId is not { } find)
+            return FindInProperties(properties);
+        if (options.PrefersIdInContent is true || string.IsNullOrEmpty(properties.MessageId))
+            return FindInContent(content, find);
+
+        Guid id = FindInProperties(properties);
+        if (options.PrefersIdInContent is null && !_hasWarned && HasOtherId(content, find, id))
+        {
+            _hasWarned = true;
+            RabbitMqLog.TwoIds(logger, id);
+        }
+
+        return id;
+    }
+
+    private static bool HasOtherId(ReadOnlyMemory<byte> content, Func<JsonElement, Guid> find, Guid id)
+    {
+        try
+        {
+            return FindInContent(content, find) != id;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+
+    private static Guid FindInProperties(IReadOnlyBasicProperties properties)
     {
         return properties.MessageId switch
         {
-            null or "" when options.MessageId is { } find => FindInContent(content, find),
             null or "" => throw new FormatException(
                 "The message has no id, so a repeat could not be recognized. Let its sender set the property "
                 + "message_id, or set RabbitMqOptions.MessageId to a function that finds the id in the content."),

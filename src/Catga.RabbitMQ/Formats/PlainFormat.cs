@@ -1,6 +1,7 @@
 using System.Text;
 using Catga.Messaging;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -9,12 +10,13 @@ namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Sends the JSON as it is, and everything else in the properties of AMQP.</summary>
 internal sealed class PlainFormat(
-    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, IHostEnvironment application)
-    : IMessageFormat
+    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, IHostEnvironment application,
+    ILogger<PlainFormat> logger) : IMessageFormat
 {
     private const int LongestProperty = 255;
 
     private readonly RabbitMqOptions _options = options.Value;
+    private readonly MessageIds _ids = new(options.Value, logger);
 
     public string FailedQueueSuffix => ".failed";
 
@@ -77,7 +79,7 @@ internal sealed class PlainFormat(
             headers[MessageHeaders.CorrelationId] = correlation;
         MessageEnvelope envelope = new()
         {
-            Id = MessageIds.Find(properties, delivery.Body, _options),
+            Id = _ids.Find(properties, delivery.Body),
             Name = known?.Name ?? properties.Type ?? routingKey,
             Payload = delivery.Body,
             Key = properties.ReadText(HeaderNames.Key),

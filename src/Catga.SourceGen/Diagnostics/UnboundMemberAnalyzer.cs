@@ -48,8 +48,13 @@ internal sealed class UnboundMemberAnalyzer() : CatgaAnalyzer(Rule)
             if (!member.GetAttributes().Any(IsPlace) && UnreadableIn(type) is { } unreadable)
             {
                 Location place = name.TypeArgumentList.Arguments[0].GetLocation();
-                context.ReportDiagnostic(
-                    Diagnostic.Create(Rule, place, member.Name, request.Name, unreadable.Name));
+
+                // A program with an optional property can be right, and may treat warnings as errors.
+                DiagnosticSeverity severity =
+                    member is IPropertySymbol { IsRequired: false } ? DiagnosticSeverity.Info : Rule.DefaultSeverity;
+                context.ReportDiagnostic(Diagnostic.Create(
+                    Rule, place, severity, additionalLocations: null, properties: null,
+                    member.Name, request.Name, unreadable.Name));
             }
         }
     }

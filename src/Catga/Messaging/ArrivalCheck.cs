@@ -20,10 +20,13 @@ internal sealed class ArrivalCheck
     private ArrivalCheck(JsonTypeInfo contract, StoredState state, Lazy<JsonSerializerOptions> copying) =>
         (_contract, _state, _copying) = (contract, state, copying);
 
+    private Action<Type, string>? Warn { get; init; }
+
     private bool IsCollection => _contract.Kind != JsonTypeInfoKind.Object;
 
     /// <summary>Adds the check to the contract of a type, if the type needs one.</summary>
-    internal static void AddTo(JsonTypeInfo contract, StoredState state, Lazy<JsonSerializerOptions> copying)
+    internal static void AddTo(
+        JsonTypeInfo contract, StoredState state, Lazy<JsonSerializerOptions> copying, Action<Type, string>? warn)
     {
         bool isFixed = contract.Kind == JsonTypeInfoKind.Object
             ? contract.Type.IsSealed || contract.PolymorphismOptions is not null
@@ -31,7 +34,8 @@ internal sealed class ArrivalCheck
         if (isFixed && state is { Refusal: null, IsCertain: true, RunsOwnCode: false })
             return;
 
-        ArrivalCheck check = new(contract, state, copying);
+        // If the JSON has the whole value, a change can be intended, or the readers have types of their own.
+        ArrivalCheck check = new(contract, state, copying) { Warn = state.IsCertain ? warn : null };
         Action<object>? first = contract.OnSerializing;
         contract.OnSerializing = first + check.Check;
     }
@@ -93,12 +97,17 @@ internal sealed class ArrivalCheck
 
         // A member that also changes without the copy, such as an age, has no value that can be lost.
         JsonElement later = JsonSerializer.SerializeToElement(value, contract);
-        if (FindDifference(sent, arrived, later) is { } member)
+        if (FindDifference(sent, arrived, later) is not { } member)
+            return;
+
+        if (Warn is null)
         {
             throw new NotSupportedException(
                 $"{_contract.Type} can be written as JSON, but {member} does not come back as it was. Give it a setter "
                 + "or a constructor parameter, and let no constructor or setter change it. Or add a JsonConverter.");
         }
+
+        Warn(_contract.Type, member);
     }
 
     private JsonElement? Copy(JsonElement sent, JsonTypeInfo contract)

@@ -36,7 +36,14 @@ public sealed class MessageSerializerOptions
     /// member that is not nullable, or a value whose meaning is open, such as a number that its enum lacks.
     /// </summary>
     /// <value>Default: false, which means a warning. <c>UseDatabase</c> and <c>UseReplicatedStore</c> set it.</value>
-    public bool RefusesIncompleteMessages { get; set; }
+    public bool RefusesIncompleteMessages
+    {
+        get;
+        set => (field, AcceptsAnyContent) = (value, !value);
+    }
+
+    /// <summary>Whether the application itself has turned <see cref="RefusesIncompleteMessages"/> off.</summary>
+    internal bool AcceptsAnyContent { get; private set; }
 
     /// <summary>The size of the largest message that the bus carries; zero if it does not say.</summary>
     internal int BusLimit { get; set; }

@@ -23,6 +23,19 @@ internal static partial class MessagingLog
     internal static partial void Incomplete(ILogger logger, string name, Guid messageId, string problem);
 
     [LoggerMessage(
+        EventId = 1110, Level = LogLevel.Warning,
+        Message = "When {Type} is read from JSON, its own code changes {Member}, so a handler gets another value than "
+            + "was sent. This is logged once. With Catga:Defaults 2, such a value is refused")]
+    internal static partial void ChangedWhenRead(ILogger logger, Type type, string member);
+
+    [LoggerMessage(
+        EventId = 1111, Level = LogLevel.Warning,
+        Message = "A DateTime with +00:00 in {Name} arrives in UTC, and not in the time zone of this machine. If a "
+            + "handler needs the local time, call ToLocalTime(), or add a converter to MessageSerializerOptions.Json. "
+            + "This is logged once, and not with Catga:Defaults 2")]
+    internal static partial void ArrivesInUtc(ILogger logger, string name);
+
+    [LoggerMessage(
         EventId = 1103, Level = LogLevel.Warning,
         Message = "The message {MessageId} has failed for {Handler}, which this process does not have. Only the "
             + "handlers of its queue get it. If the handler was renamed, give it its old name with [HandlerName]")]

@@ -24,8 +24,12 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
     private RoundTripResolver(IJsonTypeInfoResolver inner, Lazy<JsonSerializerOptions>? copying) =>
         (_inner, _copying) = (inner, copying);
 
+    private Action<Type, string>? Warn { get; init; }
+
     /// <summary>Adds the rule to JSON options, unless they have it or are already in use.</summary>
-    internal static void AddTo(JsonSerializerOptions json)
+    /// <param name="json">The options.</param>
+    /// <param name="warn">Reports a member that the code of its own type changes; null to refuse such a value.</param>
+    internal static void AddTo(JsonSerializerOptions json, Action<Type, string>? warn = null)
     {
         if (json.IsReadOnly || json.TypeInfoResolver is null || json.TypeInfoResolverChain.Any(IsRoundTrip))
             return;
@@ -36,7 +40,10 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         json.TypeInfoResolver = new RoundTripResolver(inner, new(() => new(json)
         {
             TypeInfoResolver = new RoundTripResolver(inner, copying: null),
-        }));
+        }))
+        {
+            Warn = warn,
+        };
     }
 
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
@@ -53,7 +60,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         if (contract.Kind == JsonTypeInfoKind.Object)
             OmittedDefaults.KeepIn(contract);
         if (_copying is not null)
-            ArrivalCheck.AddTo(contract, state, _copying);
+            ArrivalCheck.AddTo(contract, state, _copying, Warn);
         return contract;
     }
 

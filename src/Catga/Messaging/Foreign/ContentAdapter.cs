@@ -25,6 +25,15 @@ internal sealed class ContentAdapter(
     /// <summary>Why the content is not such a message at all; null if it can be one.</summary>
     internal string? Refusal { get; private set; }
 
+    /// <summary>Whether a sender that leaves out each zero and false, as Go can, explains the refusal.</summary>
+    internal bool LacksOnlyZeros { get; private set; }
+
+    /// <summary>Whether a time arrives in UTC for which the serializer would show another hour.</summary>
+    internal bool HasShiftedTime { get; private set; }
+
+    /// <summary>Whether <c>[JsonExtensionData]</c> also gets a value whose name resembles that of a member.</summary>
+    internal bool KeepsSentNames { get; init; }
+
     internal ReadOnlyMemory<byte> Adapt(ReadOnlyMemory<byte> content, JsonTypeInfo contract)
     {
         content = ForeignValues.WithoutByteOrderMark(content);
@@ -58,6 +67,8 @@ internal sealed class ContentAdapter(
         value.ValueKind == JsonValueKind.Object
         && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
 
+    private static bool IsNumeric(Type type) => Type.GetTypeCode(type) is >= TypeCode.Boolean and <= TypeCode.Decimal;
+
     private static void Copy(Utf8JsonWriter writer, JsonElement value) =>
         writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
 
@@ -69,6 +80,7 @@ internal sealed class ContentAdapter(
 
         string? wrapper = content.EnumerateObject().Where(each => Fits(each.Value)).Select(each => each.Name)
             .FirstOrDefault();
+        LacksOnlyZeros = wrapper is null && Array.TrueForAll(members.Needed, member => IsNumeric(member.PropertyType));
         string expected = string.Join(", ", contract.Properties.Select(member => member.Name).Take(MostProblems));
         return wrapper is null && members.Needed.Length == 0
             ? null
@@ -109,6 +121,8 @@ internal sealed class ContentAdapter(
 
             if (!ForeignValues.TryWrite(writer, value, contract, prefersUtc))
                 Copy(writer, value);
+            else if (contract.Type == typeof(DateTime))
+                HasShiftedTime |= ForeignTimes.IsShifted(value);
         }
     }
 
@@ -133,6 +147,9 @@ internal sealed class ContentAdapter(
             string name = property.Name;
             JsonPropertyInfo? member = members.Find(name)
                 ?? (members.FindSimilar(name) is { } similar && given.Add(similar) ? similar : null);
+            if (KeepsSentNames && members.HasExtensionData && member != members.Find(name))
+                property.WriteTo(writer);
+
             writer.WritePropertyName(member?.Name ?? name);
             if (member is not { CustomConverter: null })
                 Copy(writer, property.Value);

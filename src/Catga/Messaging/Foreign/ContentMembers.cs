@@ -27,7 +27,8 @@ internal sealed class ContentMembers
 
         object? sample = CreateSample(contract);
         Needed = Array.FindAll(members, member => IsNeeded(contract, member, sample));
-        TakesAnything = members.Length == 0 || contract.Properties.Any(member => member.IsExtensionData);
+        HasExtensionData = contract.Properties.Any(member => member.IsExtensionData);
+        TakesAnything = members.Length == 0 || HasExtensionData;
     }
 
     /// <summary>The members that cannot be null, and for which the type has no default value.</summary>
@@ -35,6 +36,8 @@ internal sealed class ContentMembers
 
     /// <summary>Whether content can be right although it has none of the members.</summary>
     internal bool TakesAnything { get; }
+
+    internal bool HasExtensionData { get; }
 
     internal static bool CanBeNull(JsonPropertyInfo member) =>
         member.AssociatedParameter?.IsNullable ?? member.IsSetNullable;

@@ -11,11 +11,14 @@ internal sealed class ForeignReader(
     IMessageRegistry registry,
     IOptions<MessageSerializerOptions> options,
     ServiceSetup? setup = null,
+    ChosenDefaults? defaults = null,
     ILogger<ForeignReader>? logger = null)
 {
     private readonly MessageSerializerOptions _options = options.Value;
     private readonly ConcurrentDictionary<JsonTypeInfo, ContentMembers> _members = new();
     private readonly ConcurrentDictionary<(string, string), bool> _reported = new();
+
+    private bool IsStrict => defaults is { AreStrict: true };
 
     /// <summary>Returns the message with content that the serializer understands.</summary>
     /// <exception cref="UndeliverableMessageException">The content does not fit the type of the message.</exception>
@@ -30,10 +33,14 @@ internal sealed class ForeignReader(
         }
 
         ContentAdapter adapter = new(
-            _options.Json, each => _members.GetOrAdd(each, static known => new(known)), prefersUtc: setup is not null);
+            _options.Json, each => _members.GetOrAdd(each, static known => new(known)), prefersUtc: setup is not null)
+        {
+            KeepsSentNames = !IsStrict,
+        };
         ReadOnlyMemory<byte> content = adapter.Adapt(envelope.Payload, contract);
-        if (adapter.Refusal is { } refusal)
-            throw new UndeliverableMessageException(envelope, refusal);
+        RefuseOtherContent(envelope, adapter);
+        if (adapter.HasShiftedTime && !IsStrict && logger is not null && _reported.TryAdd((envelope.Name, "UTC"), true))
+            MessagingLog.ArrivesInUtc(logger, envelope.Name);
 
         if (adapter.Problems.Count > 0 && _options.RefusesIncompleteMessages)
         {
@@ -50,5 +57,18 @@ internal sealed class ForeignReader(
         }
 
         return envelope with { Payload = content };
+    }
+
+    private void RefuseOtherContent(MessageEnvelope envelope, ContentAdapter adapter)
+    {
+        if (adapter.Refusal is not { } refusal)
+            return;
+        if (IsStrict || _options.RefusesIncompleteMessages)
+            throw new UndeliverableMessageException(envelope, refusal);
+        if (!adapter.LacksOnlyZeros && !_options.AcceptsAnyContent)
+        {
+            throw new UndeliverableMessageException(
+                envelope, $"{refusal} To handle it anyway, set Catga:Messages:RefusesIncompleteMessages to false.");
+        }
     }
 }

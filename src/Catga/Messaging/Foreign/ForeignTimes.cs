@@ -30,6 +30,11 @@ internal static class ForeignTimes
         return instant is not null || local is not null;
     }
 
+    /// <summary>Whether a text has <c>+00:00</c>, and the clock of this machine shows another hour for it.</summary>
+    internal static bool IsShifted(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String && value.TryGetDateTime(out DateTime local)
+        && ReadText(value) is ({ Offset.Ticks: 0 } sent, _) && sent.Ticks != local.Ticks;
+
     internal static bool LacksOffset(JsonElement value) => Read(value).Local is not null;
 
     private static (DateTimeOffset? Instant, DateTime? Local) Read(JsonElement value) => value.ValueKind switch

@@ -1,0 +1,32 @@
+using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.Options;
+
+namespace Catga.RabbitMQ.Formats;
+
+/// <summary>Names the types whose exchange differs between releases, because of an attribute of MassTransit.</summary>
+internal sealed class ExchangeNameCheck(
+    IMessageRegistry registry, IOptions<RabbitMqOptions> options, ChosenDefaults defaults) : IStartCheck
+{
+    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    {
+        RabbitMqOptions bus = options.Value;
+        if (!bus.UsesMassTransit || defaults.AreStrict)
+            return default;
+
+        IEnumerable<Type> types = registry.Names.SelectMany(name =>
+            registry.TryGetType(name, out Type? type) ? MassTransitNames.BasesOf(type).Prepend(type) : []);
+        foreach (Type type in types.Distinct().Where(each => bus.FindWay(each)?.Exchange is null))
+        {
+            if (MassTransitNames.FindEntityName(type) is not null
+                || (bus.NameOf is null && MassTransitNames.Of(type) != MassTransitNames.WithoutUrn(type)))
+            {
+                report.Warn($"[EntityName] or [MessageUrn] chooses the exchange of {type.Name}. Services with Catga "
+                    + "19c72f5 ignore these attributes, so update the receivers before the senders. To choose the "
+                    + $"exchange yourself, set RabbitMqOptions.ForMessage<{type.Name}>().Exchange.");
+            }
+        }
+
+        return default;
+    }
+}
