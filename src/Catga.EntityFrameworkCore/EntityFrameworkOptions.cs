@@ -63,12 +63,30 @@ public sealed class EntityFrameworkOptions
     public bool SharesTransaction { get; set; }
 
     /// <summary>Whether a handler fails if its success would leave changes behind that nothing saves.</summary>
-    /// <value>Default: true. Use false if the sender of a command saves its changes.</value>
-    public bool RefusesUnsavedChanges { get; set; } = true;
+    /// <value>
+    /// Unless you set it, the handler fails with <c>UseDatabase</c>, <see cref="SharesTransaction"/> or the defaults of
+    /// version 2, and other programs get a warning. Use false if the sender of a command saves its changes.
+    /// </value>
+    public bool RefusesUnsavedChanges
+    {
+        get => UnsavedChangesChoice ?? true;
+        set => UnsavedChangesChoice = value;
+    }
+
+    /// <summary>
+    /// Whether each database or schema of a tenant has processes of its own that publish its messages and run its jobs.
+    /// </summary>
+    /// <value>
+    /// Default: false. Messages and delayed commands for another database than that of this process are then refused
+    /// with <c>UseDatabase</c> or the defaults of version 2, and other programs get a warning.
+    /// </value>
+    public bool TenantsHaveWorkers { get; set; }
 
     /// <summary>How long a service that <c>UseDatabase</c> has set up waits for its database when it starts.</summary>
     /// <value>At least 1 s, at most 1 day. Default: 30 s.</value>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    internal bool? UnsavedChangesChoice { get; private set; }
 
     internal List<DomainEventSource> DomainEvents { get; } = [];
 

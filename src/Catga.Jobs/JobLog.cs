@@ -86,4 +86,17 @@ internal static partial class JobLog
     [LoggerMessage(EventId = 4519, Level = LogLevel.Error,
         Message = "The job {Job}, which the application has saved before its start, was refused: {Reason}")]
     internal static partial void NotSaved(ILogger logger, string job, string reason);
+
+    [LoggerMessage(EventId = 4520, Level = LogLevel.Warning,
+        Message = "{Command} runs although a value may be lost. {Problem}")]
+    internal static partial void MayBeRenamed(ILogger logger, string command, string problem);
+
+    [LoggerMessage(EventId = 4521, Level = LogLevel.Warning,
+        Message = "{Command} takes the place of the cancelled command {Id}. If a cancelled id must stay cancelled, set "
+            + "Catga:Jobs:ReplacesCancelled to false. Either value turns this warning off")]
+    internal static partial void ReplacesCancelled(ILogger logger, string command, Guid id);
+
+    [LoggerMessage(EventId = 4522, Level = LogLevel.Warning,
+        Message = "The call that enqueues or schedules {Command} has returned an error: {Error}")]
+    internal static partial void NotAdded(ILogger logger, string command, CatgaError error);
 }

@@ -39,6 +39,19 @@ public sealed class JobOptions
     /// <value>Zero to 1 day. Default: 5 s.</value>
     public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether a delayed command takes the place of a cancelled one that has its id.</summary>
+    /// <value>Default: null, which means true. With false, a repeated call does not undo a cancellation.</value>
+    public bool? ReplacesCancelled { get; set; }
+
+    /// <summary>
+    /// Whether a run fails if its command has lost a stored member and has a new one, as after a rename.
+    /// </summary>
+    /// <value>
+    /// Default: null. The run then fails with <c>UseDatabase</c>, <c>UseReplicatedStore</c> or the defaults of version
+    /// 2. In other programs, it fails only if the new member is a parameter that is not optional.
+    /// </value>
+    public bool? RefusesRenamedMembers { get; set; }
+
     /// <summary>
     /// Sets the limits of a queue. A handler chooses its queue with <see cref="BackgroundAttribute"/>.
     /// </summary>

@@ -12,6 +12,9 @@ internal static class Failures
     internal static string Describe(Exception thrown) =>
         thrown.Data[HandlerKey] is string handler ? $"{handler}: {Explain(thrown)}" : Explain(thrown);
 
+    /// <summary>A sentence in the error of a handler that begins a second transaction. Nodes recognize it.</summary>
+    internal static string HasTransaction(Type message) => $"Catga begins a transaction for {message.Name}.";
+
     /// <summary>Notes which of several handlers has failed. The exception keeps its type.</summary>
     internal static Exception Of(Type handler, Exception thrown)
     {

@@ -10,8 +10,6 @@ namespace Catga.Programs.Tests;
 /// <param name="Name">The path below <c>Samples</c>, without the extension.</param>
 internal sealed record SampleProgram(string Name)
 {
-    private const string PackageComment = "// Package: ";
-
     private static readonly string Folder = Path.Combine(Release.Repository, "tests", "Catga.Programs.Tests", "Samples");
 
     private static readonly CSharpParseOptions Language = new CSharpParseOptions(LanguageVersion.Preview)
@@ -28,8 +26,7 @@ internal sealed record SampleProgram(string Name)
     internal string? Commit => Name.Split('/')[0] is not "Unreleased" and var commit ? commit : null;
 
     /// <summary>The only package that the program references; null if it references all of them.</summary>
-    internal string? Package => File.ReadLines(PathOf(Name))
-        .FirstOrDefault(line => line.StartsWith(PackageComment, StringComparison.Ordinal))?[PackageComment.Length..];
+    internal string? Package => Comments("// Package: ").FirstOrDefault();
 
     /// <summary>Lists the programs. <c>CATGA_PROGRAMS</c> selects some by parts of their names, with commas.</summary>
     internal static IEnumerable<SampleProgram> FindAll()
@@ -49,7 +46,7 @@ internal sealed record SampleProgram(string Name)
         // A load context takes each name only once.
         var source = CSharpCompilation.Create(
             $"Sample{Guid.NewGuid():N}",
-            [Parse("Usings"), Parse(Name)],
+            [Parse("Usings"), Parse(Name), .. Comments("// Uses: ").Select(Parse)],
             [.. Platform, .. libraries.ReferencesOf(Package)],
             new(OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable));
         CSharpGeneratorDriver
@@ -63,6 +60,9 @@ internal sealed record SampleProgram(string Name)
             string.Join('\n', result.Diagnostics.Where(each => each.Severity == DiagnosticSeverity.Error)));
         return assembly.ToArray();
     }
+
+    private IEnumerable<string> Comments(string start) => File.ReadLines(PathOf(Name))
+        .Where(line => line.StartsWith(start, StringComparison.Ordinal)).Select(line => line[start.Length..]);
 
     private static string PathOf(string name) => Path.Combine(Folder, $"{name}.cs");
 

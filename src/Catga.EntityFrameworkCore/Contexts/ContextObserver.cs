@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Takes the place of a context's registration, and tells the scope of each context that it creates.</summary>
-internal sealed class ContextObserver(Func<IServiceProvider, object> create)
+internal sealed class ContextObserver(Func<IServiceProvider, object> create) : Messaging.IObserved
 {
     /// <summary>Lets each scope learn of its contexts. It applies to those that are registered so far.</summary>
     internal static void AddTo(IServiceCollection services)

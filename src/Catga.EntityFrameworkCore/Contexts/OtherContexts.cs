@@ -1,8 +1,5 @@
-using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
@@ -66,8 +63,11 @@ internal sealed class OtherContexts : IDisposable
     /// <summary>Throws an exception if the commit would leave changes of the handler behind.</summary>
     internal void RequireNoChangesOutside()
     {
-        if (_rules.Options.RefusesUnsavedChanges && _outside.Find(ScopeContexts.HasChanges) is { } left)
+        if (_rules.WatchesUnsavedChanges && _outside.Find(ScopeContexts.HasChanges) is { } left
+            && !_rules.ToleratesUnsaved(_request, left))
+        {
             throw Refuse(left);
+        }
     }
 
     /// <summary>Forgets the entities, because the transaction is undone.</summary>
@@ -109,7 +109,7 @@ internal sealed class OtherContexts : IDisposable
         if (_rules.Options.SharesTransaction)
             throw Refuse(context);
 
-        _rules.WarnOnce(_request, context.GetType());
+        _rules.WarnOfSaveOutside(_request, context);
     }
 
     private bool IsJoinedByHand(DbContext context) =>
@@ -123,18 +123,4 @@ internal sealed class OtherContexts : IDisposable
             ? "Give both contexts the same connection string, or make the change in the handler of an event."
             : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, make "
                 + "the change in the handler of an event."));
-}
-
-/// <summary>What all transactions need to know about other contexts.</summary>
-internal sealed class ContextRules(IOptions<EntityFrameworkOptions> options, ILogger<ContextRules> logger)
-{
-    private readonly ConcurrentDictionary<(Type, Type), bool> _warned = new();
-
-    internal EntityFrameworkOptions Options => options.Value;
-
-    internal void WarnOnce(Type request, Type context)
-    {
-        if (_warned.TryAdd((request, context), value: true))
-            ContextLog.SavesOutside(logger, request.Name, context.Name);
-    }
 }

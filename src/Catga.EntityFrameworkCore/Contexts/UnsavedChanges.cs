@@ -15,6 +15,7 @@ internal sealed class UnsavedChanges(
     ScopeContexts scope,
     IOptions<EntityFrameworkOptions> options,
     ILogger<UnsavedChanges> logger,
+    ChosenDefaults defaults,
     ServiceSetup? setup = null) : IUnsavedChanges, IDisposable
 {
     private readonly IReadOnlyList<DbContext> _watched = scope.All;
@@ -23,6 +24,9 @@ internal sealed class UnsavedChanges(
     internal Type? Command { get; set; }
 
     public bool Exist => Find(scope.All) is not null;
+
+    // An older program can change an entity on purpose without saving it, for example to calculate a price.
+    private LogLevel Level => defaults.AreStrict ? LogLevel.Error : LogLevel.Warning;
 
     /// <summary>Returns the first context that has changes; null if there is none.</summary>
     internal static DbContext? Find(IEnumerable<DbContext> contexts) => contexts.FirstOrDefault(HasChanges);
@@ -40,13 +44,13 @@ internal sealed class UnsavedChanges(
                 + "SaveChangesAsync, or send a command.");
         }
 
-        ContextLog.EventLeftChanges(logger, eventType.Name, context.GetType().Name);
+        ContextLog.EventLeftChanges(logger, Level, eventType.Name, context.GetType().Name);
     }
 
     public void Dispose()
     {
         if (Command is { } command && Find(_watched) is { } context)
-            ContextLog.CommandLeftChanges(logger, command.Name, context.GetType().Name);
+            ContextLog.CommandLeftChanges(logger, Level, command.Name, context.GetType().Name);
 
         Command = null;
     }

@@ -11,8 +11,8 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Notices that a command without a transaction has succeeded, and has not saved its changes.</summary>
 /// <remarks>
-/// If a message or a recorded reply would tell others about these changes, the command fails. Otherwise, its sender can
-/// still save them, and <see cref="UnsavedChanges"/> reports it if nobody does.
+/// If a message or a recorded reply would tell others about these changes, the command fails or is warned of.
+/// Otherwise, its sender can still save them, and <see cref="UnsavedChanges"/> reports it if nobody does.
 /// </remarks>
 internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
     ScopeContexts scope, CommandScope commands, UnsavedChangesRules rules, IServiceProvider services)
@@ -38,7 +38,8 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
             return result;
 
         if (isOwner && Tells(rule, request)
-            && UnsavedChanges.Find(scope.All) is { Database.CurrentTransaction: null } context)
+            && UnsavedChanges.Find(scope.All) is { Database.CurrentTransaction: null } context
+            && !services.GetRequiredService<ContextRules>().ToleratesUnsaved(typeof(TRequest), context))
         {
             string remedy = rule == UnsavedRule.Refuse ? "Remove [NotTransactional] from" : "Put [Transactional] on";
             throw new InvalidOperationException(

@@ -63,6 +63,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<DomainEventInterceptor>();
         services.AddSingleton<ConnectionGuard>();
         services.AddSingleton<PostgresCommit>();
+        services.AddSingleton<WriteWatch>();
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
         services.AddSingleton<ContextRules>();
         services.AddSingleton<ServedDatabase>();

@@ -27,6 +27,7 @@ internal sealed class RunInsertion(ApplicationDatabase database, CurrentTransact
             ?? (own is null ? null : await served.IsElsewhereAsync(own, cancellationToken).ConfigureAwait(false));
         string what = run.Queue is null ? "its delayed commands" : "its enqueued commands";
         await served.RequireAsync(isElsewhere, what, cancellationToken).ConfigureAwait(false);
+        current.Transaction?.HasWritten = true;
         return await ((current.Transaction?.Context ?? own) is { } joined
             ? InsertAsync(joined, run, cancellationToken)
             : database.RunAsync((context, token) => InsertAsync(context, run, token), cancellationToken))

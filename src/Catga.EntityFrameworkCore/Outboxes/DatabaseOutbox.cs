@@ -217,7 +217,8 @@ internal sealed class DatabaseOutbox(
     /// <summary>Adds messages to a transaction, and gives them to the relay when it is committed.</summary>
     private void AddTo(HandlerTransaction transaction, IReadOnlyList<EnqueuedMessage> messages)
     {
-        RelayQueue? queue = _queue;
+        // The messages in the database of a tenant belong to the relay of that database.
+        RelayQueue? queue = transaction.IsElsewhere ? null : _queue;
         HashSet<Guid> reserved = [];
         HashSet<Guid> expected = [];
         transaction.Ended += isCommitted =>

@@ -17,6 +17,7 @@ internal sealed class DatabaseCheck(
     ApplicationDatabase database,
     RouteCatalog catalog,
     IOptions<EntityFrameworkOptions> options,
+    ChosenDefaults defaults,
     TimeProvider clock,
     ILogger<DatabaseCheck> logger,
     IServiceProvider services) : IStartCheck
@@ -180,7 +181,9 @@ internal sealed class DatabaseCheck(
             if (!message.Type.IsAssignableTo(typeof(INotification))
                 && await claims.ClaimRepliesAsync(message.Name, cancellationToken).ConfigureAwait(false) is { } other)
             {
-                report.Refuse($"The service '{other}' also receives {message.Name}, and has the same tables as "
+                // The other name can be a former one of this service, or that of its second context.
+                Action<string> reject = defaults.AreStrict ? report.Refuse : report.Warn;
+                reject($"The service '{other}' also receives {message.Name}, and has the same tables as "
                     + $"'{ServiceName}'. Each would take the other's message for a repeat. {RemedyFor(other)}");
                 return;
             }

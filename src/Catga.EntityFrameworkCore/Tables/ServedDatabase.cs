@@ -3,6 +3,8 @@ using System.Data.Common;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
@@ -11,16 +13,24 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// An application can give each tenant a database or a schema. Different connection strings can also lead to the same
 /// tables, so a row decides that is written for a moment.
 /// </remarks>
-internal sealed class ServedDatabase(ApplicationDatabase database, IEnumerable<ProcessPart> parts)
+internal sealed class ServedDatabase(
+    ApplicationDatabase database,
+    IEnumerable<ProcessPart> parts,
+    IOptions<EntityFrameworkOptions> options,
+    ChosenDefaults defaults,
+    ILogger<ServedDatabase> logger)
 {
     // A password in a connection string can change again and again.
     private const int MostKnown = 10_000;
 
     private readonly ConcurrentDictionary<(string?, IModel), bool> _known = new();
     private readonly bool _hasJobs = parts.Any(part => part.Kind == PartKind.Jobs);
+    private volatile bool _hasWarned;
 
     /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
     internal bool HasRelay { get; } = parts.Any(part => part.Kind == PartKind.Relay);
+
+    private bool Refuses => defaults.AreStrict && !options.Value.TenantsHaveWorkers;
 
     /// <summary>Whether a context has other tables than the work in the background.</summary>
     internal async ValueTask<bool> IsElsewhereAsync(DbContext context, CancellationToken cancellationToken)
@@ -44,27 +54,46 @@ internal sealed class ServedDatabase(ApplicationDatabase database, IEnumerable<P
                 cancellationToken);
         }
 
-        isElsewhere = await comparing.ConfigureAwait(false);
+        try
+        {
+            isElsewhere = await comparing.ConfigureAwait(false);
+        }
+        catch (Exception) when (!Refuses && !cancellationToken.IsCancellationRequested)
+        {
+            // The commands of a tenant must not depend on a database that they do not use.
+            return true;
+        }
+
         if (_known.Count >= MostKnown)
             _known.Clear();
 
         return _known[place] = isElsewhere;
     }
 
-    /// <summary>Throws an exception if nothing would ever read what the caller wants to store.</summary>
+    /// <summary>Throws an exception, or warns, if this process would never read what the caller wants to store.</summary>
     /// <param name="isElsewhere">What the running transaction has found; null if there is none.</param>
     /// <param name="what">What the caller wants to store.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     internal async ValueTask RequireAsync(bool? isElsewhere, string what, CancellationToken cancellationToken)
     {
-        if (isElsewhere ?? await database.RunAsync(
-            (context, token) => IsElsewhereAsync(context, token).AsTask(), cancellationToken).ConfigureAwait(false))
+        if (options.Value.TenantsHaveWorkers || _hasWarned || !(isElsewhere ?? await database.RunAsync(
+            (context, token) => IsElsewhereAsync(context, token).AsTask(), cancellationToken).ConfigureAwait(false)))
+        {
+            return;
+        }
+
+        const string Remedy = "Keep the tables of Catga in one place for all tenants, or run processes for each tenant "
+            + "and set Catga:Database:TenantsHaveWorkers to true.";
+        string problem = $"This request's {database.ContextType.Name} uses another database or schema than a context "
+            + "outside of requests, and Catga reads only that one.";
+        if (Refuses)
         {
             throw new InvalidOperationException(
-                $"This request's {database.ContextType.Name} uses another database or schema than a context outside of "
-                + $"requests, and Catga reads only that one. So {what} would stay there for ever, and nothing is "
-                + "saved. Keep the tables of Catga in one place for all tenants, or run processes for each tenant.");
+                $"{problem} So {what} would stay there for ever, and nothing is saved. {Remedy}");
         }
+
+        _hasWarned = true;
+        StartLog.Problem(logger, $"{problem} So {what} wait there for another process. {Remedy}");
     }
 
     private static (string?, IModel) PlaceOf(DbContext context) =>

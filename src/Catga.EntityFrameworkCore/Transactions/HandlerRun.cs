@@ -90,6 +90,7 @@ internal sealed class HandlerRun<TState, TResponse>(
             new(context, services.GetRequiredService<ScopeContexts>(), parts.Contexts, requestType);
         HandlerTransaction transaction = new(context, services)
         {
+            Request = requestType,
             Others = others,
             IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
         };
@@ -223,7 +224,7 @@ internal sealed class HandlerRun<TState, TResponse>(
     }
 
     private InvalidOperationException SecondTransaction(Exception failure) => new(
-        $"{failure.Message} Catga begins a transaction for {requestType.Name}. Remove your own one, or give the "
+        $"{failure.Message} {Failures.HasTransaction(requestType)} Remove your own one, or give the "
         + "handler [NotTransactional], and no [Transactional].",
         failure);
 

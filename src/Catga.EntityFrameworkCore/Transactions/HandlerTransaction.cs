@@ -23,6 +23,11 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// <summary>Whether the context has other tables than those that the relay and the jobs read.</summary>
     internal bool IsElsewhere { get; init; }
 
+    internal required Type Request { get; init; }
+
+    /// <summary>Whether the transaction is known to contain changes. Catga does not see those of Dapper.</summary>
+    internal bool HasWritten { get; set; }
+
     internal bool HasEnded => _hasEnded;
 
     /// <summary>Whether the database has begun the transaction, and not ended it.</summary>
@@ -55,6 +60,10 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
 
     /// <summary>Whether a context takes part in the transaction.</summary>
     internal bool Contains(DbContext? other) => ReferenceEquals(context, other) || Others.Contains(other);
+
+    /// <summary>Whether the handler can succeed although the database has rolled its transaction back.</summary>
+    internal bool ToleratesRollback() => !HasWritten && _messages.Count == 0 && !context.ChangeTracker.HasChanges()
+        && services.GetRequiredService<ContextRules>().ToleratesRollback(Request);
 
     /// <summary>Ends the transaction.</summary>
     /// <param name="isCommitted">False when the changes are undone, or when nobody knows whether they are.</param>
@@ -115,8 +124,9 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
             return;
         }
 
+        HasWritten |= replies.Count > 0;
         if (context.UsesPostgres())
-            await PostgresCommit.RequireNoErrorAsync(context, cancellationToken).ConfigureAwait(false);
+            await PostgresCommit.RequireNoErrorAsync(this, cancellationToken).ConfigureAwait(false);
 
         context.AddRange(replies);
         bool hadOthers = Others.AreInside;

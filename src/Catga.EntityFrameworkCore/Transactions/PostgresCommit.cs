@@ -32,15 +32,16 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         && PostgresInsert.Find(context, typeof(ReplyRow)) is not null;
 
     /// <summary>Throws an exception if a commit would undo the transaction.</summary>
-    internal static async Task RequireNoErrorAsync(DbContext context, CancellationToken cancellationToken)
+    internal static async Task RequireNoErrorAsync(HandlerTransaction own, CancellationToken cancellationToken)
     {
         try
         {
-            await context.ExecuteQuietlyAsync(AnyStatement, cancellationToken).ConfigureAwait(false);
+            await own.Context.ExecuteQuietlyAsync(AnyStatement, cancellationToken).ConfigureAwait(false);
         }
         catch (DbException refusal) when (refusal.SqlState == InFailedTransaction)
         {
-            throw CaughtError(refusal);
+            if (!own.ToleratesRollback())
+                throw CaughtError(refusal);
         }
     }
 
@@ -68,7 +69,9 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         }
         catch (DbException refusal) when (refusal.SqlState == InFailedTransaction)
         {
-            throw CaughtError(refusal);
+            return rows.Count == 0 && condition is null && own.ToleratesRollback()
+                ? result
+                : throw CaughtError(refusal);
         }
         catch (DbException refusal) when (refusal.Message.Contains(Refusal, StringComparison.Ordinal))
         {
@@ -92,7 +95,7 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
     // Interceptors of the application can change statements, or expect that nothing is committed before their turn.
     private static bool HasOtherInterceptors(IInterceptors interceptors) =>
         interceptors.Aggregate<IDbTransactionInterceptor>() is not PostgresCommit
-        || interceptors.Aggregate<IDbCommandInterceptor>() is not null;
+        || interceptors.Aggregate<IDbCommandInterceptor>() is not (null or WriteWatch);
 
     private static DbBatch CreateBatch(
         DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows, DbCommand? condition)

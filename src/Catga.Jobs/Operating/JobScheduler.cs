@@ -139,14 +139,21 @@ internal sealed class JobScheduler(
         object command, DateTimeOffset? time, Guid? id, CancellationToken cancellationToken)
     {
         if (!newRuns.Create(command, time, id, services).TryGetValue(out JobRun? run, out CatgaError? refusal))
-            return refusal;
+            return Report(command, refusal);
 
         CatgaResult<Unit> added = await AddAsync(run, cancellationToken).ConfigureAwait(false);
 
         // The next leader adds a run with this id only once. The caller may not know the id, and could not repeat it.
         bool isAdded = added.IsSuccess || (added.Error.Code == ClusterErrorCodes.OutcomeUnknown
             && (await AddAsync(run, cancellationToken).ConfigureAwait(false)).IsSuccess);
-        return isAdded ? run.Id : added.Error!;
+        return isAdded ? run.Id : Report(command, added.Error!);
+    }
+
+    // A caller that ignores the result would lose its work in silence.
+    private CatgaError Report(object command, CatgaError error)
+    {
+        JobLog.NotAdded(logger, command.GetType().Name, error);
+        return error;
     }
 
     // A leader of an earlier release must refuse a run of a queue. It would store it without its queue and its headers.

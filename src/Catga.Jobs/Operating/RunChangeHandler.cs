@@ -1,15 +1,27 @@
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
+using Catga.Starting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Adds and changes runs, in a process that can use the store.</summary>
 internal sealed class RunChangeHandler(
-    IRunStore store, JobWriter writer, JobHistory history, ActiveRuns process, TimeProvider clock)
+    IRunStore store,
+    JobWriter writer,
+    JobHistory history,
+    ActiveRuns process,
+    IOptions<JobOptions> options,
+    ChosenDefaults defaults,
+    TimeProvider clock,
+    ILogger<RunChangeHandler> logger)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
         IRequestHandler<ChangeRuns, int>
 {
     private const int MostChangedAtOnce = 500;
+
+    private bool _hasWarned;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
         AddAsync(request.Run, scope: null, cancellationToken);
@@ -25,7 +37,7 @@ internal sealed class RunChangeHandler(
         {
             JobRun? stored =
                 attempt > 0 || run.HasOwnId ? await FindAsync(run.Id, cancellationToken).ConfigureAwait(false) : null;
-            if (stored is { State: not JobRunState.Cancelled })
+            if (stored is not null && (stored.State != JobRunState.Cancelled || !ReplacesCancelled(run)))
             {
                 return run.Queue is null || (stored.Message, stored.Content) == (run.Message, run.Content)
                     ? Unit.Value
@@ -110,6 +122,15 @@ internal sealed class RunChangeHandler(
 
         bool holdsKey = stored.HoldsKey && stored.Key == run.Key;
         return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
+    }
+
+    // Before a cancelled id could be used again, a repeated call of SendAtAsync left it cancelled.
+    private bool ReplacesCancelled(JobRun run)
+    {
+        bool? chosen = run.Queue is null ? options.Value.ReplacesCancelled : true;
+        if (chosen is null && !defaults.AreStrict && !Interlocked.Exchange(ref _hasWarned, value: true))
+            JobLog.ReplacesCancelled(logger, run.Message, run.Id);
+        return chosen ?? true;
     }
 
     private async Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.Jobs.Planning;
 
@@ -26,10 +27,25 @@ internal static class RenamedMembers
         return lost.Length > 0 && empty.Length > 0
             ? $"The command was stored with {string.Join(", ", lost)}, which its type does not have, and without "
                 + $"{string.Join(", ", empty)}. If a member was renamed, give it its old name with [JsonPropertyName]. "
-                + "If not, keep the old member until these runs have ended."
+                + "If not, set Catga:Jobs:RefusesRenamedMembers to false."
             : before.Where(member => now.ContainsKey(member.Key))
                 .Select(member => Find(member.Value, now[member.Key], $"{path}{member.Key}."))
                 .FirstOrDefault(found => found is not null);
+    }
+
+    /// <summary>Whether the stored command lacks a parameter that has no default value and cannot be null.</summary>
+    internal static bool LacksRequired(JsonElement stored, JsonTypeInfo contract)
+    {
+        if (stored.ValueKind == JsonValueKind.Array && contract.ElementType is { } element)
+            return stored.EnumerateArray().Any(item => LacksRequired(item, contract.Options.GetTypeInfo(element)));
+        if (stored.ValueKind != JsonValueKind.Object)
+            return false;
+
+        Dictionary<string, JsonElement> members = MembersOf(stored);
+        return contract.Properties.Any(member => members.TryGetValue(member.Name, out JsonElement value)
+            ? member.CustomConverter is null && LacksRequired(value, contract.Options.GetTypeInfo(member.PropertyType))
+            : member.Get is not null && member.AssociatedParameter
+                is { HasDefaultValue: false, IsNullable: false, IsMemberInitializer: false });
     }
 
     private static Dictionary<string, JsonElement> MembersOf(JsonElement value)

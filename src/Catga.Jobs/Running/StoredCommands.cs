@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Starting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -12,7 +13,11 @@ namespace Catga.Jobs.Running;
 
 /// <summary>Reads the command of a run.</summary>
 internal sealed class StoredCommands(
-    MessageSerializer serializer, IOptions<MessageSerializerOptions> options, ILogger<StoredCommands> logger)
+    MessageSerializer serializer,
+    IOptions<MessageSerializerOptions> options,
+    IOptions<JobOptions> jobs,
+    ChosenDefaults defaults,
+    ILogger<StoredCommands> logger)
 {
     private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
 
@@ -23,10 +28,17 @@ internal sealed class StoredCommands(
         object command = serializer.Deserialize(content, target.Type);
         JsonTypeInfo contract = options.Value.Json.GetTypeInfo(target.Type);
         byte[] again = run.Content == "{}" ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
-        if (!again.AsSpan().SequenceEqual(content)
+        if (jobs.Value.RefusesRenamedMembers != false && !again.AsSpan().SequenceEqual(content)
             && RenamedMembers.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
         {
-            throw new JsonException(renamed);
+            if (jobs.Value.RefusesRenamedMembers
+                ?? (defaults.AreStrict || RenamedMembers.LacksRequired(JsonElement.Parse(content), contract)))
+            {
+                throw new JsonException(renamed);
+            }
+
+            if (_warned.TryAdd($"{target.Name} {renamed}", true))
+                JobLog.MayBeRenamed(logger, target.Name, renamed);
         }
 
         return run.Job.Length > 0 && target.IsHandledOnce ? WithOwnId(run, command, contract) : command;

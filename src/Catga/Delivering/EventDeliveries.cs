@@ -5,7 +5,9 @@ using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Delivering;
@@ -17,7 +19,9 @@ internal sealed class EventDeliveries(
     HandlerRecords records,
     IServiceProvider services,
     IOptions<OutboxRelayOptions> relay,
-    TimeProvider clock)
+    ChosenDefaults defaults,
+    TimeProvider clock,
+    ILogger<EventDeliveries>? logger = null)
 {
     /// <summary>Calls the handlers one after the other. One that fails does not keep the others from running.</summary>
     /// <returns>A success, or the error that says that the time is over.</returns>
@@ -101,10 +105,14 @@ internal sealed class EventDeliveries(
         Exception? failure = null;
         try
         {
-            if (target.IsSeparate)
+            bool isSent = target is { IsSeparate: true, BeginsTransaction: false };
+            if (isSent)
                 failure = await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false);
-            else
+            if (!isSent || GivesUpTransaction(target, failure))
+            {
+                failure = null;
                 await shared.CallAsync(target, cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (Exception thrown)
         {
@@ -113,6 +121,21 @@ internal sealed class EventDeliveries(
 
         DeliveryMetrics.Record(arrived.Envelope, arrived.Delivery, target, start, failure);
         return failure;
+    }
+
+    // Before [Transactional] applied to events, the method for an event had to begin a transaction itself. Only the
+    // text shows this failure, because it can come from the leader.
+    private bool GivesUpTransaction(EventTarget target, Exception? failure)
+    {
+        if (failure is null || defaults.AreStrict || target.Subscriptions[0].TakesTurns
+            || !failure.Message.Contains(Failures.HasTransaction(target.Type), StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        if (!target.BeginsTransaction && logger is not null)
+            DeliveryLog.BeginsTransaction(logger, target.HandlerType.Name, target.Type.Name);
+        return target.BeginsTransaction = true;
     }
 
     private async ValueTask<Exception?> SendAsync(
@@ -137,4 +160,14 @@ internal sealed class EventDeliveries(
             cancellationToken).ConfigureAwait(false);
         return outcome.Exception ?? (outcome.Result.Error is { } error ? new CatgaException(error) : null);
     }
+}
+
+/// <summary>Event ids 1500 to 1599.</summary>
+internal static partial class DeliveryLog
+{
+    [LoggerMessage(EventId = 1500, Level = LogLevel.Warning,
+        Message = "{Handler} has [Transactional], but begins a transaction itself for {Event}. Catga has rolled back "
+            + "its attempt, and now calls it without a transaction. Remove the handler's own transaction, or set "
+            + "Catga:Events:UsesAttributes to false")]
+    internal static partial void BeginsTransaction(ILogger logger, string handler, string @event);
 }

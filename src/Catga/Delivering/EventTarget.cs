@@ -14,6 +14,9 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
 {
     internal const char Separator = '#';
 
+    /// <summary>The name, and those of a group's handlers. The next version can deliver to each one apart.</summary>
+    internal IReadOnlyList<string> Names { get; init; } = [Name];
+
     /// <summary>Whether the handler has a scope of its own. Otherwise, it shares one with its neighbours.</summary>
     internal bool IsSeparate { get; init; }
 
@@ -23,10 +26,36 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
     /// <summary>Says how the handler gets the event from a bus; null if it does not.</summary>
     internal FromBusAttribute? FromBus { get; init; }
 
+    /// <summary>Whether the handlers run together only because they may pass values to each other.</summary>
+    internal bool IsCoupled { get; init; }
+
+    /// <summary>Leads the delivery through the application's mediator; null if it goes past that.</summary>
+    internal MediatorDecoration? Decoration { get; init; }
+
+    /// <summary>Whether the handler has shown that it begins a transaction itself, so that it gets none.</summary>
+    internal bool BeginsTransaction { get; set; }
+
     internal override bool IsEvent => true;
 
-    /// <summary>Calls the handlers in a scope, and does nothing else.</summary>
-    internal async ValueTask CallAsync(
+    /// <summary>Calls the handlers in a scope, without a transaction or an outbox.</summary>
+    internal ValueTask CallAsync(IServiceProvider scope, INotification message, CancellationToken cancellationToken) =>
+        DecorateAsync(scope, message, HandleAsync, cancellationToken);
+
+    internal override async ValueTask<CatgaResult<object?>> SendAsync(
+        IServiceProvider scope, object command, CancellationToken cancellationToken)
+    {
+        CatgaResult<Unit> result = Unit.Value;
+        await DecorateAsync(
+            scope,
+            (INotification)command,
+            async (services, message, outer) => result = await services.GetRequiredService<HandlerSteps>().RunAsync(
+                Subscriptions[0], message, IsTransactional, token => HandleAsync(services, message, token), outer)
+                .ConfigureAwait(false),
+            cancellationToken).ConfigureAwait(false);
+        return result.Error is { } error ? error : CatgaResult<object?>.Success(Unit.Value);
+    }
+
+    private async ValueTask HandleAsync(
         IServiceProvider scope, INotification message, CancellationToken cancellationToken)
     {
         if (UsesPublisher)
@@ -48,13 +77,11 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
         }
     }
 
-    internal override async ValueTask<CatgaResult<object?>> SendAsync(
-        IServiceProvider scope, object command, CancellationToken cancellationToken)
-    {
-        var message = (INotification)command;
-        CatgaResult<Unit> result = await scope.GetRequiredService<HandlerSteps>().RunAsync(
-            Subscriptions[0], message, IsTransactional, token => CallAsync(scope, message, token), cancellationToken)
-            .ConfigureAwait(false);
-        return result.Error is { } error ? error : CatgaResult<object?>.Success(Unit.Value);
-    }
+    private ValueTask DecorateAsync(
+        IServiceProvider scope,
+        INotification message,
+        Func<IServiceProvider, INotification, CancellationToken, ValueTask> deliver,
+        CancellationToken cancellationToken) => Decoration is null
+            ? deliver(scope, message, cancellationToken)
+            : Decoration.PublishAsync(scope, message, deliver, cancellationToken);
 }

@@ -6,6 +6,7 @@ using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Starting;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Delivering;
 
@@ -14,6 +15,7 @@ internal sealed class EventTargets(
     RouteCatalog catalog,
     MediatorRoot mediator,
     IMessageRegistry registry,
+    IOptions<EventOptions> options,
     ServiceSetup? setup = null,
     OnlyLeaderWrites? leader = null) : IEventTargets
 {
@@ -21,6 +23,10 @@ internal sealed class EventTargets(
 
     internal bool HasTransactions { get; } =
         catalog.Services.Any(static service => service.ServiceType == typeof(ITransactionRunner));
+
+    private MediatorDecoration? Decoration => options.Value.UsesMediator ?? setup is null ? mediator.Decoration : null;
+
+    private HandlerCoupling Coupling => field ??= new(catalog.Services);
 
     private bool HasCluster =>
         catalog.Services.Any(static service => service.ServiceType == typeof(IEventForwarder));
@@ -70,27 +76,44 @@ internal sealed class EventTargets(
         // An order, or a publisher of the application, can mean that one handler completes the work of another one.
         NotificationSubscription[] plain =
             [.. targets.Where(target => !target.IsSeparate).Select(target => target.Subscriptions[0])];
-        if (plain.Length > 0 && (HasOwnPublisher || Array.Exists(plain, each => each.Order != plain[0].Order)))
+        bool isOrdered = HasOwnPublisher || Array.Exists(plain, each => each.Order != plain[0].Order);
+        if (plain.Length > 0 && (isOrdered || AreCoupled(eventType, plain)))
         {
             int first = targets.FindIndex(target => !target.IsSeparate);
             targets.RemoveAll(target => !target.IsSeparate);
-            targets.Insert(first, new(name + "handlers", route, plain) { UsesPublisher = true, FromBus = fromBus });
+            targets.Insert(first, new(name + "handlers", route, plain)
+            {
+                Names = [name + "handlers", .. plain.Select(each => name + NameOf(each))],
+                UsesPublisher = true,
+                IsCoupled = !isOrdered && plain.Length > 1,
+                Decoration = Decoration,
+                FromBus = fromBus,
+            });
         }
 
         return [.. targets];
     }
 
+    // The records of a retry could not tell two classes with the same name apart.
+    private bool AreCoupled(Type eventType, NotificationSubscription[] handlers) =>
+        handlers.DistinctBy(NameOf, StringComparer.Ordinal).Count() < handlers.Length
+        || (options.Value.RetriesAllHandlers ?? (Decoration is not null || Coupling.Exists(eventType, handlers)));
+
+    private bool Asks<TAttribute>(NotificationSubscription handler)
+        where TAttribute : Attribute => options.Value.UsesAttributes != false && Has<TAttribute>(handler);
+
     private EventTarget Describe(string name, BoundRoute route, NotificationSubscription handler, bool hasDefaults)
     {
         bool isTransactional = handler.TakesTurns || (HasTransactions
-            && (Has<TransactionalAttribute>(handler) || (hasDefaults && !Has<NotTransactionalAttribute>(handler))));
+            && (Asks<TransactionalAttribute>(handler) || (hasDefaults && !Has<NotTransactionalAttribute>(handler))));
         bool isSeparate =
-            hasDefaults || isTransactional || Has<FromBusAttribute>(handler) || Has<UsesOutboxAttribute>(handler);
+            hasDefaults || isTransactional || Has<FromBusAttribute>(handler) || Asks<UsesOutboxAttribute>(handler);
         bool writes = isTransactional || handler.Handler?.Needs.Contains(typeof(IOutbox)) == true;
         bool asksForLeader = Has<ForwardToLeaderAttribute>(handler) || Has<LeaderOnlyAttribute>(handler);
         return new(name + NameOf(handler), route, [handler])
         {
             IsSeparate = isSeparate,
+            Decoration = Decoration,
             IsTransactional = isTransactional,
             NeedsLeader = isSeparate && ((leader is not null && writes)
                 || (asksForLeader && (isTransactional || hasDefaults) && HasCluster)),

@@ -98,15 +98,16 @@ internal sealed class MessageReceiver(
         foreach (string owed in delivery.Progress?.Owed.ToArray() ?? [])
         {
             if (owed.StartsWith(envelope.Name + EventTarget.Separator, StringComparison.Ordinal)
-                && !Array.Exists(all, target => target.Name == owed) && logger is not null)
+                && !Array.Exists(all, target => target.Names.Contains(owed, StringComparer.Ordinal))
+                && logger is not null)
             {
                 MessagingLog.HandlerIsGone(logger, envelope.Id, owed);
             }
         }
 
         EventTarget[] chosen = Array.FindAll(all, target => FindEntry(target, envelope.Name) is { } entry
-            && (delivery.Entry is null || delivery.Entry.Queue == entry.Queue || meant.Contains(target.Name)));
-        meant.UnionWith(chosen.Select(target => target.Name));
+            && (delivery.Entry is null || delivery.Entry.Queue == entry.Queue || meant.Overlaps(target.Names)));
+        meant.UnionWith(chosen.SelectMany(target => target.Names));
         return chosen;
     }
 

@@ -36,7 +36,7 @@ internal sealed class SharedScope(
             throw;
         }
 
-        _unsaved.Add(target.Name);
+        _unsaved.AddRange(target.Names);
         if (!HasUnsavedChanges)
             CountAsDone();
     }

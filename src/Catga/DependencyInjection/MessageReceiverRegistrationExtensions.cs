@@ -4,6 +4,7 @@ using Catga.Delivering;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Messaging.Foreign;
+using Catga.Settings;
 using Catga.Starting;
 using Catga.Turns;
 using Microsoft.Extensions.DependencyInjection;
@@ -48,5 +49,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddScoped<HandlerSteps>();
         services.TryAddScoped<IHandlerTurns, HandlerSteps>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, DeliveryCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, EventOptionsCheck>());
+        SettingsSection.AddTo<EventOptions>(services, "Events");
     }
 }

@@ -165,9 +165,17 @@ internal sealed class Mediator : IMediator
                 new UntypedNotificationChain<TNotification>((NotificationChain)untyped)),
         };
 
+    private Chain CreateChain(BoundRoute bound) => _root.Decoration is not null && bound.Route is NotificationRoute
+        ? CreateDecoratedChain(bound)
+        : CreateUsualChain(bound);
+
+    // This is a method of its own, so that only its callers allocate the closure.
+    private Chain CreateDecoratedChain(BoundRoute bound) => ((NotificationRoute)bound.Route)
+        .CreateDecoratedChain(_root.Decoration!, _services, () => CreateUsualChain(bound));
+
     // Singleton chains belong to the container's own mediator, and all others use them from there. A mediator outside
     // any scope opens a scope for each message whose chain is scoped or transient.
-    private Chain CreateChain(BoundRoute bound)
+    private Chain CreateUsualChain(BoundRoute bound)
     {
         if (bound.Lifetime == ServiceLifetime.Singleton)
         {

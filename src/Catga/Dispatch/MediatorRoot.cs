@@ -21,11 +21,20 @@ internal sealed class MediatorRoot
         _services = services;
         _binder = new RouteBinder(
             catalog, (IServiceProviderIsService?)services.GetService(typeof(IServiceProviderIsService)));
+        foreach (ServiceDescriptor service in catalog.Services)
+        {
+            if (service.ServiceType == typeof(IMediator) && !service.IsKeyedService)
+                Decoration = service.ImplementationType == typeof(Mediator) ? null : new(this);
+        }
+
         Mediator = new Mediator(this, services);
     }
 
     /// <summary>The container's own mediator. It stores the chains that live as long as the container.</summary>
     internal Mediator Mediator { get; }
+
+    /// <summary>Null unless the application has registered an <see cref="IMediator"/> of its own.</summary>
+    internal MediatorDecoration? Decoration { get; }
 
     /// <summary>True for the container's own services, and false for those of a scope.</summary>
     internal bool Owns(IServiceProvider services) => ReferenceEquals(services, _services);

@@ -10,3 +10,6 @@ internal interface IUnsavedChanges
     /// <exception cref="InvalidOperationException">There are such changes, and the service refuses that.</exception>
     void CheckEvent(Type eventType);
 }
+
+/// <summary>Creates a service whose changes <see cref="IUnsavedChanges"/> sees.</summary>
+internal interface IObserved;

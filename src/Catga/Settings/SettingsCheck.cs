@@ -4,15 +4,15 @@ using Microsoft.Extensions.Configuration;
 namespace Catga.Settings;
 
 /// <summary>Finds settings that cannot be read, that are misspelt, or that nothing reads.</summary>
-internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConfiguration? configuration = null)
-    : IStartCheck
+internal sealed class SettingsCheck(
+    IEnumerable<SettingsSection> sections, ChosenDefaults defaults, IConfiguration? configuration = null) : IStartCheck
 {
     /// <summary>The sections of all packages. One file of settings can serve processes with different parts.</summary>
     internal static IReadOnlyList<string> Paths { get; } =
     [
-        "Catga:Database", "Catga:Http", "Catga:InMemoryInbox", "Catga:InMemoryOutbox", "Catga:Jobs", "Catga:Messages",
-        "Catga:Outbox", "Catga:RabbitMq", "Catga:Retry", "Catga:Store", "Catga:Timeout", "Cluster:Broadcast",
-        "Cluster:Etcd", "Cluster:Lease", "Cluster:Locks", "Cluster:QuickTakeover", "Cluster:Raft",
+        "Catga:Database", "Catga:Events", "Catga:Http", "Catga:InMemoryInbox", "Catga:InMemoryOutbox", "Catga:Jobs",
+        "Catga:Messages", "Catga:Outbox", "Catga:RabbitMq", "Catga:Retry", "Catga:Store", "Catga:Timeout",
+        "Cluster:Broadcast", "Cluster:Etcd", "Cluster:Lease", "Cluster:Locks", "Cluster:QuickTakeover", "Cluster:Raft",
     ];
 
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
@@ -24,14 +24,18 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
         _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
         root.CheckNames();
-        Report(root, report);
+
+        // Programs that are older than these settings can have a section Catga which they read themselves.
+        Action<string> belowRoot = defaults.AreStrict ? report.Refuse : text => report.Warn($"{text} It is ignored.");
+        Report(root, report, belowRoot);
 
         foreach (SettingsSection section in sections)
         {
             IConfigurationSection settings = configuration.GetSection(section.Path);
-            Report(section.Read(settings, options: null), report);
+            Action<string> reject = IsBelowRoot(section.Path) ? belowRoot : report.Refuse;
+            Report(section.Read(settings, options: null), report, reject);
             if (settings.Value is { Length: > 0 } && !section.IsShared)
-                report.Refuse($"{section.Path} has a value, but it must contain settings, such as {Example(section)}.");
+                reject($"{section.Path} has a value, but it must contain settings, such as {Example(section)}.");
 
             if (section.TopPath is { } top)
                 CheckTop(section, configuration.GetSection(top), report);
@@ -51,9 +55,9 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
 
     private static string Example(SettingsSection section) => $"{section.Path}:{section.Properties.First().Name}";
 
-    private static void Report(SettingsReader reader, StartReport report)
+    private static void Report(SettingsReader reader, StartReport report, Action<string> reject)
     {
-        reader.Mistakes.ForEach(report.Refuse);
+        reader.Mistakes.ForEach(reject);
         if (reader.Warnings.Count > 0)
             report.Object(DescribeUnknown(reader.Warnings));
     }

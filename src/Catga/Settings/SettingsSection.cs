@@ -52,8 +52,8 @@ internal sealed class SettingsSection(
         }
 
         services.AddSingleton(this);
-        services.AddSingleton<IPostConfigureOptions<TOptions>>(provider => new Values<TOptions>(
-            this, provider.GetService<IConfiguration>(), select ?? (static options => options)));
+        services.AddSingleton<IPostConfigureOptions<TOptions>>(provider =>
+            new SettingsValues<TOptions>(this, provider, select ?? (static options => options)));
     }
 
     /// <summary>Reads the settings of a section. A value that cannot be read changes nothing.</summary>
@@ -82,22 +82,5 @@ internal sealed class SettingsSection(
             reader.CheckNames();
 
         return reader;
-    }
-
-    private sealed class Values<TOptions>(
-        SettingsSection section, IConfiguration? configuration, Func<TOptions, object> select)
-        : IPostConfigureOptions<TOptions>
-        where TOptions : class
-    {
-        public void PostConfigure(string? name, TOptions options)
-        {
-            if (configuration is null)
-                return;
-
-            if (section.IsAlsoAtTop)
-                section.Read(configuration.GetSection(section.TopPath!), select(options));
-
-            section.Read(configuration.GetSection(section.Path), select(options));
-        }
     }
 }

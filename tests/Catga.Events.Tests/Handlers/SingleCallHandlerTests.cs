@@ -117,6 +117,7 @@ public sealed class SingleCallHandlerTests(Databases databases)
 
     private Task<App> StartTwoAsync(Func<Call, Task> script, int orderOfSecond = 0) =>
         new App { Script = script }.StartAsync(services => services.AddDatabase(databases.Create())
+            .Configure<EventOptions>(events => events.RetriesAllHandlers = false) // The handlers share the script.
             .AddNotificationHandler<Placed, First<Placed>>().AddNotificationHandler<Placed, Second<Placed>>(orderOfSecond));
 
     [FromBus]

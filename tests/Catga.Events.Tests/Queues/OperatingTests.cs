@@ -23,9 +23,10 @@ public sealed class OperatingTests(TestBroker broker)
 
         await using App after = await StartAsync<InOwnQueue>(new() { Name = name });
         _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: App.Cancelled);
-        await after.WaitForJournalAsync(1);
+        await after.WaitForJournalAsync(2);
 
-        Assert.Equal([nameof(InOwnQueue)], after.Journal);
+        // Both handlers share the script, so they have failed as one delivery.
+        Assert.Equal(["First", nameof(InOwnQueue)], after.Journal);
     }
 
     [Fact]

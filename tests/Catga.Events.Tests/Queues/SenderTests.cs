@@ -23,7 +23,8 @@ public sealed class SenderTests(TestBroker broker)
 
                 return Task.CompletedTask;
             },
-        }.StartAsync(services => AddFirst(services).AddNotificationHandler<Placed, Second<Placed>>());
+        }.StartAsync(services => AddFirst(services).AddNotificationHandler<Placed, Second<Placed>>()
+            .Configure<EventOptions>(events => events.RetriesAllHandlers = false));
 
         await broker.Address.SendAsync(
             shop.Name, Placed.Name, Order, message => message.Headers = new Dictionary<string, object?> { ["x-tenant-id"] = "acme" });

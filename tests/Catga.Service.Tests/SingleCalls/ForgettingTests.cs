@@ -15,7 +15,7 @@ public sealed class ForgettingTests(Databases databases)
     [Fact]
     public async Task A_command_without_a_transaction_cannot_announce_changes_that_it_has_not_saved()
     {
-        await using TestService service = await WithOutbox().StartAsync();
+        await using TestService service = await WithOutbox("Catga:Defaults=2").StartAsync();
 
         InvalidOperationException refusal =
             await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(Work.That(AddOrderAndEvent)));
@@ -27,7 +27,7 @@ public sealed class ForgettingTests(Databases databases)
     [Fact]
     public async Task Changes_that_nobody_saves_are_logged_when_their_scope_ends()
     {
-        await using TestService service = await WithOutbox().StartAsync();
+        await using TestService service = await WithOutbox("Catga:Defaults=2").StartAsync();
 
         Assert.True((await service.SendAsync(Work.That(AddOrder))).IsSuccess);
 

@@ -56,7 +56,7 @@ public sealed class SettingTests(Databases databases)
         Assert.Equal((3, 4, 6), (jobs.MaxParallelRuns, jobs.KeptRuns, jobs.KeptDelayedCommands));
         Assert.Equal(TimeSpan.FromSeconds(30), service.Services.Get<IOptions<DatabaseEngineOptions>>().Value.Lease);
         Assert.Equal(System.Data.IsolationLevel.Serializable, service.Services.Get<IOptions<EntityFrameworkOptions>>().Value.IsolationLevel);
-        Assert.Equal("", service.Warnings);
+        Assert.StartsWith("Warning: Catga takes Jobs:MaxParallelRuns", Assert.Single(service.Warnings.Split('\n')), StringComparison.Ordinal);
     }
 
     private static TestService WithStore(params string[] settings) => new(settings)

@@ -7,6 +7,9 @@ namespace Catga.Service.Tests.SingleCalls;
 
 public sealed class TwoOfSomethingTests(Databases databases)
 {
+    // With the old defaults, the refusals are warnings. The programs of 19c72f5 test that.
+    private const string NewDefaults = "Catga:Defaults=2";
+
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -112,7 +115,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
     {
         (Action<DbContextOptionsBuilder> main, Action<DbContextOptionsBuilder> tenant) = (databases.Create(), databases.Create());
         AsyncLocal<bool> isTenant = new();
-        await using TestService service = await new TestService()
+        await using TestService service = await new TestService(NewDefaults)
         {
             Register = services => services.AddDbContext<ShopContext>(options => (isTenant.Value ? tenant : main)(options))
                 .AddWorkInTransaction().AddRequestHandler<Remind, Unit, JournalHandler>()
@@ -162,13 +165,13 @@ public sealed class TwoOfSomethingTests(Databases databases)
     }
 
     private static TestService Receiving<TContext>(Action<DbContextOptionsBuilder> database)
-        where TContext : DbContext => new()
+        where TContext : DbContext => new(NewDefaults)
         {
             Register = services => services.AddDbContext<TContext>(database).AddRequestHandler<Pay, Unit, PayHandler>()
                 .AddCatgaEntityFramework<TContext>().AddMessageReceiver(),
         };
 
-    private static TestService WithTenants(Action<DbContextOptionsBuilder> main, Action<DbContextOptionsBuilder> tenant) => new()
+    private static TestService WithTenants(Action<DbContextOptionsBuilder> main, Action<DbContextOptionsBuilder> tenant) => new(NewDefaults)
     {
         Register = services => services.AddScoped<Tenant>()
             .AddDbContext<ShopContext>((scope, options) => (scope.Get<Tenant>().IsSet ? tenant : main)(options))
@@ -183,7 +186,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
         return await services.Get<ISender>().SendAsync(work, Cancelled);
     });
 
-    private TestService WithTwoContexts() => new()
+    private TestService WithTwoContexts() => new(NewDefaults)
     {
         Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddDbContext<StockContext>(databases.Create())
             .AddWorkInTransaction().AddCatgaEntityFramework<ShopContext>(),

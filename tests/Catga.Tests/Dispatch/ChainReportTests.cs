@@ -60,7 +60,7 @@ public sealed class ChainReportTests
     [Fact]
     public async Task Nothing_is_logged_above_the_level_Debug()
     {
-        Assert.Empty(await StartAsync(LogLevel.Information));
+        Assert.Empty(await StartAsync(LogLevel.Information, services => services.UseDefaults(2)));
     }
 
     [Fact]

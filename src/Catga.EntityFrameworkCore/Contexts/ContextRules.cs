@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using Catga.Starting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>Decides whether a suspected loss of changes fails a handler, or causes a warning.</summary>
+internal sealed class ContextRules(
+    IOptions<EntityFrameworkOptions> options, ChosenDefaults defaults, ILogger<ContextRules> logger)
+{
+    private readonly ConcurrentDictionary<(string, Type, Type), bool> _warned = new();
+
+    internal EntityFrameworkOptions Options => options.Value;
+
+    internal bool WatchesUnsavedChanges => Options.UnsavedChangesChoice != false;
+
+    private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.AreStrict || Options.SharesTransaction);
+
+    /// <summary>Whether a handler can succeed although it leaves changes, which its sender may save.</summary>
+    internal bool ToleratesUnsaved(Type request, DbContext context)
+    {
+        if (!Refuses && IsFirst(nameof(ToleratesUnsaved), request, context))
+            ContextLog.MayLoseChanges(logger, request.Name, context.GetType().Name);
+        return !Refuses;
+    }
+
+    /// <summary>Whether a handler can succeed after an error that has rolled back no change that Catga knows.</summary>
+    internal bool ToleratesRollback(Type request)
+    {
+        // RefusesUnsavedChanges = false was released beside this refusal, and so does not turn it off.
+        if (Refuses || defaults.AreStrict)
+            return false;
+
+        ContextLog.IgnoredError(logger, request.Name);
+        return true;
+    }
+
+    internal void WarnOfSaveOutside(Type request, DbContext context)
+    {
+        if (IsFirst(nameof(WarnOfSaveOutside), request, context))
+            ContextLog.SavesOutside(logger, request.Name, context.GetType().Name);
+    }
+
+    private bool IsFirst(string warning, Type request, DbContext context) =>
+        _warned.TryAdd((warning, request, context.GetType()), value: true);
+}

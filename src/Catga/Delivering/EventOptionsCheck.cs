@@ -1,0 +1,73 @@
+using Catga.Dispatch;
+using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Delivering;
+
+/// <summary>Names the options that decide between two releases, to the programs whose handlers they concern.</summary>
+internal sealed class EventOptionsCheck(
+    RouteCatalog catalog,
+    MediatorRoot mediator,
+    EventTargets events,
+    IMessageRegistry registry,
+    IOptions<EventOptions> options,
+    ChosenDefaults defaults) : IStartCheck
+{
+    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    {
+        if (!report.Has(PartKind.Queues) && catalog.Services.All(each => each.ServiceType != typeof(IMessageBus)))
+            return default;
+
+        EventTarget[] targets =
+        [
+            .. registry.Names.SelectMany(name =>
+                registry.TryGetType(name, out Type? type) && type.IsAssignableTo(typeof(INotification))
+                    ? events.Of(type)
+                    : []),
+        ];
+        if (targets.Length > 0 && mediator.Decoration is not null && options.Value.UsesMediator is null)
+        {
+            (string does, string other) = report.IsStrict ? ("do not pass", "true") : ("pass", "false");
+            report.Warn($"The events of the outbox and of buses {does} through the application's own IMediator. Set "
+                + $"Catga:Events:UsesMediator to {other} to change that. Either value turns this warning off.");
+        }
+
+        if (!defaults.AreStrict)
+        {
+            CheckRetries(report, targets);
+            CheckAttributes(report, targets);
+        }
+
+        return default;
+    }
+
+    private void CheckRetries(StartReport report, EventTarget[] targets)
+    {
+        string[] coupled = [.. targets.Where(target => target.IsCoupled).Select(target => target.Type.Name)];
+        if (coupled.Length > 0 && options.Value.RetriesAllHandlers is null)
+        {
+            report.Warn("The handlers of these events can pass values to each other, so a retry also calls those that "
+                + $"have succeeded: {StartReport.List(coupled)}. If they are independent, set "
+                + "Catga:Events:RetriesAllHandlers to false. Either value turns this warning off.");
+        }
+    }
+
+    private void CheckAttributes(StartReport report, EventTarget[] targets)
+    {
+        string[] mixed =
+        [
+            .. targets.Where(target => target.IsSeparate && !target.Subscriptions[0].TakesTurns)
+                .Where(target => Attributes.Find<FromBusAttribute>(target.HandlerType) is null)
+                .Select(target => target.HandlerType)
+                .Intersect(catalog.Routes.OfType<HandlerRoute>().SelectMany(catalog.HandlersOf).Select(one => one.Type))
+                .Select(handler => handler.Name),
+        ];
+        if (mixed.Length > 0 && options.Value.UsesAttributes is null)
+        {
+            report.Warn("[Transactional] and [UsesOutbox] on these classes also apply to the events that they handle: "
+                + $"{StartReport.List(mixed)}. If they are meant only for the requests, set "
+                + "Catga:Events:UsesAttributes to false. Either value turns this warning off.");
+        }
+    }
+}

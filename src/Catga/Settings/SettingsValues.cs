@@ -1,0 +1,57 @@
+using System.Reflection;
+using Catga.Starting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Settings;
+
+/// <summary>Gives options the values of their section, after the code has set its own.</summary>
+internal sealed class SettingsValues<TOptions>(
+    SettingsSection section, IServiceProvider services, Func<TOptions, object> select) : IPostConfigureOptions<TOptions>
+    where TOptions : class
+{
+    private bool _hasWarned;
+
+    public void PostConfigure(string? name, TOptions options)
+    {
+        if (services.GetService<IConfiguration>() is not { } configuration)
+            return;
+
+        object part = select(options);
+        Dictionary<PropertyInfo, object?> ofCode =
+            section.Properties.ToDictionary(one => one, one => one.GetValue(part));
+        if (section.IsAlsoAtTop)
+            section.Read(configuration.GetSection(section.TopPath!), part);
+        section.Read(configuration.GetSection(section.Path), part);
+        if (!section.IsAlsoAtTop || services.GetService<ChosenDefaults>()?.AreStrict == true)
+            return;
+
+        // A section without the root can belong to an application that is older than these settings.
+        bool isValid =
+            services.GetServices<IValidateOptions<TOptions>>().All(one => !one.Validate(name, options).Failed);
+        foreach ((PropertyInfo property, object? before) in ofCode)
+        {
+            string setting = $"{section.Path}:{property.Name}";
+            if (Equals(property.GetValue(part), before) || configuration[setting] is not null)
+                continue;
+
+            if (!isValid)
+                property.SetValue(part, before);
+            Warn(isValid
+                ? $"Catga takes {section.TopPath}:{property.Name} as its own setting, instead of the value {before}. "
+                    + $"Set {setting} to the value that is meant for Catga."
+                : $"Catga ignores {section.TopPath}:{property.Name}, because that section has values outside of its "
+                    + $"limits. If it is meant for Catga, name it {setting}.");
+        }
+
+        _hasWarned = true;
+    }
+
+    private void Warn(string text)
+    {
+        if (!_hasWarned && services.GetService<ILogger<StartCheck>>() is { } logger)
+            StartLog.Problem(logger, text);
+    }
+}
