@@ -19,7 +19,7 @@ builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 if (builder.Configuration["Engine"] != "raft")
     builder.Services.AddDotNextEngine();
 
-builder.Services.AddCatga();
+builder.Services.AddCatga().UseDefaults(2);
 builder.Services.AddCatgaCluster();
 builder.Services.AddSingletonTask<PrinterCheck>();
 builder.Services.AddHealthChecks().AddClusterHealthCheck();

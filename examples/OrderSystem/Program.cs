@@ -35,7 +35,7 @@ if (builder.Configuration.GetSection("Cluster:Members").GetChildren().Any())
     commandLine = commandLine with { IsClustered = true };
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 
-builder.Services.AddCatga();
+builder.Services.AddCatga().UseDefaults(2);
 builder.Services.AddJobs();
 builder.Services.AddHttp();
 builder.Services.AddCors();

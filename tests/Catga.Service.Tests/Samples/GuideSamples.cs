@@ -21,23 +21,23 @@ internal static class GuideSamples
     {
         builder.Services.AddDbContextPool<ShopContext>(options =>
             options.UseNpgsql(connection, postgres => postgres.EnableRetryOnFailure()));
-        builder.Services.AddCatga().UseDatabase<ShopContext>();
+        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>();
     }
 
     internal static void SetUpDomainEvents(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDatabase<ShopContext>(options =>
+        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>(options =>
             options.PublishDomainEvents<IEntity>(entity => entity.Events, entity => entity.Events.Clear()));
     }
 
     internal static void SetUpRabbitMq(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDatabase<ShopContext>().UseRabbitMq();
+        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>().UseRabbitMq();
     }
 
     internal static void SetUpRabbitMqWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga();
+        builder.Services.AddCatga().UseDefaults(2);
         builder.Services.AddCatgaEntityFramework<ShopContext>();
         builder.Services.AddOutboxRelay();
         builder.Services.AddRabbitMq(bus => bus.Broker = new("amqp://shop:secret@broker"));
@@ -57,12 +57,12 @@ internal static class GuideSamples
 
     internal static void SetUpLeader(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDatabase<ShopContext>().UseLeader();
+        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>().UseLeader();
     }
 
     internal static void SetUpLeaderWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga();
+        builder.Services.AddCatga().UseDefaults(2);
         builder.Services.AddCatgaEntityFramework<ShopContext>();
         builder.Services.AddDatabaseEngine();
         builder.Services.AddCatgaCluster();
@@ -78,7 +78,7 @@ internal static class GuideSamples
 
     internal static void SetUpKubernetes(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga();
+        builder.Services.AddCatga().UseDefaults(2);
         builder.Services.AddKubernetesEngine("shop");
         builder.Services.AddCatgaCluster();
         builder.Services.AddHealthChecks().AddClusterHealthCheck();
@@ -86,7 +86,7 @@ internal static class GuideSamples
 
     internal static void SetUpStore(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseReplicatedStore();
+        builder.Services.AddCatga().UseDefaults(2).UseReplicatedStore();
     }
 
     internal static void SetUpStatusCodes(WebApplicationBuilder builder)

@@ -9,7 +9,7 @@ if (await OperatorCommands.TryRunAsync(args) is { } exitCode)
     return exitCode;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.Services.AddCatga();
+builder.Services.AddCatga().UseDefaults(2);
 builder.Services.AddCatgaExceptionHandler();
 
 // In Development, the answer of a request that fails contains the exception.
