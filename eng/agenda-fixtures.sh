@@ -2,8 +2,6 @@
 #
 # shellcheck shell=bash disable=SC2154
 
-answer_has() { curl -fs "$first$1" | grep -q "$2"; }
-
 # Stores jobs, delayed commands and a fencing token, and writes down what the release finds: NAME [SETTING=VALUE …]
 make_jobs() {
     local name=$1 century=3153600000 job token waiting failed
@@ -111,8 +109,6 @@ make_agenda() {
     make_jobs jobs-in-database Database='Data Source=agenda.db'
 
     local folder=$work
-    # shellcheck source=examples/ports.sh
-    source examples/ports.sh
     # shellcheck source=examples/rabbitmq.sh
     source examples/rabbitmq.sh
     start_rabbitmq 11810

@@ -7,6 +7,7 @@ namespace Catga.Releases.Tests;
 /// <remarks>
 /// The data contains orders and tasks in every state, the keys of their requests, messages that still wait, and dead
 /// letters. It also contains jobs and delayed commands in every state, a fencing token, and the lease of the leader.
+/// The data of the depot has enqueued commands in every state, and events that only some handlers have handled.
 /// The nodes ended with kill -9.
 /// </remarks>
 [Trait("Kind", "RealTime")]
@@ -38,6 +39,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
     public async Task Three_nodes_find_everything_in_their_folders(Release release)
     {
         await release.UnpackAsync("three-nodes", _folder);
@@ -60,6 +62,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
     public async Task A_backup_is_restored_whole(Release release)
     {
         await release.UnpackAsync("backup", _folder);
@@ -75,6 +78,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
     public async Task The_tables_of_Entity_Framework_Core_keep_their_messages_and_replies(Release release)
     {
         await release.UnpackAsync("team-tasks", _folder);
@@ -86,6 +90,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
     public async Task The_replicated_store_keeps_its_jobs_and_delayed_commands(Release release)
     {
         await release.UnpackAsync("jobs-in-store", _folder);
@@ -97,6 +102,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
     public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_without_a_migration(Release release)
     {
         await release.UnpackAsync("jobs-in-database", _folder);
@@ -105,6 +111,46 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         await using Node node = await StartAsync("Agenda");
 
         await RepeatAsync(release, "jobs-in-database", node);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    public async Task A_database_keeps_its_queues_half_delivered_events_and_fences(Release release)
+    {
+        await release.UnpackAsync("work-in-database", _folder);
+        _settings["Database"] = "Data Source=depot.db";
+
+        await using Node node = await StartAsync("Depot");
+
+        await RepeatAsync(release, "work-in-database", node);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
+    public async Task The_replicated_store_keeps_its_queues_and_half_delivered_events(Release release)
+    {
+        await release.UnpackAsync("work-in-store", _folder);
+
+        await using Node node = await StartAsync("Depot");
+
+        await RepeatAsync(release, "work-in-store", node);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
+    public async Task Tables_that_a_service_has_claimed_are_refused_to_another_one(Release release)
+    {
+        await release.UnpackAsync("work-in-database", _folder);
+        _settings["Database"] = "Data Source=depot.db";
+        _settings["Catga__Database__ServiceName"] = "Billing";
+        await using Node node = CreateNode(0, size: 1);
+
+        InvalidOperationException ended =
+            await Assert.ThrowsAsync<InvalidOperationException>(() => node.StartAsync(Node.TodaysProgram("Depot")));
+
+        Assert.Contains("Depot/DepotContext", ended.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

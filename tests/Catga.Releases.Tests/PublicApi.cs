@@ -36,12 +36,14 @@ public sealed class PublicApi
         Assert.Empty(missing);
     }
 
+    // In later releases, the types have already moved.
     [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
-    public async Task A_compiled_program_finds_the_types_that_have_moved(Release release)
+    [InlineData("aa03a88")]
+    [InlineData("19c72f5")]
+    public async Task A_compiled_program_finds_the_types_that_have_moved(string commit)
     {
         string folder = Directory.CreateTempSubdirectory("catga-api-").FullName;
-        await release.UnpackAsync("sources", folder);
+        await new Release(commit).UnpackAsync("sources", folder);
         string[] types =
         [
             .. Directory.GetFiles(Path.Combine(folder, "src", Forwarding), "PublicAPI.*.txt")

@@ -14,6 +14,10 @@ public sealed record Release(string Commit)
     /// <summary>The releases that have jobs, the database engine and RabbitMQ: all but the first.</summary>
     public static TheoryData<Release> WithJobs => [.. FindAll().Where(release => release.Commit is not "aa03a88")];
 
+    /// <summary>The releases that have <c>UseDatabase</c> and enqueued commands: all but the first two.</summary>
+    public static TheoryData<Release> WithQueues =>
+        [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5"))];
+
     /// <summary>The folder of the repository.</summary>
     internal static string Repository { get; } = FindRepository(AppContext.BaseDirectory);
 

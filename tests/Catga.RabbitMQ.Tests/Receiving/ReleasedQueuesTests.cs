@@ -15,6 +15,7 @@ namespace Catga.RabbitMQ.Tests.Receiving;
 /// that waits, one in the queue of a delay, and one that has failed.
 /// </summary>
 [Collection(nameof(SharedExchanges))]
+[Trait("Suite", "Full")]
 public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-released-queues-").FullName;

@@ -1,0 +1,42 @@
+using Catga;
+using Catga.Service;
+using Depot;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+ConfigurationManager settings = builder.Configuration;
+string? database = settings["Database"];
+builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
+builder.Services.AddCatga().AddSingleton<Trouble>().AddContextHook<TenantHook>();
+if (database is null)
+{
+    builder.Services.AddScoped<IEffects, StoreEffects>().UseReplicatedStore();
+}
+else
+{
+    // There is no cluster, but the tests give all programs their address in this setting.
+    builder.WebHost.UseUrls(settings["Cluster:LocalNodeEndpoint"]!);
+    builder.Services.AddDbContext<DepotContext>(options =>
+        _ = database.StartsWith("Host=", StringComparison.Ordinal)
+            ? options.UseNpgsql(database)
+            : options.UseSqlite(database));
+    builder.Services.AddScoped<IEffects, DatabaseEffects>().UseDatabase<DepotContext>();
+}
+
+await using WebApplication app = builder.Build();
+if (settings.GetValue<bool>("CreatesTables"))
+{
+    await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+    await scope.ServiceProvider.GetRequiredService<DepotContext>().Database.EnsureCreatedAsync();
+}
+
+app.MapOrders();
+app.MapRuns();
+if (database is not null)
+    app.MapTables();
+await app.RunAsync();
