@@ -4,9 +4,10 @@ using Catga.Releases.Tests;
 namespace Catga.Package.Tests;
 
 /// <summary>
-/// Builds the examples of each release, unchanged, with today's packages. So a program that was written for a release
-/// builds after an update.
+/// Builds the examples and templates of each release, unchanged, with today's packages. So a program that was written
+/// for a release builds after an update.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class ReleasedExampleTests(PackedCatga package)
 {
     // The examples refer to the projects of their repository. A user refers to the packages with the same names.
@@ -23,40 +24,73 @@ public sealed class ReleasedExampleTests(PackedCatga package)
         </Project>
         """;
 
-    // One build for all releases takes much less time than one for each.
     [Fact]
     public async Task The_examples_of_each_release_build_unchanged_with_the_packages_of_today()
     {
         using FreshFolder folder = new();
-        Release[] releases = [.. Release.FindAll()];
-        foreach (Release release in releases)
-            await release.UnpackAsync("sources", Directory.CreateDirectory(FolderOf(release)).FullName);
-        File.Copy(
-            Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples", "Directory.Build.props"),
-            Path.Combine(folder.Path, "Directory.Build.props"));
+        string[] projects = await UnpackAsync("sources", folder);
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "Directory.Build.targets"), PackagesForProjects);
-        new XElement("Solution", releases.Select(Describe)).Save(Path.Combine(folder.Path, "Examples.slnx"));
 
-        // A new release may warn about old code, but it must build it.
-        await DotNet.RunAsync(
-            folder.Path, package.Environment, "build", "Examples.slnx", "-p:TreatWarningsAsErrors=false");
+        // The host for Aspire uses no package of Catga.
+        await BuildAsync(folder, projects.Where(each => !each.EndsWith(".AppHost.csproj", StringComparison.Ordinal)));
 
-        foreach (Release release in releases)
+        foreach (Release release in Release.FindAll())
         {
-            string sample = Path.Combine(
-                FolderOf(release), "examples", "ConsoleSample", "bin", "Debug", "net10.0", "ConsoleSample.dll");
+            string sample = Path.Combine(release.Commit, "examples/ConsoleSample/bin/Debug/net10.0/ConsoleSample.dll");
             string output = await DotNet.RunAsync(folder.Path, package.Environment, "exec", sample);
             Assert.StartsWith("Lent: Emma", output, StringComparison.Ordinal);
         }
+    }
 
-        string FolderOf(Release release) => Path.Combine(folder.Path, release.Commit);
+    [Fact]
+    public async Task The_templates_of_each_release_build_and_pass_their_tests_with_the_packages_of_today()
+    {
+        using FreshFolder folder = new();
+        string[] projects = await UnpackAsync("templates", folder);
+        foreach (string project in projects)
+        {
+            string text = await File.ReadAllTextAsync(project);
+            await File.WriteAllTextAsync(
+                project, text.Replace("CATGA_VERSION", package.Version, StringComparison.Ordinal));
+        }
 
-        // The host for Aspire uses no package of Catga.
-        XElement Describe(Release release) => new(
+        await BuildAsync(folder, projects);
+
+        string[] tests = Array.FindAll(projects, each => each.EndsWith(".Tests.csproj", StringComparison.Ordinal));
+        Assert.NotEmpty(tests);
+        foreach (string project in tests)
+        {
+            string program = $"bin/Debug/net10.0/{Path.GetFileNameWithoutExtension(project)}.dll";
+            string output =
+                await DotNet.RunAsync(Path.GetDirectoryName(project)!, package.Environment, "exec", program);
+            Assert.Matches("Total: [1-9]", output);
+        }
+    }
+
+    /// <summary>Unpacks an archive of each release, and returns the paths of all projects.</summary>
+    private static async Task<string[]> UnpackAsync(string name, FreshFolder folder)
+    {
+        foreach (Release release in Release.FindAll())
+            await release.UnpackAsync(name, new DirectoryInfo(folder.Path).CreateSubdirectory(release.Commit).FullName);
+        return Directory.GetFiles(folder.Path, "*.csproj", SearchOption.AllDirectories);
+    }
+
+    // One build for all releases takes much less time than one for each.
+    private async Task BuildAsync(FreshFolder folder, IEnumerable<string> projects)
+    {
+        File.Copy(
+            Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples", "Directory.Build.props"),
+            Path.Combine(folder.Path, "Directory.Build.props"));
+
+        // Projects with the same name must be in different folders of the solution.
+        XElement solution = new("Solution", projects.Select((project, index) => new XElement(
             "Folder",
-            new XAttribute("Name", $"/{release}/"),
-            Directory.GetFiles(Path.Combine(FolderOf(release), "examples"), "*.csproj", SearchOption.AllDirectories)
-                .Where(project => !project.EndsWith(".AppHost.csproj", StringComparison.Ordinal))
-                .Select(project => new XElement("Project", new XAttribute("Path", project))));
+            new XAttribute("Name", $"/{index}/"),
+            new XElement("Project", new XAttribute("Path", project)))));
+        solution.Save(Path.Combine(folder.Path, "Released.slnx"));
+
+        // A new release may warn about old code, but it must build it.
+        await DotNet.RunAsync(
+            folder.Path, package.Environment, "build", "Released.slnx", "-p:TreatWarningsAsErrors=false");
     }
 }
