@@ -16,6 +16,9 @@ internal sealed class Node(
     /// <summary>The path of the program that was started last.</summary>
     public string Program { get; private set; } = "";
 
+    /// <summary>True from the first healthy answer of a program until it has been stopped or killed.</summary>
+    public bool IsReady { get; private set; }
+
     public HttpClient Http { get; } =
         new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = address, Timeout = TimeSpan.FromSeconds(60) };
 
@@ -46,6 +49,7 @@ internal sealed class Node(
         start.Environment["Cluster__LocalNodeEndpoint"] = address.GetLeftPart(UriPartial.Authority);
         start.Environment["Cluster__NodeId"] = name;
         start.Environment["Cluster__PersistentStatePath"] = folder;
+        start.Environment["Program"] = program;
         _process?.Dispose();
         _process = Process.Start(start)!;
         Program = program;
@@ -58,7 +62,8 @@ internal sealed class Node(
         try
         {
             using HttpResponseMessage health = await Http.GetAsync("/health", TestContext.Current.CancellationToken);
-            return health.IsSuccessStatusCode;
+            IsReady = health.IsSuccessStatusCode;
+            return IsReady;
         }
         catch (HttpRequestException)
         {
@@ -72,7 +77,16 @@ internal sealed class Node(
     {
         Signal.SendTerminate(_process!.Id);
         await _process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        IsReady = false;
         return _process.ExitCode;
+    }
+
+    /// <summary>Ends the program at once, as a power failure does.</summary>
+    public Task KillAsync()
+    {
+        IsReady = false;
+        Signal.SendKill(_process!.Id);
+        return _process.WaitForExitAsync();
     }
 
     /// <summary>Freezes the program until <see cref="Resume"/> is called.</summary>
@@ -85,10 +99,7 @@ internal sealed class Node(
     public async ValueTask DisposeAsync()
     {
         if (_process is { HasExited: false })
-        {
-            Signal.SendKill(_process.Id);
-            await _process.WaitForExitAsync();
-        }
+            await KillAsync();
 
         _process?.Dispose();
         Http.Dispose();
