@@ -62,6 +62,16 @@ public sealed class EntityFrameworkOptions
     /// </value>
     public bool SharesTransaction { get; set; }
 
+    /// <summary>
+    /// Whether contexts share a transaction although they have different interceptors for connections or transactions.
+    /// </summary>
+    /// <value>Default: false, because such an interceptor can limit what its context may read.</value>
+    public bool SharesDespiteInterceptors { get; set; }
+
+    /// <summary>Whether a rollback gives the contexts back the entities that they tracked before the command.</summary>
+    /// <value>Default: true. With false, they forget all entities, also those of the caller.</value>
+    public bool KeepsEntitiesOfCaller { get; set; } = true;
+
     /// <summary>Whether a handler fails if its success would leave changes behind that nothing saves.</summary>
     /// <value>
     /// Unless you set it, the handler fails with <c>UseDatabase</c>, <see cref="SharesTransaction"/> or the defaults of

@@ -17,12 +17,12 @@ internal sealed class BorrowedConnection : IDisposable
         _given = RelationalOptionsExtension.Extract(borrower.GetService<IDbContextOptions>()).Connection;
         _connectionString = borrower.Database.GetConnectionString();
         borrower.Database.SetDbConnection(lender.Database.GetDbConnection());
-        borrower.Database.UseTransaction(lender.Database.CurrentTransaction!.GetDbTransaction());
+        borrower.Database.UseTransaction(lender.Database.CurrentTransaction?.GetDbTransaction());
     }
 
     internal DbContext Context { get; }
 
-    /// <summary>Whether a context would reach the same database with the same rights, and has no transaction.</summary>
+    /// <summary>Whether a context would reach the same database as the same user, and has no transaction.</summary>
     internal static bool IsPossible(DbContext borrower, DbContext lender) =>
         borrower.Database.IsRelational()
         && borrower.Database.CurrentTransaction is null

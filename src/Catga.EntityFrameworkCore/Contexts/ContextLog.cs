@@ -17,7 +17,8 @@ internal static partial class ContextLog
 
     [LoggerMessage(EventId = 4802, Level = LogLevel.Warning,
         Message = "The handler of {Request} saves {Context} outside of its transaction, so these changes stay if it "
-            + "fails. If both contexts have one database, set Catga:Database:SharesTransaction to true")]
+            + "fails. A context takes part if it comes from the handler's scope and not from a factory, has the same "
+            + "connection string and interceptors, and Catga:Database:SharesTransaction is true")]
     internal static partial void SavesOutside(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4803, Level = LogLevel.Warning,
@@ -31,4 +32,14 @@ internal static partial class ContextLog
             + "If it had written something without Entity Framework, that is lost. Use ON CONFLICT or a savepoint, or "
             + "set Catga:Database:RefusesUnsavedChanges to true to let such a handler fail")]
     internal static partial void IgnoredError(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4805, Level = LogLevel.Warning,
+        Message = "The handler of {Request} has rolled back to a savepoint, but the events that it has enqueued since "
+            + "then are still published. With Catga:Defaults = 2, they are discarded")]
+    internal static partial void KeepsMessages(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4806, Level = LogLevel.Warning,
+        Message = "The caller of {Request} tracks a {Entity}, whose JSON columns and optional complex values cannot be "
+            + "reloaded, so the handler may see old values there. Let the caller read it with AsNoTracking()")]
+    internal static partial void StaysStale(ILogger logger, string request, string entity);
 }

@@ -21,7 +21,7 @@ internal sealed class ContextRules(
     /// <summary>Whether a handler can succeed although it leaves changes, which its sender may save.</summary>
     internal bool ToleratesUnsaved(Type request, DbContext context)
     {
-        if (!Refuses && IsFirst(nameof(ToleratesUnsaved), request, context))
+        if (!Refuses && IsFirst(nameof(ToleratesUnsaved), request, context.GetType()))
             ContextLog.MayLoseChanges(logger, request.Name, context.GetType().Name);
         return !Refuses;
     }
@@ -39,10 +39,30 @@ internal sealed class ContextRules(
 
     internal void WarnOfSaveOutside(Type request, DbContext context)
     {
-        if (IsFirst(nameof(WarnOfSaveOutside), request, context))
+        if (IsFirst(nameof(WarnOfSaveOutside), request, context.GetType()))
             ContextLog.SavesOutside(logger, request.Name, context.GetType().Name);
     }
 
-    private bool IsFirst(string warning, Type request, DbContext context) =>
-        _warned.TryAdd((warning, request, context.GetType()), value: true);
+    /// <summary>Whether the messages since a savepoint go when the handler rolls back to it.</summary>
+    internal bool DiscardsAtSavepoint(Type request)
+    {
+        if (!defaults.AreNew && IsFirst(nameof(DiscardsAtSavepoint), request, request))
+            ContextLog.KeepsMessages(logger, request.Name);
+        return defaults.AreNew;
+    }
+
+    internal void WarnOfStaleParts(Type request, Type entity)
+    {
+        if (IsFirst(nameof(WarnOfStaleParts), request, entity))
+            ContextLog.StaysStale(logger, request.Name, entity.Name);
+    }
+
+    /// <summary>Whether a context can take part in the transaction of another one.</summary>
+    internal bool CanShare(DbContext borrower, DbContext lender) =>
+        Options.SharesTransaction && BorrowedConnection.IsPossible(borrower, lender)
+        && (Options.SharesDespiteInterceptors || (SessionSetup.IsAlike(borrower, lender)
+            && (!defaults.AreNew || SessionSetup.HaveSameSource(borrower, lender))));
+
+    private bool IsFirst(string warning, Type request, Type subject) =>
+        _warned.TryAdd((warning, request, subject), value: true);
 }

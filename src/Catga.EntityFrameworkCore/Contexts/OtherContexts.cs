@@ -1,4 +1,6 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Contexts;
@@ -28,6 +30,15 @@ internal sealed class OtherContexts : IDisposable
 
     /// <summary>Whether another context takes part in the transaction.</summary>
     internal bool AreInside => _inside.Count > 0;
+
+    /// <summary>Whether any context of the scope has unsaved changes.</summary>
+    internal bool HaveChanges => _scope.All.Prepend(_own).Any(ScopeContexts.HasChanges);
+
+    /// <summary>Is called for each context that begins to take part.</summary>
+    internal Action<DbContext>? Joined { get; set; }
+
+    /// <summary>All contexts that take part, with the one that has begun the transaction.</summary>
+    internal IEnumerable<DbContext> Members => Inside.Prepend(_own);
 
     private IEnumerable<DbContext> Inside => _inside.Select(other => other.Context).Where(ScopeContexts.IsAlive);
 
@@ -70,11 +81,17 @@ internal sealed class OtherContexts : IDisposable
         }
     }
 
-    /// <summary>Forgets the entities, because the transaction is undone.</summary>
-    internal void Clear()
+    /// <summary>Lets the handler see the rows as they are now, also those that its caller has loaded before.</summary>
+    internal async Task ReloadAsync(CancellationToken cancellationToken)
     {
-        foreach (DbContext other in Inside)
-            other.ChangeTracker.Clear();
+        foreach (DbContext context in Members.ToArray())
+        {
+            EntityEntry[] entries = [.. context.ChangeTracker.Entries().Where(each => each.State != EntityState.Added)];
+            IEnumerable<IEntityType> types = entries.Select(entry => entry.Metadata).Distinct();
+            foreach (IEntityType type in types.Where(FreshRows.StaysPartlyStale))
+                _rules.WarnOfStaleParts(_request, type.ClrType);
+            await FreshRows.ReloadAsync(entries, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public void Dispose()
@@ -89,8 +106,9 @@ internal sealed class OtherContexts : IDisposable
         if (ReferenceEquals(context, _own) || !ScopeContexts.IsAlive(context))
             return;
 
-        if (_rules.Options.SharesTransaction && BorrowedConnection.IsPossible(context, _own))
+        if (_rules.CanShare(context, _own))
         {
+            Joined?.Invoke(context);
             _inside.Add(new(context, _own));
         }
         else if (!context.ChangeTracker.HasChanges()) // Earlier changes belong to the sender of the request.
@@ -106,13 +124,15 @@ internal sealed class OtherContexts : IDisposable
         if (!context.ChangeTracker.HasChanges() || IsJoinedByHand(context))
             return;
 
-        if (_rules.Options.SharesTransaction)
+
+        // A context that stays outside only for its interceptors has saved in earlier releases.
+        if (_rules.Options.SharesTransaction && !BorrowedConnection.IsPossible(context, _own))
             throw Refuse(context);
 
         _rules.WarnOfSaveOutside(_request, context);
     }
 
-    private bool IsJoinedByHand(DbContext context) =>
+    internal bool IsJoinedByHand(DbContext context) =>
         context.Database.IsRelational()
         && context.Database.CurrentTransaction?.GetDbTransaction() is { } transaction
         && ReferenceEquals(transaction, _own.Database.CurrentTransaction?.GetDbTransaction());
@@ -120,7 +140,8 @@ internal sealed class OtherContexts : IDisposable
     private InvalidOperationException Refuse(DbContext context) => new(
         $"The handler of {_request.Name} has changed {context.GetType().Name}, which is not part of the transaction of "
         + $"{_own.GetType().Name}, so nothing is saved. " + (_rules.Options.SharesTransaction
-            ? "Give both contexts the same connection string, or make the change in the handler of an event."
+            ? "Give both contexts the same connection string and interceptors, or make the change in the handler of an "
+                + "event."
             : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, make "
                 + "the change in the handler of an event."));
 }

@@ -1,6 +1,9 @@
+using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -23,6 +26,9 @@ internal sealed class UnsavedChanges(
     /// <summary>The last request of the scope, if it has succeeded without a transaction.</summary>
     internal Type? Command { get; set; }
 
+    /// <summary>The last event that was published directly, outside of a transaction.</summary>
+    internal Type? Published { get; set; }
+
     public bool Exist => Find(scope.All) is not null;
 
     // An older program can change an entity on purpose without saving it, for example to calculate a price.
@@ -36,7 +42,7 @@ internal sealed class UnsavedChanges(
         if (Find(scope.All) is not { } context)
             return;
 
-        Command = null;
+        (Command, Published) = (null, null);
         if (setup is not null && options.Value.RefusesUnsavedChanges)
         {
             throw new InvalidOperationException(
@@ -51,8 +57,10 @@ internal sealed class UnsavedChanges(
     {
         if (Command is { } command && Find(_watched) is { } context)
             ContextLog.CommandLeftChanges(logger, Level, command.Name, context.GetType().Name);
+        else if (Published is { } published && Find(_watched) is { } left)
+            ContextLog.EventLeftChanges(logger, LogLevel.Warning, published.Name, left.GetType().Name);
 
-        Command = null;
+        (Command, Published) = (null, null);
     }
 
     private static bool HasChanges(DbContext context)
@@ -66,5 +74,16 @@ internal sealed class UnsavedChanges(
             // The application has left the context in a state that nobody can save.
             return false;
         }
+    }
+}
+
+/// <summary>Lets <see cref="UnsavedChanges"/> watch a scope that publishes an event and has a context.</summary>
+internal sealed class PublicationWatch(ScopeContexts scope, CommandScope commands, IServiceProvider services)
+    : IPublicationWatch
+{
+    public void Watch(Type eventType)
+    {
+        if (scope.All.Count > 0 && commands.Context is { Transaction: null, IsDelivery: false })
+            services.GetRequiredService<UnsavedChanges>().Published = eventType;
     }
 }

@@ -33,7 +33,7 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
             return result;
 
         UnsavedChanges watch = services.GetRequiredService<UnsavedChanges>();
-        watch.Command = null;
+        (watch.Command, watch.Published) = (null, null);
         if (!result.IsSuccess)
             return result;
 
@@ -91,6 +91,7 @@ internal sealed class UnsavedChangesRules(
     {
         services.AddSingleton<UnsavedChangesRules>();
         services.AddScoped<UnsavedChanges>();
+        services.AddScoped<IPublicationWatch, PublicationWatch>();
         services.AddScoped<Messaging.IUnsavedChanges>(static provider => provider.GetRequiredService<UnsavedChanges>());
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;

@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.Commands;
+using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Inboxes;
 using Catga.EntityFrameworkCore.Jobs;
@@ -53,22 +54,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<ProcessWatch>();
         services.AddHostedService(static provider => provider.GetRequiredService<ProcessWatch>());
         services.AddSingleton<RowCounts>();
-        services.AddSingleton<CurrentTransaction>();
-        services.AddSingleton<ReplyStatements>();
-        services.AddSingleton<TransactionParts>();
-        services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionParts>());
-        services.AddScoped<ITransactionRunner>(static provider => new TransactionRunner(
-            provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionParts>(), provider));
-        services.AddScoped<DomainEventPublisher>();
-        services.AddSingleton<DomainEventInterceptor>();
-        services.AddSingleton<ConnectionGuard>();
-        services.AddSingleton<PostgresCommit>();
-        services.AddSingleton<WriteWatch>();
-        services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
-        services.AddSingleton<ContextRules>();
-        services.AddSingleton<ServedDatabase>();
-        ContextObserver.AddTo(services);
-        UnsavedChangesRules.AddTo(services);
+        AddTransactions<TDbContext>(services);
 
         services.AddSingleton<OutboxWatch>();
         services.AddSingleton<RelayStatements>();
@@ -87,6 +73,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddHostedService<OutboxGauges>();
         services.AddSingleton(new SharedDatabase(ElectsLeader: false));
         services.AddSingleton<IStartCheck, DatabaseCheck>();
+        services.AddSingleton<IStartCheck, OwnershipCheck>();
         ProcessPart.AddTo(services, PartKind.Store, DatabaseCheck.Describe);
         AddOptions(services, configure);
         return services;
@@ -106,6 +93,31 @@ public static class EntityFrameworkRegistrationExtensions
         services.TryAddSingleton<WorkLease>();
         ProcessPart.AddTo(services, PartKind.Relay, static _ => "in the process that holds its lease");
         return services.AddHostedService<LeasedRelay>();
+    }
+
+    private static void AddTransactions<TDbContext>(IServiceCollection services)
+        where TDbContext : DbContext
+    {
+        services.AddSingleton<CurrentTransaction>();
+        services.AddSingleton<ReplyStatements>();
+        services.AddSingleton<TransactionParts>();
+        services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionParts>());
+        services.AddScoped<ITransactionRunner>(static provider => new TransactionRunner(
+            provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionParts>(), provider));
+        services.AddScoped<DomainEventPublisher>();
+        services.AddSingleton<DomainEventInterceptor>();
+        services.AddSingleton<ConnectionGuard>();
+        services.AddSingleton<TransactionGuard>();
+        services.AddSingleton<StatementGuard>();
+        services.AddSingleton<CallerTransactions>();
+        services.AddScoped<PendingWakes>();
+        services.AddSingleton<HandlerReach>();
+        CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
+        services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
+        services.AddSingleton<ContextRules>();
+        services.AddSingleton<ServedDatabase>();
+        ContextObserver.AddTo(services);
+        UnsavedChangesRules.AddTo(services);
     }
 
     private static void AddOptions(IServiceCollection services, Action<EntityFrameworkOptions>? configure)

@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Inbox;
@@ -22,8 +23,9 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
         var replyKey = ReplyKey.Of(key);
         if (current.Transaction is { } transaction)
         {
-            ReplyRow? reply = await replies
-                .BeginAsync(transaction.Context, replies.CreateRow(replyKey), cancellationToken).ConfigureAwait(false);
+            ReplyRow? reply = await transaction.WriteAsync(
+                context => replies.BeginAsync(context, replies.CreateRow(replyKey), cancellationToken),
+                cancellationToken).ConfigureAwait(false);
             return CreateTurn<TResponse>(reply, replyKey);
         }
 
@@ -55,7 +57,10 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
             // The transaction is undone after a refusal. The refusal itself is stored after that.
             if (reply.Error is { } error)
                 transaction.Remember(error, row);
-            await ReplyStatements.CompleteAsync(transaction.Context, row, cancellationToken).ConfigureAwait(false);
+
+            // The handler can refuse because of an error after which the database takes no further statement.
+            if (reply.IsSuccess || key.MessageName != MessageNames.Of(transaction.Request))
+                await ReplyStatements.CompleteAsync(transaction.Context, row, cancellationToken).ConfigureAwait(false);
             return;
         }
 

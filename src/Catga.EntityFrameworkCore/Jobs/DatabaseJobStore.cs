@@ -1,10 +1,13 @@
 using System.Linq.Expressions;
+using System.Transactions;
 using Catga.Background;
+using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -21,6 +24,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly WorkLease _lease;
     private readonly RunInsertion _insertion;
     private readonly RelayNotifications _notifications;
+    private readonly CallerTransactions _callers;
+    private readonly ChosenDefaults _defaults;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the tables.</exception>
@@ -30,6 +35,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         ServedDatabase served,
         RelayNotifications notifications,
         ProcessWatch processes,
+        CallerTransactions callers,
+        ChosenDefaults defaults,
         IOptions<EntityFrameworkOptions> options,
         TimeProvider clock,
         ILogger<WorkLease> logger)
@@ -38,6 +45,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         _lease = new(database, options, clock, logger) { Resource = FenceRow.Jobs, EndsInSilence = false };
         processes.Leases[_lease.Resource] = _lease;
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
+        (_callers, _defaults) = (callers, defaults);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
         _insertion = new(database, current, served);
@@ -156,47 +164,49 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             _notifications.WakeWorkers(queue);
     }
 
-    public ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken)
-    {
-        // Programs with the first tables can call the scheduler while their context is busy, for example with a reader.
-        DbContext? own = WhyNoQueues is null ? _insertion.FindOwnTransaction(scope) : null;
-        return run.Queue is null && own is null
+    // Older programs can call the scheduler while their context is busy, for example with a reader.
+    public ValueTask<T> RunForCallerAsync<T>(
+        IServiceProvider? scope, bool isChange, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
+        scope is not null && (_defaults.AreNew || (isChange && WhyNoQueues is null))
+            ? _callers.JoinAsync(scope, call, cancellationToken)
+            : call();
+
+    public ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
+        run.Queue is null && _current.Transaction?.IsOfCaller != true && Transaction.Current is null
             ? SaveAsync(new() { Runs = [run] }, cancellationToken)
-            : _insertion.TryAddAsync(run, own, cancellationToken);
-    }
+            : _insertion.TryAddAsync(run, cancellationToken);
 
     public async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(changes);
-        await _served.RequireAsync(_current.Transaction?.IsElsewhere, "its delayed commands", cancellationToken)
+        HandlerTransaction? transaction = _current.Transaction;
+        await _served.RequireAsync(transaction?.IsElsewhere, "its delayed commands", cancellationToken)
             .ConfigureAwait(false);
+
+        // An older handler can count on the ids that the database gives to its entities here.
+        if (!_defaults.AreNew && transaction is { IsOfCaller: false } && ScopeContexts.HasChanges(transaction.Context))
+            await transaction.Context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+
         try
         {
-            if (_current.Transaction is { } transaction)
+            return await (transaction?.WriteAsync(context => WriteAsync(context, cancellationToken), cancellationToken)
+                ?? _database.RunInTransactionAsync(WriteAsync, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (DbUpdateException failure) when (failure.Entries.All(entry => entry.Entity is TableRow))
+        {
+            if (failure is DbUpdateConcurrencyException || (transaction?.Context.IsDuplicateKey(failure)
+                ?? await ContainsNewRecordAsync(changes, cancellationToken).ConfigureAwait(false)))
             {
-                await JobRows.SaveAsync(transaction.Context, changes, cancellationToken).ConfigureAwait(false);
-                return true;
+                return false;
             }
 
-            return await _database.RunInTransactionAsync(
-                async (context, token) =>
-                {
-                    await JobRows.SaveAsync(context, changes, token).ConfigureAwait(false);
-                    return true;
-                },
-                cancellationToken).ConfigureAwait(false);
-        }
-        catch (DbUpdateConcurrencyException failure) when (failure.Entries.All(entry => entry.Entity is TableRow))
-        {
-            // Another failure belongs to the handler, whose changes are saved at the same time.
-            return false;
-        }
-        catch (DbUpdateException)
-        {
-            if (await ContainsNewRecordAsync(changes, cancellationToken).ConfigureAwait(false))
-                return false;
-
             throw;
+        }
+
+        async Task<bool> WriteAsync(DbContext context, CancellationToken cancellationToken)
+        {
+            await JobRows.SaveAsync(context, changes, cancellationToken).ConfigureAwait(false);
+            return true;
         }
     }
 

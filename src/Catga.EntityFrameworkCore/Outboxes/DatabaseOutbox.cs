@@ -62,7 +62,8 @@ internal sealed class DatabaseOutbox(
             // A caller that has chosen an id must learn now whether it exists.
             transaction.Ended += _ => Wake();
             await transaction.SaveAsync(cancellationToken).ConfigureAwait(false);
-            await InsertAsync(transaction.Context, messages, cancellationToken).ConfigureAwait(false);
+            await transaction.WriteAsync(each => InsertAsync(each, messages, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         return CatgaResult.Success();
@@ -190,10 +191,10 @@ internal sealed class DatabaseOutbox(
         using SavepointScope savepoints = new(context, isEnabled: true);
         try
         {
-            await context.SaveWithMessagesAsync(rows, cancellationToken).ConfigureAwait(false);
+            await context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
             return true;
         }
-        catch (DbUpdateException failure)
+        catch (DbUpdateException failure) when (context.IsDuplicateKey(failure) != false)
         {
             Guid[] ids = [.. rows.Select(row => row.MessageId).Take(OutboxRow.MaxParameters)];
             if (!await context.Set<OutboxRow>().AnyAsync(row => ids.Contains(row.MessageId), cancellationToken)
@@ -217,15 +218,18 @@ internal sealed class DatabaseOutbox(
     /// <summary>Adds messages to a transaction, and gives them to the relay when it is committed.</summary>
     private void AddTo(HandlerTransaction transaction, IReadOnlyList<EnqueuedMessage> messages)
     {
-        // The messages in the database of a tenant belong to the relay of that database.
-        RelayQueue? queue = transaction.IsElsewhere ? null : _queue;
+        // The messages in the database of a tenant belong to the relay of that database. And only the database
+        // knows what becomes of a transaction of the caller.
+        RelayQueue? queue = transaction.IsElsewhere || transaction.IsOfCaller ? null : _queue;
         HashSet<Guid> reserved = [];
         HashSet<Guid> expected = [];
         transaction.Ended += isCommitted =>
         {
-            foreach (Guid messageId in isCommitted ? [] : expected)
+            bool IsStored(Guid messageId) => isCommitted && !transaction.Messages.IsDiscarded(messageId);
+
+            foreach (Guid messageId in expected.Where(each => !IsStored(each)))
                 queue!.StopExpecting(messageId);
-            int taken = reserved.Count(messageId => queue!.EndReservation(messageId, isCommitted));
+            int taken = reserved.Count(messageId => queue!.EndReservation(messageId, IsStored(messageId)));
             if (taken < messages.Count)
                 Wake();
         };
@@ -238,7 +242,7 @@ internal sealed class DatabaseOutbox(
             else if (queue?.TryExpect(message) == true)
                 expected.Add(id);
             bool isClaimed = reserved.Contains(id) || expected.Contains(id);
-            transaction.Add(OutboxRow.Create(message, now, isClaimed));
+            transaction.Messages.Add(OutboxRow.Create(message, now, isClaimed));
         }
     }
 }

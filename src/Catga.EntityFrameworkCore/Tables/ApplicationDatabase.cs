@@ -64,13 +64,16 @@ internal sealed class ApplicationDatabase(
 
     /// <summary>
     /// Runs work in a transaction of its own. After a connection failure, it can run again, also if the first attempt
-    /// was committed. The database ends the transaction if this process is silent for a lease.
+    /// was committed. The database ends the transaction if this process is silent for a lease. In a
+    /// <c>TransactionScope</c> of the application, the work belongs to that.
     /// </summary>
     internal Task<T> RunInTransactionAsync<T>(
         Func<DbContext, CancellationToken, Task<T>> work, CancellationToken cancellationToken) =>
         RunAsync(
-            (context, token) => context.Database.CreateExecutionStrategy().ExecuteAsync(
-                (context, work), RunAttemptAsync, verifySucceeded: null, token),
+            (context, token) => System.Transactions.Transaction.Current is not null
+                ? work(context, token)
+                : context.Database.CreateExecutionStrategy().ExecuteAsync(
+                    (context, work), RunAttemptAsync, verifySucceeded: null, token),
             cancellationToken);
 
     /// <summary>Lets other processes end the transaction of a context if this one freezes.</summary>

@@ -72,7 +72,7 @@ internal sealed class ReplyStatements(
                 if (earlier is not null && await FindHiddenAsync().ConfigureAwait(false) is { } replacement)
                     return replacement;
             }
-            catch (DbUpdateException)
+            catch (DbUpdateException failure) when (!DatabaseErrors.EndsTransactionSilently(failure))
             {
                 if (await FindHiddenAsync().ConfigureAwait(false) is not { } committed)
                     throw;
@@ -100,17 +100,21 @@ internal sealed class ReplyStatements(
             return false;
         }
 
-        DbCommand insert = new TableStatements(context, typeof(ReplyRow)).TryInsert(
-            (nameof(ReplyRow.Id), reply.Id),
-            (nameof(ReplyRow.MessageName), reply.MessageName),
-            (nameof(ReplyRow.MessageId), reply.MessageId),
-            (nameof(ReplyRow.Digest), reply.Digest),
-            (nameof(ReplyRow.Response), reply.Response),
-            (nameof(ReplyRow.Error), reply.Error),
-            (nameof(ReplyRow.ExpiresAt), reply.ExpiresAt));
+        DbCommand insert = new TableStatements(context, typeof(ReplyRow)).TryInsert(ValuesOf(reply));
         await using (insert.ConfigureAwait(false))
             return await insert.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1;
     }
+
+    internal static (string Column, object? Value)[] ValuesOf(ReplyRow reply) =>
+    [
+        (nameof(ReplyRow.Id), reply.Id),
+        (nameof(ReplyRow.MessageName), reply.MessageName),
+        (nameof(ReplyRow.MessageId), reply.MessageId),
+        (nameof(ReplyRow.Digest), reply.Digest),
+        (nameof(ReplyRow.Response), reply.Response),
+        (nameof(ReplyRow.Error), reply.Error),
+        (nameof(ReplyRow.ExpiresAt), reply.ExpiresAt),
+    ];
 
     /// <summary>Finds the reply to a message; null when there is none.</summary>
     internal Task<ReplyRow?> FindAsync(DbContext context, ReplyKey key, CancellationToken cancellationToken) =>

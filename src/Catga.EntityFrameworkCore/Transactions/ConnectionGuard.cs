@@ -19,7 +19,7 @@ internal sealed class ConnectionGuard(CurrentTransaction current) : DbConnection
             && transaction.Contains(eventData.Context)
                 ? throw new TimeoutException(
                     "The connection to the database was lost during a transaction, so nothing of it is saved. This "
-                    + "also happens if the handler rolls the transaction back itself.")
+                    + "also happens if the handler disposes the transaction itself.")
                 : result;
     }
 

@@ -2,12 +2,9 @@ using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Inbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -32,26 +29,32 @@ internal sealed class HandlerRun<TState, TResponse>(
 {
     private const int MaxRepeats = 2;
 
-    private ReplyKey? _key;
-    private Func<ValueTask<bool>>? _endRun;
-    private (ReplyRow Proof, CatgaResult<TResponse> Result)? _uncertain;
-
-    /// <summary>The reply that is saved together with the changes of the handler.</summary>
-    private ReplyRow? _reply;
-
-    /// <summary>Whether the id is new, so that nobody looks for an earlier reply before the handler runs.</summary>
-    private bool IsFirst => command?.Recording is { IsFirst: true };
-
-    /// <summary>Whether all successes are equal, so that their reply can be stored before the handler runs.</summary>
-    private static bool HasNoResponse => typeof(TResponse) == typeof(Unit);
+    private readonly CallerState _caller = new(parts.Options.KeepsEntitiesOfCaller);
+    private HandlerAttempt<TResponse>? _attempt;
 
     internal async Task<CatgaResult<TResponse>> RunAsync(CancellationToken cancellationToken)
     {
-        command?.Reach(CommandProgress.InTransaction);
-        CatgaResult<TResponse> result = await ExecuteAsync(cancellationToken).ConfigureAwait(false);
-        if (result.IsSuccess)
+        bool isOfCaller = CallerTransactions.ExistsIn(context);
+        command?.Reach(isOfCaller ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
+        _caller.Keep(context);
+        CatgaResult<TResponse> result;
+        try
+        {
+            // Only the caller can repeat its own transaction.
+            result = await (isOfCaller
+                ? AttemptAsync(isOfCaller, canRepeat: false, cancellationToken)
+                : ExecuteAsync(cancellationToken)).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            _caller.Restore();
+            await ReloadConflictsAsync(failure, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+
+        if (result.IsSuccess && !isOfCaller)
             command?.Reach(CommandProgress.Answered);
-        else if (result.Error.Code == ClusterErrorCodes.OutcomeUnknown)
+        else if (result.Error?.Code == ClusterErrorCodes.OutcomeUnknown)
             command?.Reach(CommandProgress.MayHaveChangedData);
         return result;
     }
@@ -66,171 +69,65 @@ internal sealed class HandlerRun<TState, TResponse>(
                 return await strategy.ExecuteAsync(
                     (Run: this, strategy.RetriesOnFailure),
                     static (_, state, cancellationToken) =>
-                        state.Run.AttemptAsync(state.RetriesOnFailure, cancellationToken),
+                        state.Run.AttemptAsync(isOfCaller: false, state.RetriesOnFailure, cancellationToken),
                     static (_, state, cancellationToken) => state.Run.VerifyAsync(cancellationToken),
                     cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception failure) when (_uncertain is { } attempt)
+            catch (Exception failure) when (_attempt?.Uncertain is { } uncertain)
             {
                 // The strategy verifies only the failures that it repeats, and it can fail to reach the database.
                 if (await IsCommittedAsync(cancellationToken).ConfigureAwait(false) is not { } isCommitted)
-                    return OutcomeUnknown(attempt.Proof.Id, failure);
+                {
+                    _caller.Restore();
+                    return _attempt.OutcomeUnknown(uncertain.Proof.Id, failure);
+                }
+
                 if (isCommitted)
-                    return attempt.Result;
+                    return uncertain.Result;
                 if (repeats == MaxRepeats || !CommitFailure.IsTimeout(failure))
                     throw;
             }
         }
     }
 
-    private async Task<CatgaResult<TResponse>> AttemptAsync(bool canRepeat, CancellationToken cancellationToken)
+    private async Task<CatgaResult<TResponse>> AttemptAsync(
+        bool isOfCaller, bool canRepeat, CancellationToken cancellationToken)
     {
-        (_uncertain, _reply) = (null, null);
-        using OtherContexts others =
-            new(context, services.GetRequiredService<ScopeContexts>(), parts.Contexts, requestType);
-        HandlerTransaction transaction = new(context, services)
-        {
-            Request = requestType,
-            Others = others,
-            IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
-        };
-        parts.Current.Enter(transaction);
-
-        // A run of a queue ends in this transaction, unless its row is in another database.
-        _endRun = transaction.IsElsewhere ? null : command?.EndRun;
-        _key = _endRun is null && command?.Recording is { } recording ? ReplyKey.Of(recording) : null;
-        bool isCommitted = false;
-        try
-        {
-            IDbContextTransaction inDatabase = await context.Database
-                .BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken).ConfigureAwait(false);
-            transaction.IsInDatabase = true;
-            CatgaResult<TResponse> result;
-            IdleLimit limit = new(context);
-            await using (limit.ConfigureAwait(false))
-            await using (inDatabase.ConfigureAwait(false))
-            {
-                await parts.Database.MarkAsync(context, cancellationToken).ConfigureAwait(false);
-                others.Begin();
-                result = await FindOrHandleAsync(transaction, cancellationToken).ConfigureAwait(false);
-                if (result.IsSuccess)
-                {
-                    await SaveAsync(transaction, limit, result, canRepeat, cancellationToken).ConfigureAwait(false);
-                    result = await CommitAsync(transaction, inDatabase, limit, result, canRepeat).ConfigureAwait(false);
-                    isCommitted = result.IsSuccess;
-                }
-            }
-
-            transaction.IsInDatabase = false;
-            if (isCommitted)
-                return result;
-            context.ChangeTracker.Clear();
-            return await StoreRefusalAsync(transaction, result, cancellationToken).ConfigureAwait(false);
-        }
-        catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
-        {
-            throw SecondTransaction(failure);
-        }
-        finally
-        {
-            // Otherwise, the next attempt or the next request of the scope would save what was undone.
-            if (!isCommitted)
-            {
-                context.ChangeTracker.Clear();
-                others.Clear();
-            }
-            transaction.End(isCommitted);
-        }
-    }
-
-    private async Task<CatgaResult<TResponse>> FindOrHandleAsync(
-        HandlerTransaction transaction, CancellationToken cancellationToken)
-    {
-        await KeyLock.TakeAsync(context, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
-        if (_key is null)
-            return await handler(state, cancellationToken).ConfigureAwait(false);
-
-        // If an earlier attempt still runs on the former leader, this call waits for the end of its transaction.
-        if (!IsFirst
-            && await parts.Replies.BeginAsync(context, CreateBegun(_key), cancellationToken).ConfigureAwait(false)
-                is { } earlier)
-        {
-            command!.Reach(CommandProgress.Answered);
-            return parts.Replies.Read<TResponse>(earlier, _key);
-        }
-
-        CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
-        if (result.IsSuccess && (IsFirst || !HasNoResponse))
-            _reply = parts.Replies.Write(_key, result);
-        return result;
-    }
-
-    private ReplyRow CreateBegun(ReplyKey key) =>
-        HasNoResponse ? parts.Replies.Write(key, CatgaResult.Success()) : parts.Replies.CreateRow(key);
-
-    private async Task SaveAsync(
-        HandlerTransaction transaction,
-        IdleLimit limit,
-        CatgaResult<TResponse> result,
-        bool canRepeat,
-        CancellationToken cancellationToken)
-    {
-        if (transaction.FailedRequest is { } failed)
+        if (isOfCaller && !Savepoint.IsPossible(context))
         {
             throw new InvalidOperationException(
-                $"The changes of {requestType.Name} cannot be saved, because {failed.Name} has failed in the same "
-                + $"transaction. Return the error of {failed.Name}, or send it in a service scope of its own.");
+                $"{requestType.Name} cannot run in the transaction of its caller, because this connection has no "
+                + "savepoints. Turn MultipleActiveResultSets off, or give the handler [NotTransactional].");
         }
 
-        ReplyRow? proof = canRepeat ? parts.Replies.CreateProof(requestType.Name) : null;
-        List<ReplyRow> added = proof is null ? [] : [proof];
-        EntityEntry<ReplyRow>? begun = null;
-        if (_reply is not null && IsFirst)
-            added.Add(_reply);
-        else if (_reply is not null)
-            begun = context.Attach(_reply);
+        bool isRepeat = _attempt is not null;
+        _attempt?.RequireRepeatable();
+        if (isRepeat)
+            _caller.Restore();
 
-        begun?.Property(reply => reply.Response).IsModified = true;
-        await transaction.PrepareCommitAsync(added, limit, cancellationToken).ConfigureAwait(false);
-        begun?.State = EntityState.Detached;
-        transaction.Others.RequireNoChangesOutside();
-        if (proof is not null)
-            _uncertain = (proof, result);
+        HandlerTransaction transaction = new(context, parts, services)
+        {
+            Request = requestType,
+            IsOfCaller = isOfCaller,
+            IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
+        };
+        _attempt = new(transaction, parts, command, _caller) { CanRepeat = canRepeat, IsRepeat = isRepeat };
+        return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<CatgaResult<TResponse>> CommitAsync(
-        HandlerTransaction transaction,
-        IDbContextTransaction inDatabase,
-        IdleLimit limit,
-        CatgaResult<TResponse> result,
-        bool canRepeat)
+    // A caller that sends the command again would meet the same conflict for ever.
+    private async Task ReloadConflictsAsync(Exception failure, CancellationToken cancellationToken)
     {
-        if (!await parts.CanCommitAsync(context, limit).ConfigureAwait(false))
-            return command?.Withdraw() ?? RunningCommand.LeaderChanged;
-        if (_endRun is not null && !await _endRun().ConfigureAwait(false))
-            return command!.Withdraw();
+        if (failure is not DbUpdateConcurrencyException { Entries: [var first, ..] conflicts } || _caller.IsEmpty
+            || !ScopeContexts.IsAlive(first.Context))
+        {
+            return;
+        }
 
-        try
-        {
-            // A cancellation during the commit would leave the outcome open.
-            await inDatabase.CommitAsync(CancellationToken.None).ConfigureAwait(false);
-            return transaction.IsCommitRefused ? command!.Withdraw() : result;
-        }
-        catch (Exception failure)
-            when (!canRepeat && CommitFailure.IsOpen(failure, context.Database.GetDbConnection()))
-        {
-            return OutcomeUnknown(inDatabase.TransactionId, failure);
-        }
+        IEnumerable<EntityEntry> stale = first.Context.ChangeTracker.Entries()
+            .Where(entry => conflicts.Any(conflict => ReferenceEquals(conflict.Entity, entry.Entity)));
+        await FreshRows.ReloadAsync(stale, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    private InvalidOperationException SecondTransaction(Exception failure) => new(
-        $"{failure.Message} {Failures.HasTransaction(requestType)} Remove your own one, or give the "
-        + "handler [NotTransactional], and no [Transactional].",
-        failure);
-
-    private CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
-        parts.Commands.Current?.CommandId ?? transactionId,
-        $"The database has not confirmed the commit: {failure.Message}");
 
     /// <summary>Whether the last attempt was committed; null when the database does not answer.</summary>
     private async Task<bool?> IsCommittedAsync(CancellationToken cancellationToken)
@@ -248,32 +145,13 @@ internal sealed class HandlerRun<TState, TResponse>(
     /// <summary>Finds out whether the last attempt was committed before its connection failed.</summary>
     private async Task<ExecutionResult<CatgaResult<TResponse>>> VerifyAsync(CancellationToken cancellationToken)
     {
-        if (_uncertain is not { } attempt)
+        if (_attempt?.Uncertain is not { } uncertain)
             return new(successful: false, default);
 
         bool isCommitted = await parts.Database.RunAsync(
-            (other, token) => ReplyStatements.IsCommittedAsync(other, attempt.Proof, token), cancellationToken)
+            (other, token) => ReplyStatements.IsCommittedAsync(other, uncertain.Proof, token), cancellationToken)
             .ConfigureAwait(false);
-        _uncertain = null;
-        return new(isCommitted, attempt.Result);
-    }
-
-    /// <summary>Stores a refusal that a repeat must get too. The changes of the handler are already undone.</summary>
-    private async Task<CatgaResult<TResponse>> StoreRefusalAsync(
-        HandlerTransaction transaction, CatgaResult<TResponse> result, CancellationToken cancellationToken)
-    {
-        if (transaction.FindRefusal(result.Error) is { } reply)
-            await parts.Replies.AddAsync(context, reply, cancellationToken).ConfigureAwait(false);
-        if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
-            || !FinalReplies.Contains(result.Error))
-        {
-            return result;
-        }
-
-        // An earlier attempt can still run on the former leader. It must find this refusal, unless it was faster.
-        ReplyRow? earlier = await parts.Replies
-            .AddAsync(context, parts.Replies.Write(_key, result), cancellationToken).ConfigureAwait(false);
-        command.Reach(CommandProgress.Answered);
-        return earlier is null ? result : parts.Replies.Read<TResponse>(earlier, _key);
+        _attempt.Uncertain = null;
+        return new(isCommitted, uncertain.Result);
     }
 }

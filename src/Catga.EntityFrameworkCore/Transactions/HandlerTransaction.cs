@@ -1,29 +1,50 @@
 using System.Data.Common;
+using System.Runtime.ExceptionServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>A transaction around a handler.</summary>
 /// <param name="context">The context of the handler.</param>
+/// <param name="parts">The services that all transactions share.</param>
 /// <param name="services">The services of the handler's scope.</param>
-internal sealed class HandlerTransaction(DbContext context, IServiceProvider services)
+internal sealed class HandlerTransaction(DbContext context, TransactionParts parts, IServiceProvider services)
+    : IEnqueueWatch
 {
-    private readonly List<OutboxRow> _messages = [];
     private volatile bool _hasEnded;
     private (CatgaError Error, ReplyRow Reply)? _refusal;
 
     internal DbContext Context => context;
 
-    internal required OtherContexts Others { get; init; }
+    internal OtherContexts Others =>
+        field ??= new(context, services.GetRequiredService<ScopeContexts>(), parts.Contexts, Request);
 
     /// <summary>Whether the context has other tables than those that the relay and the jobs read.</summary>
     internal bool IsElsewhere { get; init; }
 
-    internal required Type Request { get; init; }
+    /// <summary>The type of the innermost message whose failure is rolled back.</summary>
+    internal required Type Request { get; set; }
+
+    /// <summary>Whether the application has begun the transaction, and so decides whether it is committed.</summary>
+    internal bool IsOfCaller { get; init; }
+
+    internal TransactionMessages Messages { get; } = new();
+
+    /// <summary>Begins the transaction in the database; null when that has been done.</summary>
+    internal Func<CancellationToken, Task>? Beginning { get; set; }
+
+    /// <summary>Whether Catga itself commits now.</summary>
+    internal bool IsCommitting { get; set; }
+
+    /// <summary>Why the transaction must not go on; null while it can.</summary>
+    internal Exception? Broken { get; set; }
+
+    /// <summary>A context outside of the transaction through which the handler has changed rows.</summary>
+    internal Type? WrittenOutside { get; set; }
 
     /// <summary>Whether the transaction is known to contain changes. Catga does not see those of Dapper.</summary>
     internal bool HasWritten { get; set; }
@@ -56,112 +77,132 @@ internal sealed class HandlerTransaction(DbContext context, IServiceProvider ser
     /// <summary>Whether that statement has found no row, so that the transaction was undone instead.</summary>
     internal bool IsCommitRefused { get; set; }
 
-    private EntityFrameworkOptions Options => services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value;
+    public void Enqueued(Guid messageId) => Messages.Note(messageId);
 
     /// <summary>Whether a context takes part in the transaction.</summary>
     internal bool Contains(DbContext? other) => ReferenceEquals(context, other) || Others.Contains(other);
 
     /// <summary>Whether the handler can succeed although the database has rolled its transaction back.</summary>
-    internal bool ToleratesRollback() => !HasWritten && _messages.Count == 0 && !context.ChangeTracker.HasChanges()
-        && services.GetRequiredService<ContextRules>().ToleratesRollback(Request);
+    internal bool ToleratesRollback() => !HasWritten && Messages.Count == 0 && !context.ChangeTracker.HasChanges()
+        && parts.Contexts.ToleratesRollback(Request);
 
     /// <summary>Ends the transaction.</summary>
     /// <param name="isCommitted">False when the changes are undone, or when nobody knows whether they are.</param>
     internal void End(bool isCommitted)
     {
         _hasEnded = true;
-        Ended?.Invoke(isCommitted);
+        if (IsOfCaller && Ended is { } wake)
+            parts.Callers.AfterEnd(context, services, () => wake(false));
+        else
+            Ended?.Invoke(isCommitted);
     }
 
-    /// <summary>Adds a message that <see cref="SaveAsync(CancellationToken)"/> saves.</summary>
-    internal void Add(OutboxRow message)
+    /// <summary>Makes sure that the next statement belongs to the transaction.</summary>
+    internal Task RequireAsync(CancellationToken cancellationToken)
     {
-        lock (_messages)
-            _messages.Add(message);
+        if (Broken is not null)
+            ExceptionDispatchInfo.Throw(Broken);
+
+        (Func<CancellationToken, Task>? begin, Beginning) = (Beginning, null);
+        return begin?.Invoke(cancellationToken) ?? Task.CompletedTask;
     }
 
-    /// <summary>Saves the changes of the handlers and their messages.</summary>
-    internal Task SaveAsync(CancellationToken cancellationToken) => SaveAsync(limit: null, cancellationToken);
-
-    /// <summary>Saves the changes of the handlers and their messages.</summary>
-    /// <param name="limit">Begins when only the messages are left to save; null for none.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    private async Task SaveAsync(IdleLimit? limit, CancellationToken cancellationToken)
+    /// <summary>Takes note of an error of the database, which the handler may catch.</summary>
+    internal void Note(Exception failure)
     {
-        if (Others.AreInside)
-            await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
+        if (DatabaseErrors.EndsTransactionSilently(failure))
+            Broken ??= failure;
+    }
 
-        OutboxRow[] messages = TakeMessages();
-        if (messages.Length == 0 || limit is not null || MustFollowChanges(messages))
-            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-
-        // While changes are saved, the handlers of events can add messages.
-        for (messages = [.. messages, .. TakeMessages()]; messages.Length > 0; messages = TakeMessages())
+    /// <summary>Writes rows of Catga while the handler runs.</summary>
+    internal async Task<T> WriteAsync<T>(Func<DbContext, Task<T>> write, CancellationToken cancellationToken)
+    {
+        await RequireAsync(cancellationToken).ConfigureAwait(false);
+        HasWritten = true;
+        try
         {
-            if (limit is not null)
-            {
-                string setting = await limit.PrepareAsync(Options.RelayLease, cancellationToken).ConfigureAwait(false);
-                await context.AskSessionAsync(setting.TrimEnd(), cancellationToken).ConfigureAwait(false);
-            }
-
-            await context.SaveWithMessagesAsync(messages, cancellationToken).ConfigureAwait(false);
+            return await write(context).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            Note(failure);
+            throw;
         }
     }
 
-    /// <summary>Saves for the last time. On PostgreSQL, messages and replies bypass the change tracker.</summary>
+    /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
+    internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
+    {
+        if (Messages.Seal(parts.Defaults.AreNew ? () => parts.Replies.CreateProof(Request.Name) : null) is { } marker)
+        {
+            // The savepoint can be that of a running save, so the context itself cannot be used.
+            await new TableStatements(context, typeof(ReplyRow)).Insert(ReplyStatements.ValuesOf(marker))
+                .RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Saves the changes of the handlers and their messages.</summary>
+    internal async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        await SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        OutboxRow[] messages = await Messages.TakeAsync(context, cancellationToken).ConfigureAwait(false);
+        await context.InsertAsync(messages, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Saves for the last time.</summary>
+    /// <remarks>
+    /// Two transactions that change the same row wait for each other. Messages are saved after that, and so get the
+    /// order of the commits.
+    /// </remarks>
     internal async Task PrepareCommitAsync(
         IReadOnlyList<ReplyRow> replies, IdleLimit limit, CancellationToken cancellationToken)
     {
         // An error now ends the transaction, so nothing returns to a savepoint.
         using SavepointScope savepoints = new(context, isEnabled: false);
-        if (PostgresCommit.IsPossible(context))
+        bool joinsCommit = !IsOfCaller && PostgresCommit.IsPossible(context);
+        HasWritten |= replies.Count > 0 || IsOfCaller;
+        if (!joinsCommit && context.UsesPostgres())
+            await PostgresCommit.RequireNoErrorAsync(this, cancellationToken).ConfigureAwait(false);
+
+        await SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        OutboxRow[] messages = await Messages.TakeAsync(context, cancellationToken).ConfigureAwait(false);
+        if (joinsCommit)
+        {
+            RowsOfCommit = [.. replies, .. messages];
+            return;
+        }
+
+        // On MariaDB, a statement of the relay can wait for a message that is not committed. If no other process would
+        // end this transaction, the database has to.
+        if (messages.Length > 0 && !IsOfCaller && context.UsesMariaDb() && !parts.Options.EndsFrozenTransactions)
+        {
+            string set = await limit.PrepareAsync(parts.Options.RelayLease, cancellationToken).ConfigureAwait(false);
+            await context.AskSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);
+        }
+
+        await context.InsertAsync([.. replies, .. messages], cancellationToken).ConfigureAwait(false);
+    }
+
+    // The outbox of the handler can be closed already, but an interceptor of the save can still enqueue messages.
+    private async Task SaveChangesAsync(CancellationToken cancellationToken)
+    {
+        await RequireAsync(cancellationToken).ConfigureAwait(false);
+        OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
+        try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
             if (Others.AreInside)
                 await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
-
-            RowsOfCommit = [.. replies, .. TakeMessages()];
-            return;
+        }
+        finally
+        {
+            session.Close();
         }
 
-        HasWritten |= replies.Count > 0;
-        if (context.UsesPostgres())
-            await PostgresCommit.RequireNoErrorAsync(this, cancellationToken).ConfigureAwait(false);
-
-        context.AddRange(replies);
-        bool hadOthers = Others.AreInside;
-
-        // On MariaDB, a statement of the relay can wait for a message that is not committed. If no other process would
-        // end this transaction, the database has to.
-        bool needsLimit = context.UsesMariaDb() && !Options.EndsFrozenTransactions;
-        await SaveAsync(needsLimit ? limit : null, cancellationToken).ConfigureAwait(false);
-
-        // The handler of an event has been the first one to use another context.
-        if (!hadOthers && Others.AreInside)
-            await SaveAsync(cancellationToken).ConfigureAwait(false);
-
-        foreach (ReplyRow reply in replies)
-            context.Entry(reply).State = EntityState.Detached;
-    }
-
-    /// <summary>Whether messages must be saved after the other changes, which costs another round trip.</summary>
-    /// <remarks>
-    /// Two transactions that change the same row wait for each other. Messages that are saved after that get the order
-    /// of the commits. Without a key, no order is promised, and new rows do not let transactions wait.
-    /// </remarks>
-    private bool MustFollowChanges(OutboxRow[] messages) =>
-        messages.Any(message => message.Key is not null)
-        && (Options.DomainEvents.Count > 0
-            || context.ChangeTracker.Entries().Any(
-                entry => entry.State is EntityState.Modified or EntityState.Deleted && entry.Entity is not TableRow));
-
-    private OutboxRow[] TakeMessages()
-    {
-        lock (_messages)
+        if (session.TakeMessages() is { Count: > 0 } messages)
         {
-            OutboxRow[] taken = [.. _messages];
-            _messages.Clear();
-            return taken;
+            _ = (await services.GetRequiredService<IOutboxStore>().AppendAsync(messages, cancellationToken)
+                .ConfigureAwait(false)).GetValueOrThrow();
         }
     }
 

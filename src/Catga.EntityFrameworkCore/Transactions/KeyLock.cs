@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tables;
-using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -17,14 +16,17 @@ internal static class KeyLock
     // Keys share rows, so that the table does not grow. All releases must choose the same row for a key.
     private const int Rows = 16_384;
 
-    /// <summary>Waits for the key of the running handler, if it has one.</summary>
-    internal static Task TakeAsync(
-        DbContext context, CommandScope commands, Type messageType, CancellationToken cancellationToken)
+    /// <summary>Waits for the key of the running handler, if it has one, and reloads what was read before.</summary>
+    internal static async Task TakeAsync(
+        HandlerTransaction transaction, CommandScope commands, Type messageType, CancellationToken cancellationToken)
     {
         if (commands.Context.Turn?.KeyToLock(messageType) is not { } key)
-            return Task.CompletedTask;
+            return;
 
         uint row = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))) % Rows;
-        return FenceTable.EnterAsync(context, $"catga/key/{row}", new FencingToken(1), cancellationToken);
+        await transaction.WriteAsync(
+            context => FenceTable.EnterAsync(context, $"catga/key/{row}", new FencingToken(1), cancellationToken),
+            cancellationToken).ConfigureAwait(false);
+        await transaction.Others.ReloadAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -13,8 +13,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing. The end of
 /// a run goes the same way, so a process that freezes never keeps the lock on that row.
 /// </remarks>
-/// <param name="current">Knows the transaction of the running handler.</param>
-internal sealed class PostgresCommit(CurrentTransaction current) : DbTransactionInterceptor
+internal static class PostgresCommit
 {
     // After an error, PostgreSQL refuses every statement but COMMIT, which undoes the transaction and reports success.
     private const string AnyStatement = "SELECT 1";
@@ -45,17 +44,14 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         }
     }
 
-    public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
+    /// <summary>Inserts the rows and commits. The result tells Entity Framework whether that is done.</summary>
+    internal static async ValueTask<InterceptionResult> CommitAsync(
+        HandlerTransaction own,
+        IReadOnlyList<TableRow> rows,
         DbTransaction transaction,
-        TransactionEventData eventData,
-        InterceptionResult result,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken)
     {
-        if (current.Transaction is not { RowsOfCommit: { } rows, Context: var context } own
-            || !ReferenceEquals(context, eventData.Context))
-        {
-            return result;
-        }
+        DbContext context = own.Context;
 
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
         _ = transaction.IsolationLevel;
@@ -70,7 +66,7 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
         catch (DbException refusal) when (refusal.SqlState == InFailedTransaction)
         {
             return rows.Count == 0 && condition is null && own.ToleratesRollback()
-                ? result
+                ? default
                 : throw CaughtError(refusal);
         }
         catch (DbException refusal) when (refusal.Message.Contains(Refusal, StringComparison.Ordinal))
@@ -94,8 +90,8 @@ internal sealed class PostgresCommit(CurrentTransaction current) : DbTransaction
 
     // Interceptors of the application can change statements, or expect that nothing is committed before their turn.
     private static bool HasOtherInterceptors(IInterceptors interceptors) =>
-        interceptors.Aggregate<IDbTransactionInterceptor>() is not PostgresCommit
-        || interceptors.Aggregate<IDbCommandInterceptor>() is not (null or WriteWatch);
+        interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionGuard
+        || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementGuard;
 
     private static DbBatch CreateBatch(
         DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows, DbCommand? condition)

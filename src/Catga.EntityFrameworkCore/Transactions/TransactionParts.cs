@@ -2,6 +2,7 @@ using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Options;
 
@@ -15,6 +16,9 @@ internal sealed class TransactionParts(
     ReplyStatements replies,
     ContextRules contexts,
     ServedDatabase served,
+    CallerTransactions callers,
+    HandlerReach reach,
+    ChosenDefaults defaults,
     IOptions<EntityFrameworkOptions> options,
     ITransactionFence? fence = null) : IRecordsAnswers
 {
@@ -29,6 +33,14 @@ internal sealed class TransactionParts(
     internal ContextRules Contexts => contexts;
 
     internal ServedDatabase Served => served;
+
+    internal CallerTransactions Callers => callers;
+
+    internal HandlerReach Reach => reach;
+
+    internal ChosenDefaults Defaults => defaults;
+
+    internal TransactionSlots Slots { get; } = new();
 
     internal EntityFrameworkOptions Options => options.Value;
 

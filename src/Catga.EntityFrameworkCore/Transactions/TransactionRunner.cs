@@ -4,29 +4,52 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Runs handlers with <c>[Transactional]</c> in transactions of the application's context.</summary>
+/// <remarks>
+/// This class decides what belongs to a command, as docs/design/ownership.md describes: a transaction of its own, a
+/// savepoint in that of its caller, or a savepoint in that of the handler that has sent it.
+/// </remarks>
 /// <param name="context">The context of the scope, which the handler also gets.</param>
 /// <param name="parts">The services that all scopes share.</param>
 /// <param name="services">The services of the scope.</param>
 internal sealed class TransactionRunner(DbContext context, TransactionParts parts, IServiceProvider services)
     : ITransactionRunner
 {
-    public ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
+    private readonly Sender _scope = new(outer: null);
+    private readonly AsyncLocal<Sender?> _sender = new();
+
+    public async ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
         Type requestType,
         Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         TState state,
         CancellationToken cancellationToken)
     {
-        if (parts.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context))
-            return JoinAsync(outer, requestType, handler, state, cancellationToken);
+        if (FindOuter() is { } shared && !(parts.Defaults.AreNew && Savepoint.IsPossible(context)))
+            return await JoinAsync(shared, requestType, handler, state, cancellationToken).ConfigureAwait(false);
 
-        RunningCommand? command =
-            parts.Commands.FindOwn(requestType, isNested: parts.Current.Transaction is not null);
-        return new(new HandlerRun<TState, TResponse>(context, parts, services, requestType, command, handler, state)
-            .RunAsync(cancellationToken));
+        // A context does one thing at a time, so the commands that one sender begins in parallel take turns.
+        Sender sender = (_sender.Value ?? _scope).Running;
+        Sender own = _sender.Value = new(sender);
+        try
+        {
+            await sender.Follow(own).WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (FindOuter() is { } outer)
+                return await NestAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false);
+
+            RunningCommand? command =
+                parts.Commands.FindOwn(requestType, isNested: parts.Current.Transaction is not null);
+            HandlerRun<TState, TResponse> run = new(context, parts, services, requestType, command, handler, state);
+            return await run.RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            own.SetResult();
+        }
     }
 
-    // A context has one transaction, so a request that the handler sends shares it. If that request fails, its changes
-    // can only be undone together with those of the handler.
+    private HandlerTransaction? FindOuter() =>
+        parts.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context) ? outer : null;
+
+    // If the request fails, its changes can only be undone together with those of the handler that has sent it.
     private async ValueTask<CatgaResult<TResponse>> JoinAsync<TState, TResponse>(
         HandlerTransaction outer,
         Type requestType,
@@ -34,18 +57,71 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         TState state,
         CancellationToken cancellationToken)
     {
-        bool hasSucceeded = false;
+        CatgaResult<TResponse> result = default;
         try
         {
-            await KeyLock.TakeAsync(context, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
-            CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
-            hasSucceeded = result.IsSuccess;
-            return result;
+            await outer.RequireAsync(cancellationToken).ConfigureAwait(false);
+            await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
+            return result = await handler(state, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            if (!hasSucceeded)
+            if (!result.IsSuccess)
                 outer.Fail(requestType);
+        }
+    }
+
+    private async ValueTask<CatgaResult<TResponse>> NestAsync<TState, TResponse>(
+        HandlerTransaction outer,
+        Type requestType,
+        Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        TState state,
+        CancellationToken cancellationToken)
+    {
+        CatgaResult<TResponse> result;
+        NestedCommand nested = new(outer);
+        await using (nested.ConfigureAwait(false))
+        {
+            await nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
+                result = await handler(state, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                nested.Failure = failure;
+                throw;
+            }
+
+            if (result.IsSuccess)
+                await nested.CompleteAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (outer.FindRefusal(result.Error) is { } reply)
+            await parts.Replies.AddAsync(context, reply, cancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    /// <summary>The scope, or a running handler. Its task completes when the handler has ended.</summary>
+    private sealed class Sender(Sender? outer)
+        : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        private readonly Lock _lock = new();
+        private Task _sent = Task.CompletedTask;
+
+        /// <summary>Work that a handler has left running belongs to the sender of that handler.</summary>
+        internal Sender Running => Task.IsCompleted ? outer!.Running : this;
+
+        /// <summary>Adds a command. The task completes when those before it have ended.</summary>
+        internal Task Follow(Sender next)
+        {
+            lock (_lock)
+            {
+                Task before = _sent;
+                _sent = before.IsCompleted ? next.Task : Task.WhenAll(before, next.Task);
+                return before;
+            }
         }
     }
 }

@@ -158,14 +158,18 @@ internal sealed class JobScheduler(
 
     // A leader of an earlier release must refuse a run of a queue. It would store it without its queue and its headers.
     private ValueTask<CatgaResult<Unit>> AddAsync(JobRun run, CancellationToken cancellationToken) =>
-        IsDirect ? runs.AddAsync(run, newRuns.ScopeOf(services), cancellationToken)
-        : run.Queue is null ? access.Sender.SendAsync(new AddRun(run), cancellationToken)
-        : access.Sender.SendAsync(new EnqueueRun(run), cancellationToken);
+        run.Queue is null
+            ? SendAsync<AddRun, Unit>(runs, new(run), cancellationToken)
+            : SendAsync<EnqueueRun, Unit>(runs, new(run), cancellationToken);
 
     private ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
         IRequestHandler<TRequest, TResponse> handler, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse> =>
         IsDirect
-            ? handler.HandleAsync(request, cancellationToken)
+            ? store.RunForCallerAsync(
+                newRuns.ScopeOf(services),
+                isChange: handler is not RunReader,
+                () => handler.HandleAsync(request, cancellationToken),
+                cancellationToken)
             : access.Sender.SendAsync(request, cancellationToken);
 }

@@ -24,14 +24,13 @@ internal sealed class RunChangeHandler(
     private bool _hasWarned;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
-        AddAsync(request.Run, scope: null, cancellationToken);
+        AddAsync(request.Run, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueRun request, CancellationToken cancellationToken) =>
-        AddAsync(request.Run, scope: null, cancellationToken);
+        AddAsync(request.Run, cancellationToken);
 
     /// <summary>Adds a run, unless there is one with its id. A cancelled one is replaced.</summary>
-    internal async ValueTask<CatgaResult<Unit>> AddAsync(
-        JobRun run, IServiceProvider? scope, CancellationToken cancellationToken)
+    private async ValueTask<CatgaResult<Unit>> AddAsync(JobRun run, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
         {
@@ -45,7 +44,7 @@ internal sealed class RunChangeHandler(
             }
 
             bool isAdded = stored is null
-                ? await store.TryAddAsync(run, scope, cancellationToken).ConfigureAwait(false)
+                ? await store.TryAddAsync(run, cancellationToken).ConfigureAwait(false)
                 : await store.SaveAsync(Replace(stored, run), cancellationToken).ConfigureAwait(false);
             if (isAdded)
             {

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using Catga.Dispatch;
 using Catga.Messaging;
@@ -14,10 +13,9 @@ namespace Catga.Delivering;
 /// </remarks>
 internal sealed class HandlerCoupling(IServiceCollection services)
 {
-    /// <summary>Stands for all services, where the registrations do not show which ones a handler reaches.</summary>
-    private static readonly Type Any = typeof(IServiceProvider);
-
-    private readonly ILookup<Type, ServiceDescriptor> _registered = services.ToLookup(service => service.ServiceType);
+    private readonly ServiceGraph _graph = new(services, static service =>
+        service.ServiceType == typeof(ReceivedMessage)
+        || service is { IsKeyedService: false, ImplementationFactory.Target: IObserved });
 
     internal bool Exists(Type eventType, IReadOnlyList<NotificationSubscription> handlers)
     {
@@ -27,9 +25,11 @@ internal sealed class HandlerCoupling(IServiceCollection services)
         if (handlers.Count < 2)
             return false;
 
-        HashSet<Type>[] reached = [.. handlers.Select(each => Reach(each.Handler!.Type)).Where(set => set.Count > 0)];
+        HashSet<Type>[] reached =
+            [.. handlers.Select(each => _graph.Reach(each.Handler!.Type)).Where(set => set.Count > 0)];
         Type[] all = [.. reached.SelectMany(set => set), .. handlers.Select(each => each.Handler!.Type)];
-        return IsMutable(eventType) || (reached.Length > 1 && all.Contains(Any)) || all.Distinct().Count() < all.Length;
+        return IsMutable(eventType) || (reached.Length > 1 && all.Contains(ServiceGraph.Any))
+            || all.Distinct().Count() < all.Length;
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "No handler uses a member that is trimmed.")]
@@ -40,45 +40,4 @@ internal sealed class HandlerCoupling(IServiceCollection services)
 
     private static bool IsGrowing(Type type) =>
         type.Name is "List`1" or "IList`1" or "ICollection`1" or "HashSet`1" or "Dictionary`2" or "IDictionary`2";
-
-    private HashSet<Type> Reach(Type handler)
-    {
-        HashSet<Type> reached = [];
-        Follow(handler, reached);
-        reached.Remove(handler);
-        return reached;
-    }
-
-    private void Follow(Type service, HashSet<Type> reached)
-    {
-        if (CarriesNothing(service) || !reached.Add(service))
-            return;
-
-        ServiceDescriptor[] found =
-        [
-            .. _registered[service],
-            .. service.IsConstructedGenericType ? _registered[service.GetGenericTypeDefinition()] : [],
-        ];
-        if (found.Length == 0)
-            reached.Add(Any);
-
-        // A singleton reaches nothing of the scope.
-        foreach (ServiceDescriptor each in found.Where(each => each.Lifetime != ServiceLifetime.Singleton))
-        {
-            if (each.IsKeyedService || each.ImplementationType is not { } implementation)
-            {
-                reached.Add(Any);
-                continue;
-            }
-
-            foreach (ParameterInfo need in implementation.GetConstructors().SelectMany(one => one.GetParameters()))
-                Follow(need.ParameterType, reached);
-        }
-    }
-
-    private bool CarriesNothing(Type service) =>
-        service == typeof(TimeProvider) || service == typeof(ReceivedMessage)
-        || service.Namespace
-            is "Microsoft.Extensions.Logging" or "Microsoft.Extensions.Options" or "Microsoft.Extensions.Configuration"
-        || _registered[service].Any(each => !each.IsKeyedService && each.ImplementationFactory?.Target is IObserved);
 }

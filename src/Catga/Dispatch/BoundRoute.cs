@@ -40,6 +40,9 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// </summary>
     internal IReadOnlyList<NotificationSubscription> Subscriptions { get; init; } = [];
 
+    /// <summary>Whether the scopes that create the handlers have an <see cref="IPublicationWatch"/>.</summary>
+    internal bool IsWatched { get; init; }
+
     /// <summary>The route with all handlers, if <see cref="Subscriptions"/> has only some of them.</summary>
     internal BoundRoute? Whole { get; init; }
 

@@ -114,6 +114,9 @@ public class NotificationRoute<TNotification> : NotificationRoute
             }
         }
 
+        if (bound.IsWatched)
+            services.GetRequiredService<IPublicationWatch>().Watch(MessageType);
+
         INotificationPublisher publisher = services.GetRequiredService<INotificationPublisher>();
         return GeneratedChainFor(instances, handlers, publisher)
             ?? new PublisherChain<TNotification>([.. handlers], publisher);

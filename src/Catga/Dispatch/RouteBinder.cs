@@ -72,7 +72,11 @@ internal sealed class RouteBinder
                 lifetime = Shorter(lifetime, ServiceLifetime.Scoped); // Its transaction belongs to a scope.
         }
 
-        return new BoundRoute(route.MessageType, route, lifetime) { Subscriptions = subscriptions };
+        return new BoundRoute(route.MessageType, route, lifetime)
+        {
+            Subscriptions = subscriptions,
+            IsWatched = lifetime != ServiceLifetime.Singleton && _services.ContainsKey(typeof(IPublicationWatch)),
+        };
     }
 
     // A class that handles a notification and also its base type runs only once, as a handler of the most specific

@@ -11,14 +11,16 @@ internal interface IRunStore : IJobStore
     /// <summary>The queues. They exist only if <see cref="WhyNoQueues"/> is null.</summary>
     IQueueStore Queues { get; }
 
-    /// <summary>Adds a run in the transaction of the caller, if there is one.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="scope">
-    /// The services of the caller, who can have begun a transaction; null if there are none.
-    /// </param>
+    /// <summary>Makes a call of the scheduler in the transaction that the application has begun, if any.</summary>
+    /// <param name="scope">The services of the caller; null if it has no scope.</param>
+    /// <param name="isChange">False if the call only reads.</param>
+    /// <param name="call">Uses this store.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>False if there is a run with this id.</returns>
-    ValueTask<bool> TryAddAsync(JobRun run, IServiceProvider? scope, CancellationToken cancellationToken) =>
+    ValueTask<T> RunForCallerAsync<T>(
+        IServiceProvider? scope, bool isChange, Func<ValueTask<T>> call, CancellationToken cancellationToken) => call();
+
+    /// <summary>Adds a run. Returns false if there is one with its id.</summary>
+    ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
         SaveAsync(new() { Runs = [run] }, cancellationToken);
 
     /// <summary>Finds the runs of one state. The search has a state, and no id.</summary>

@@ -40,6 +40,7 @@ public sealed class OutboxBuffer : IOutbox
             envelope = envelope with { Headers = ContextHeaders.Collect(envelope.Headers, _scope) };
 
         session.Add(new EnqueuedMessage(envelope, delay) { HasNewId = true });
+        (_commands.Context.Transaction as IEnqueueWatch)?.Enqueued(envelope.Id);
         return envelope.Id;
     }
 
@@ -56,4 +57,10 @@ public sealed class OutboxBuffer : IOutbox
         _commands.Context = _commands.Context with { OutboxSession = session };
         return session;
     }
+}
+
+/// <summary>A transaction that must know when each message was enqueued, because it has savepoints.</summary>
+internal interface IEnqueueWatch
+{
+    void Enqueued(Guid messageId);
 }

@@ -25,14 +25,14 @@ internal sealed class SettingsCheck(
         _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
         root.CheckNames();
 
-        // Programs that are older than these settings can have a section Catga which they read themselves.
-        Action<string> belowRoot = defaults.AreStrict ? report.Refuse : text => report.Warn($"{text} It is ignored.");
-        Report(root, report, belowRoot);
+        // Programs that are older than these settings can have sections with their names, which they read themselves.
+        Action<string> suspect = defaults.AreStrict ? report.Refuse : text => report.Warn($"{text} It is ignored.");
+        Report(root, report, suspect);
 
         foreach (SettingsSection section in sections)
         {
             IConfigurationSection settings = configuration.GetSection(section.Path);
-            Action<string> reject = IsBelowRoot(section.Path) ? belowRoot : report.Refuse;
+            Action<string> reject = section.IsShared ? report.Refuse : suspect;
             Report(section.Read(settings, options: null), report, reject);
             if (settings.Value is { Length: > 0 } && !section.IsShared)
                 reject($"{section.Path} has a value, but it must contain settings, such as {Example(section)}.");

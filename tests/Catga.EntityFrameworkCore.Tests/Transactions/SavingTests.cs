@@ -16,11 +16,10 @@ public sealed class SavingTests(TestServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(null, true, 1)]
-    [InlineData("key", false, 1)]
-    [InlineData("key", true, 2)]
-    public async Task Only_messages_with_a_key_need_a_round_trip_of_their_own_if_a_row_is_changed(
-        string? key, bool changesRow, int saves)
+    [InlineData(null, true)]
+    [InlineData("key", false)]
+    [InlineData("key", true)]
+    public async Task Messages_follow_the_changes_in_one_round_trip_without_a_savepoint(string? key, bool changesRow)
     {
         RecordedStatements statements = new();
         await using TestDatabase database =
@@ -31,7 +30,7 @@ public sealed class SavingTests(TestServers servers)
 
         await database.SendAsync(new TakeNote(key, changesRow ? existing.Id : null));
 
-        Assert.Equal(saves, statements.Count);
+        Assert.Equal(2, statements.Count);
         Assert.Contains("Orders", statements[0]);
         Assert.Contains("CatgaOutbox", statements[^1]);
     }

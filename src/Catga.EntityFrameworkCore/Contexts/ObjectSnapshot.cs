@@ -1,0 +1,80 @@
+using System.Collections;
+using System.Reflection;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>The fields of an entity or of a complex value, and the items of the collections in these fields.</summary>
+/// <remarks>The model does not show all that a handler changes. A list of domain events is not mapped.</remarks>
+internal sealed class ObjectSnapshot
+{
+    private readonly object _target;
+    private readonly FieldInfo[] _fields;
+    private readonly object?[] _values;
+    private readonly (IEnumerable Collection, object?[] Items)[] _collections;
+    private readonly ObjectSnapshot[] _parts;
+
+    internal ObjectSnapshot(object target, ITypeBase type)
+    {
+        _target = target;
+        _fields = type.GetOrAddRuntimeAnnotationValue("Catga:Fields", static each => FieldsOf(each!.ClrType), type);
+        _values = Array.ConvertAll(_fields, field => field.GetValue(target));
+        _collections =
+        [
+            .. from collection in _values.OfType<IEnumerable>()
+               where collection is not (string or Array) && FindInterface(collection) is not null
+               select (collection, collection.Cast<object?>().ToArray()),
+        ];
+        _parts =
+        [
+            .. from property in type.GetComplexProperties()
+               let value = property.FieldInfo?.GetValue(target)
+               from part in property.IsCollection && value is IEnumerable items ? items.Cast<object?>() : [value]
+               where part is not null
+               select new ObjectSnapshot(part, property.ComplexType),
+        ];
+    }
+
+    internal void Restore()
+    {
+        for (int index = 0; index < _fields.Length; index++)
+            _fields[index].SetValue(_target, _values[index]);
+        RestoreCollections();
+        Array.ForEach(_parts, static part => part.Restore());
+    }
+
+    internal void RestoreCollections()
+    {
+        foreach ((IEnumerable collection, object?[] items) in _collections)
+        {
+            // The caller may be in a loop over a collection that has not changed.
+            if (collection.Cast<object?>().SequenceEqual(items))
+                continue;
+
+            Type contract = FindInterface(collection)!;
+            if (contract.GetProperty(nameof(IList.IsReadOnly))!.GetValue(collection) is true)
+                continue;
+
+            contract.GetMethod(nameof(IList.Clear))!.Invoke(collection, []);
+            foreach (object? item in items)
+                contract.GetMethod(nameof(IList.Add))!.Invoke(collection, [item]);
+        }
+    }
+
+    private static Type? FindInterface(IEnumerable collection) => Array.Find(
+        collection.GetType().GetInterfaces(),
+        static each => each.IsGenericType && each.GetGenericTypeDefinition() == typeof(ICollection<>));
+
+    // Events and lazy loaders belong to the change tracker, and the fields of a dictionary to the runtime.
+    private static FieldInfo[] FieldsOf(Type? type) => type is null || type.Assembly == typeof(object).Assembly
+        ? []
+        :
+        [
+            .. type.GetFields(
+                    BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
+                .Where(static field => !field.FieldType.IsAssignableTo(typeof(Delegate))
+                    && field.FieldType != typeof(ILazyLoader)),
+            .. FieldsOf(type.BaseType),
+        ];
+}

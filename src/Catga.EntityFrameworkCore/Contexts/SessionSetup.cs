@@ -1,0 +1,46 @@
+using System.Data;
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>Compares what two contexts do to a session after they have connected.</summary>
+/// <remarks>
+/// An interceptor can set a role or a tenant for row-level security. It is not called for a borrowed connection, so its
+/// context would read with the rights of the lender.
+/// </remarks>
+internal static class SessionSetup
+{
+    internal static bool IsAlike(DbContext borrower, DbContext lender)
+    {
+        (IInterceptor[] own, IInterceptor[] other) = (InterceptorsOf(borrower), InterceptorsOf(lender));
+        return own.Length == other.Length && own.Zip(other, AreEqual).All(static isEqual => isEqual)
+            && (borrower.Database.GetDbConnection() is not { State: ConnectionState.Open } open
+                || open == lender.Database.GetDbConnection());
+    }
+
+    /// <summary>Whether both have the same data source of Npgsql, or none. It can set each connection up too.</summary>
+    internal static bool HaveSameSource(DbContext borrower, DbContext lender) => SourceOf(borrower) == SourceOf(lender);
+
+    private static object? SourceOf(DbContext context)
+    {
+        var provider = RelationalOptionsExtension.Extract(context.GetService<IDbContextOptions>());
+        return provider.GetType().GetProperty("DataSource")?.GetValue(provider);
+    }
+
+    private static IInterceptor[] InterceptorsOf(DbContext context) =>
+    [
+        .. (context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [])
+            .Where(each => each is IDbConnectionInterceptor or IDbTransactionInterceptor
+                && each.GetType().Assembly != typeof(SessionSetup).Assembly),
+    ];
+
+    private static bool AreEqual(IInterceptor one, IInterceptor other) =>
+        one.GetType() == other.GetType() && HaveEqualFields(one.GetType(), one, other);
+
+    private static bool HaveEqualFields(Type? type, object one, object other) => type is null || (Array.TrueForAll(
+        type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic),
+        field => Equals(field.GetValue(one), field.GetValue(other))) && HaveEqualFields(type.BaseType, one, other));
+}

@@ -1,0 +1,36 @@
+using System.Runtime.CompilerServices;
+using Catga.Dispatch;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Lets a caller with a transaction wait for its key in the database, and not in this process.</summary>
+/// <remarks>The handler before it can be waiting for one of its locks, and only the database notices that.</remarks>
+internal sealed class CallerLocksBehavior<TRequest, TResponse>(TransactionParts parts, IServiceProvider scope)
+    : IPipelineBehavior<TRequest, TResponse>
+{
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        if (parts.Callers.Find(scope) is { } context)
+            parts.Commands.Context = parts.Commands.Context with { Transaction = context };
+        return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+}
+
+/// <summary>Registers the behavior for the handlers with <see cref="OneAtATimeAttribute"/>.</summary>
+internal static class CallerLocksBehavior
+{
+    internal static void AddTo(RouteCatalog catalog)
+    {
+        if (!RuntimeFeature.IsDynamicCodeSupported)
+            return;
+
+        const int Order = BehaviorOrder.OneAtATime - 1;
+        catalog.Add(new OpenBehavior(typeof(CallerLocksBehavior<,>), ServiceLifetime.Scoped, Order)
+        {
+            Applies = route => catalog.HandlersOf(route).First().Find<OneAtATimeAttribute>() is not null,
+        });
+    }
+}

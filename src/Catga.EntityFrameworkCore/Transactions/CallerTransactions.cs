@@ -1,0 +1,91 @@
+using System.Runtime.CompilerServices;
+using System.Transactions;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Finds the transactions that the application has begun, and learns when they end.</summary>
+internal sealed class CallerTransactions(CurrentTransaction current, ApplicationDatabase database)
+{
+    private readonly ConditionalWeakTable<DbContext, PendingWakes> _waiting = [];
+
+    internal static bool ExistsIn(DbContext context) =>
+        context.Database.CurrentTransaction is not null || Transaction.Current is not null;
+
+    /// <summary>Finds the context of a scope that has such a transaction; null if there is none.</summary>
+    internal DbContext? Find(IServiceProvider scope)
+    {
+        try
+        {
+            return current.Transaction is not null
+                ? null
+                : scope.GetRequiredService<ScopeContexts>().All.FirstOrDefault(each =>
+                    database.ContextType.IsInstanceOfType(each) && ScopeContexts.IsAlive(each) && ExistsIn(each));
+        }
+        catch (ObjectDisposedException)
+        {
+            // A task can keep the scheduler of a request that has ended.
+            return null;
+        }
+    }
+
+    /// <summary>Lets the stores use the transaction of a scope during one call.</summary>
+    internal async ValueTask<T> JoinAsync<T>(
+        IServiceProvider scope, Func<ValueTask<T>> call, CancellationToken cancellationToken)
+    {
+        if (Find(scope) is not { } context)
+            return await call().ConfigureAwait(false);
+
+        TransactionParts parts = scope.GetRequiredService<TransactionParts>();
+        HandlerTransaction joined = new(context, parts, scope)
+        {
+            Request = context.GetType(),
+            IsOfCaller = true,
+            IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
+        };
+        current.Enter(joined);
+        try
+        {
+            return await call().ConfigureAwait(false);
+        }
+        finally
+        {
+            joined.End(isCommitted: false);
+        }
+    }
+
+    /// <summary>Wakes the relay or the workers when they can see the rows of the context's transaction.</summary>
+    internal void AfterEnd(DbContext context, IServiceProvider scope, Action wake)
+    {
+        if (Transaction.Current is { } ambient)
+        {
+            ambient.TransactionCompleted += (_, _) => wake();
+            return;
+        }
+
+        PendingWakes pending = scope.GetRequiredService<PendingWakes>();
+        pending.Wake += wake;
+        _waiting.AddOrUpdate(context, pending);
+    }
+
+    internal void NoteCommit(DbContext? context)
+    {
+        if (context is not null && _waiting.TryGetValue(context, out PendingWakes? pending))
+            pending.Dispose();
+    }
+}
+
+/// <summary>Wakes at the end of the scope at the latest, because a commit can bypass the interceptors.</summary>
+internal sealed class PendingWakes : IDisposable
+{
+    internal Action? Wake { get; set; }
+
+    public void Dispose()
+    {
+        (Action? wake, Wake) = (Wake, null);
+        wake?.Invoke();
+    }
+}

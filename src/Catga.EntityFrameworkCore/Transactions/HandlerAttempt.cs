@@ -1,0 +1,223 @@
+using Catga.Cluster;
+using Catga.Cluster.Commands;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.Inbox;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Calls a handler once, and commits its changes together with its reply, or rolls them back.</summary>
+/// <param name="transaction">The transaction, which has not begun yet.</param>
+/// <param name="parts">The services that all transactions share.</param>
+/// <param name="command">The command that the handler runs; null when it runs for another reason.</param>
+/// <param name="caller">The entities of the caller.</param>
+internal sealed class HandlerAttempt<TResponse>(
+    HandlerTransaction transaction, TransactionParts parts, RunningCommand? command, CallerState caller)
+{
+    private readonly DbContext _context = transaction.Context;
+    private readonly Type _request = transaction.Request;
+
+    // A run of a queue ends in this transaction, unless its row is in another database, or somebody else commits.
+    private readonly Func<ValueTask<bool>>? _endRun =
+        transaction.IsElsewhere || transaction.IsOfCaller ? null : command?.EndRun;
+
+    private ReplyKey? _key;
+    private Exception? _failure;
+
+    /// <summary>The reply that is saved together with the changes of the handler.</summary>
+    private ReplyRow? _reply;
+
+    /// <summary>Whether the execution strategy repeats the attempt after a transient error.</summary>
+    internal required bool CanRepeat { get; init; }
+
+    internal required bool IsRepeat { get; init; }
+
+    /// <summary>The row that shows whether the commit has succeeded, and the result if it has.</summary>
+    internal (ReplyRow Proof, CatgaResult<TResponse> Result)? Uncertain { get; set; }
+
+    /// <summary>Whether the id is new, so that nobody looks for an earlier reply before the handler runs.</summary>
+    private bool IsFirst => command?.Recording is { IsFirst: true };
+
+    /// <summary>Whether all successes are equal, so that their reply can be stored before the handler runs.</summary>
+    private static bool HasNoResponse => typeof(TResponse) == typeof(Unit);
+
+    /// <summary>Whether a transaction that has not begun can be left out.</summary>
+    private bool HasNothingToStore => transaction is { Beginning: not null, Messages.Count: 0 } && command is null
+        && parts.Commands.Leadership is null && !transaction.Others.HaveChanges;
+
+    internal async Task<CatgaResult<TResponse>> RunAsync(
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
+    {
+        bool isNested = parts.Current.Transaction is not null;
+        parts.Current.Enter(transaction);
+        _key = _endRun is null && command?.Recording is { } recording ? ReplyKey.Of(recording) : null;
+        CatgaResult<TResponse> result = default;
+        try
+        {
+            using OtherContexts others = transaction.Others;
+            others.Joined = caller.Keep;
+            TransactionBoundary boundary = new(transaction, parts);
+            transaction.Beginning = token => boundary.BeginAsync(isNested, token);
+            await using (boundary.ConfigureAwait(false))
+                result = await HandleAndCommitAsync(handler, boundary, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
+        {
+            throw new InvalidOperationException(
+                $"{failure.Message} {Failures.HasTransaction(_request)} Remove your own one, or give the handler "
+                + "[NotTransactional], and no [Transactional].",
+                failure);
+        }
+        finally
+        {
+            transaction.End(isCommitted: result.IsSuccess);
+        }
+
+        if (result.IsSuccess)
+            return result;
+
+        caller.Restore();
+        return await StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Throws an exception if another attempt would repeat changes that no rollback has undone.</summary>
+    internal void RequireRepeatable()
+    {
+        // An older handler that also uses the transaction has always been repeated, and may be written for that.
+        if (transaction.WrittenOutside is { } other && (parts.Defaults.AreNew || parts.Reach.BeginsLate(_request)))
+        {
+            throw new InvalidOperationException(
+                $"{_request.Name} has met a transient error, and is not repeated, because its handler has saved a "
+                + $"{other.Name} outside of the transaction. Let it use the context of its scope, or give it "
+                + "[NotTransactional].",
+                _failure);
+        }
+    }
+
+    internal CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
+        parts.Commands.Current?.CommandId ?? transactionId,
+        $"The database has not confirmed the commit: {failure.Message}");
+
+    private async Task<CatgaResult<TResponse>> HandleAndCommitAsync(
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        TransactionBoundary boundary,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (transaction.IsOfCaller || !caller.IsEmpty || !parts.Reach.BeginsLate(_request))
+                await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+
+            // The attempt before can have failed because another transaction has changed a row of the caller.
+            if (IsRepeat)
+                await transaction.Others.ReloadAsync(cancellationToken).ConfigureAwait(false);
+
+            CatgaResult<TResponse> result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
+            if (!result.IsSuccess || HasNothingToStore)
+                return result;
+
+            await SaveAsync(boundary, result, cancellationToken).ConfigureAwait(false);
+            return await CommitAsync(boundary, result).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            transaction.Broken ??= _failure = failure;
+            throw;
+        }
+    }
+
+    private async Task<CatgaResult<TResponse>> FindOrHandleAsync(
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
+    {
+        await KeyLock.TakeAsync(transaction, parts.Commands, _request, cancellationToken).ConfigureAwait(false);
+        if (_key is null)
+            return await handler(cancellationToken).ConfigureAwait(false);
+
+        if (!IsFirst)
+        {
+            // If an earlier attempt still runs on the former leader, this waits for the end of its transaction.
+            await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+            ReplyRow begun =
+                HasNoResponse ? parts.Replies.Write(_key, CatgaResult.Success()) : parts.Replies.CreateRow(_key);
+            if (await parts.Replies.BeginAsync(_context, begun, cancellationToken).ConfigureAwait(false) is { } earlier)
+            {
+                command!.Reach(CommandProgress.Answered);
+                return parts.Replies.Read<TResponse>(earlier, _key);
+            }
+        }
+
+        CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
+        if (result.IsSuccess && (IsFirst || !HasNoResponse))
+            _reply = parts.Replies.Write(_key, result);
+        return result;
+    }
+
+    private async Task SaveAsync(
+        TransactionBoundary boundary, CatgaResult<TResponse> result, CancellationToken cancellationToken)
+    {
+        await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+        if (transaction.FailedRequest is { } failed)
+        {
+            throw new InvalidOperationException(
+                $"The changes of {_request.Name} cannot be saved, because {failed.Name} has failed in the same "
+                + $"transaction. Return the error of {failed.Name}, or send it in a service scope of its own. With "
+                + "Catga:Defaults = 2 and savepoints, only the failed request is undone.");
+        }
+
+        await boundary.RequireOpenAsync().ConfigureAwait(false);
+        ReplyRow? proof = CanRepeat ? parts.Replies.CreateProof(_request.Name) : null;
+        List<ReplyRow> added = proof is null ? [] : [proof];
+        if (_reply is not null && IsFirst)
+            added.Add(_reply);
+        else if (_reply is not null)
+            await ReplyStatements.CompleteAsync(_context, _reply, cancellationToken).ConfigureAwait(false);
+
+        await transaction.PrepareCommitAsync(added, boundary.Limit, cancellationToken).ConfigureAwait(false);
+        transaction.Others.RequireNoChangesOutside();
+
+        // The handlers of domain events have run during the save, and can have caught an error too.
+        await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+        if (proof is not null)
+            Uncertain = (proof, result);
+    }
+
+    private async Task<CatgaResult<TResponse>> CommitAsync(TransactionBoundary boundary, CatgaResult<TResponse> result)
+    {
+        if (!await parts.CanCommitAsync(_context, boundary.Limit).ConfigureAwait(false))
+            return command?.Withdraw() ?? RunningCommand.LeaderChanged;
+        if (_endRun is not null && !await _endRun().ConfigureAwait(false))
+            return command!.Withdraw();
+
+        try
+        {
+            await boundary.CommitAsync().ConfigureAwait(false);
+            return transaction.IsCommitRefused ? command!.Withdraw() : result;
+        }
+        catch (Exception failure) when (!CanRepeat && !transaction.IsOfCaller
+            && CommitFailure.IsOpen(failure, _context.Database.GetDbConnection()))
+        {
+            return OutcomeUnknown(boundary.Id, failure);
+        }
+    }
+
+    /// <summary>Stores a refusal that a repeat must get too. The changes of the handler are already undone.</summary>
+    private async Task<CatgaResult<TResponse>> StoreRefusalAsync(
+        CatgaResult<TResponse> result, CancellationToken cancellationToken)
+    {
+        if (transaction.FindRefusal(result.Error) is { } reply)
+            await parts.Replies.AddAsync(_context, reply, cancellationToken).ConfigureAwait(false);
+        if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
+            || !FinalReplies.Contains(result.Error))
+        {
+            return result;
+        }
+
+        // An earlier attempt can still run on the former leader. It must find this refusal, unless it was faster.
+        ReplyRow? earlier = await parts.Replies
+            .AddAsync(_context, parts.Replies.Write(_key, result), cancellationToken).ConfigureAwait(false);
+        command.Reach(CommandProgress.Answered);
+        return earlier is null ? result : parts.Replies.Read<TResponse>(earlier, _key);
+    }
+}

@@ -1,0 +1,34 @@
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>A savepoint of Catga. Unlike that of Entity Framework, it works in a <c>TransactionScope</c>.</summary>
+internal sealed class Savepoint(DbContext context)
+{
+    // SQL Server allows 32 characters.
+    private readonly string _name = $"catga{Guid.NewGuid():N}"[..30];
+    private readonly ISqlGenerationHelper _sql = context.GetService<ISqlGenerationHelper>();
+
+    /// <summary>SQL Server has no savepoints with <c>MultipleActiveResultSets</c>.</summary>
+    internal static bool IsPossible(DbContext context) =>
+        context.Database.CurrentTransaction?.SupportsSavepoints != false;
+
+    internal Task CreateAsync(CancellationToken cancellationToken) =>
+        context.AskSessionAsync(_sql.GenerateCreateSavepointStatement(_name), cancellationToken);
+
+    internal async Task RollBackAsync()
+    {
+        await context.AskSessionAsync(_sql.GenerateRollbackToSavepointStatement(_name), CancellationToken.None)
+            .ConfigureAwait(false);
+        await ReleaseAsync().ConfigureAwait(false);
+    }
+
+    // Other databases have no such statement.
+    internal Task ReleaseAsync() =>
+        context.UsesPostgres() || context.UsesMariaDb() || context.Database.ProviderName == DatabaseProviders.Sqlite
+            ? context.AskSessionAsync(_sql.GenerateReleaseSavepointStatement(_name), CancellationToken.None)
+            : Task.CompletedTask;
+}

@@ -1,0 +1,97 @@
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Contexts;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Keeps the statements of a handler inside of its transaction, and notes where it has changed rows.</summary>
+internal sealed class StatementGuard(CurrentTransaction current, ContextRules rules)
+    : DbCommandInterceptor, ISaveChangesInterceptor
+{
+    // This blocks only if a handler uses a context that its constructors do not show.
+    public override InterceptionResult<DbCommand> CommandCreating(
+        CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
+    {
+        RequireAsync(eventData, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
+    {
+        RequireAsync(eventData, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+    {
+        await RequireAsync(eventData, cancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    public int SavedChanges(SaveChangesCompletedEventData eventData, int result) => Note(eventData, result);
+
+    public ValueTask<int> SavedChangesAsync(
+        SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default) =>
+        new(Note(eventData, result));
+
+    public override int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result) =>
+        Note(eventData, result);
+
+    public override ValueTask<int> NonQueryExecutedAsync(
+        DbCommand command,
+        CommandExecutedEventData eventData,
+        int result,
+        CancellationToken cancellationToken = default) => new(Note(eventData, result));
+
+    // A query can change rows too, with RETURNING.
+    public override InterceptionResult DataReaderDisposing(
+        DbCommand command, DataReaderDisposingEventData eventData, InterceptionResult result)
+    {
+        if (Find(eventData) is not null)
+            Note(eventData, eventData.RecordsAffected);
+        return result;
+    }
+
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) =>
+        Find(eventData)?.Note(eventData.Exception);
+
+    public override Task CommandFailedAsync(
+        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        CommandFailed(command, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void SaveChangesFailed(DbContextErrorEventData eventData) => Find(eventData)?.Note(eventData.Exception);
+
+    public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        SaveChangesFailed(eventData);
+        return Task.CompletedTask;
+    }
+
+    private HandlerTransaction? Find(DbContextEventData source) =>
+        current.Transaction is { } own && own.Contains(source.Context) ? own : null;
+
+    private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken) =>
+        Find(source)?.RequireAsync(cancellationToken) ?? Task.CompletedTask;
+
+    private int Note(DbContextEventData source, int rows)
+    {
+        if (rows <= 0 || current.Transaction is not { IsCommitting: false } own || source.Context is not { } context)
+            return rows;
+
+        if (own.Contains(context) || own.Others.IsJoinedByHand(context))
+        {
+            own.HasWritten = true;
+        }
+        else
+        {
+            own.WrittenOutside = context.GetType();
+            rules.WarnOfSaveOutside(own.Request, context);
+        }
+
+        return rows;
+    }
+}

@@ -1,0 +1,103 @@
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Contexts;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Keeps a handler from ending the transaction around it, and follows its savepoints.</summary>
+internal sealed class TransactionGuard(CurrentTransaction current, CallerTransactions callers, ContextRules rules)
+    : DbTransactionInterceptor
+{
+    public override InterceptionResult TransactionCommitting(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+    {
+        if (Find(eventData) is not { IsCommitting: false } own)
+            return result;
+
+        throw own.Broken ??= new InvalidOperationException(
+            $"The handler of {own.Request.Name} has tried to commit the transaction that Catga commits after it, so "
+            + "nothing is saved. Let the unit of work only save while a transaction of somebody else is running, or "
+            + "give the handler [NotTransactional], and no [Transactional].");
+    }
+
+    public override ValueTask<InterceptionResult> TransactionCommittingAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default) =>
+        Find(eventData) is { IsCommitting: true, RowsOfCommit: { } rows } own
+            ? PostgresCommit.CommitAsync(own, rows, transaction, cancellationToken)
+            : new(TransactionCommitting(transaction, eventData, result));
+
+    public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
+        callers.NoteCommit(eventData.Context);
+
+    public override Task TransactionCommittedAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionCommitted(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)
+    {
+        if (Find(eventData) is { } own)
+        {
+            own.Broken ??= new InvalidOperationException(
+                $"The handler of {own.Request.Name} has rolled its transaction back, and has gone on, so nothing is "
+                + "saved. Return an error instead, or roll back to a savepoint.");
+        }
+    }
+
+    public override Task TransactionRolledBackAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionRolledBack(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public override InterceptionResult CreatingSavepoint(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
+        CreatingSavepointAsync(transaction, eventData, result).AsTask().GetAwaiter().GetResult();
+
+    public override async ValueTask<InterceptionResult> CreatingSavepointAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default)
+    {
+        if (Find(eventData) is { } own)
+        {
+            await own.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
+            own.Messages.Savepoints++;
+        }
+
+        return result;
+    }
+
+    public override void ReleasedSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
+        Find(eventData)?.Messages.Savepoints -= 1;
+
+    public override Task ReleasedSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        ReleasedSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (Find(eventData) is { } own && own.Messages.MayLoseSome && rules.DiscardsAtSavepoint(own.Request))
+            own.Messages.RollBack();
+    }
+
+    public override Task RolledBackToSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        RolledBackToSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    private HandlerTransaction? Find(DbContextEventData source) =>
+        current.Transaction is { IsInDatabase: true } own && own.Contains(source.Context) ? own : null;
+}

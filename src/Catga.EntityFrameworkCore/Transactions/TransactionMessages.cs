@@ -1,0 +1,89 @@
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>The messages of a transaction. They wait in memory for its commit, and follow its savepoints.</summary>
+/// <remarks>
+/// Entity Framework does not tell an interceptor the name of a savepoint. Each rollback discards the messages since the
+/// newest savepoint. For those between two savepoints, a marker row stands in the database, and shares their fate.
+/// </remarks>
+internal sealed class TransactionMessages
+{
+    private readonly Lock _lock = new();
+    private readonly List<OutboxRow> _rows = [];
+    private readonly List<Guid> _sinceSavepoint = [];
+    private readonly List<Guid> _added = [];
+    private readonly Dictionary<Guid, Guid[]> _marked = [];
+    private readonly HashSet<Guid> _discarded = [];
+    private bool _hasRolledBack;
+
+    /// <summary>How many messages were added so far.</summary>
+    internal int Count => _added.Count;
+
+    /// <summary>At least the number of savepoints to which the application can roll back.</summary>
+    internal int Savepoints { get; set; }
+
+    /// <summary>Whether a message was enqueued after such a savepoint.</summary>
+    internal bool MayLoseSome { get; private set; }
+
+    internal bool IsDiscarded(Guid messageId) => _discarded.Contains(messageId);
+
+    /// <summary>Notes a call of <c>Enqueue</c>. The row of the message comes when its handler has succeeded.</summary>
+    internal void Note(Guid messageId)
+    {
+        lock (_lock)
+            _sinceSavepoint.Add(messageId);
+        MayLoseSome |= Savepoints > 0;
+    }
+
+    internal void Add(OutboxRow message)
+    {
+        lock (_lock)
+        {
+            _rows.Add(message);
+            _added.Add(message.MessageId);
+        }
+    }
+
+    /// <summary>Prepares for a savepoint.</summary>
+    /// <param name="createMarker">Creates a row that expires by itself; null if no message is ever discarded.</param>
+    /// <returns>The row to insert before the savepoint; null if none is needed.</returns>
+    internal ReplyRow? Seal(Func<ReplyRow>? createMarker)
+    {
+        ReplyRow? marker = Savepoints > 0 && _sinceSavepoint.Count > 0 ? createMarker?.Invoke() : null;
+        if (marker is not null)
+            _marked.Add(marker.Id, [.. _sinceSavepoint]);
+        _sinceSavepoint.Clear();
+        return marker;
+    }
+
+    /// <summary>Follows a rollback to a savepoint of the application.</summary>
+    internal void RollBack()
+    {
+        _hasRolledBack = true;
+        _discarded.UnionWith(_sinceSavepoint);
+        _sinceSavepoint.Clear();
+    }
+
+    /// <summary>Discards the messages of a nested command that is undone.</summary>
+    internal void DiscardAfter(int count) => _discarded.UnionWith(_added.Skip(count));
+
+    /// <summary>Takes the messages that are not stored yet, and not discarded.</summary>
+    internal async ValueTask<OutboxRow[]> TakeAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        foreach (Guid[] markers in _hasRolledBack ? _marked.Keys.Chunk(OutboxRow.MaxParameters) : [])
+        {
+            List<Guid> left = await context.Set<ReplyRow>().Where(row => markers.Contains(row.Id))
+                .Select(row => row.Id).ToListAsync(cancellationToken).ConfigureAwait(false);
+            _discarded.UnionWith(markers.Except(left).SelectMany(marker => _marked[marker]));
+        }
+
+        lock (_lock)
+        {
+            OutboxRow[] taken = [.. _rows.Where(row => !IsDiscarded(row.MessageId))];
+            _rows.Clear();
+            return taken;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Collections.Concurrent;
+using System.Data;
+using System.Data.Common;
+using System.Globalization;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Keeps the transactions of handlers from taking all connections of a pool.</summary>
+/// <remarks>
+/// A handler can need a second connection, for a context from a factory or for Dapper. If the transactions had all of
+/// them, each handler would wait for the others.
+/// </remarks>
+internal sealed class TransactionSlots
+{
+    private const int UsualPoolSize = 100;
+
+    // A password in a connection string can change again and again.
+    private const int MostKnown = 10_000;
+
+    // Catga itself keeps up to three connections open.
+    private const int FewestSpare = 4;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<string, Pool?> _pools = new(StringComparer.Ordinal);
+
+    /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>
+    internal async ValueTask<SemaphoreSlim?> TakeAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        if (context.Database.GetDbConnection().State == ConnectionState.Open || Find(context) is not { } pool)
+            return null;
+
+        // If no slot comes free, long handlers have them all. The spare connections then serve the other commands.
+        for (long seen = -1; seen != pool.Taken;)
+        {
+            seen = pool.Taken;
+            if (await pool.Slots.WaitAsync(Patience, cancellationToken).ConfigureAwait(false))
+            {
+                pool.Taken++;
+                return pool.Slots;
+            }
+        }
+
+        return null;
+    }
+
+    private Pool? Find(DbContext context)
+    {
+        string address = context.Database.GetConnectionString() ?? "";
+        if (_pools.TryGetValue(address, out Pool? known))
+            return known;
+        if (_pools.Count >= MostKnown)
+            _pools.Clear();
+
+        bool hasPool = context.UsesPostgres() || context.UsesMariaDb()
+            || context.Database.ProviderName == DatabaseProviders.SqlServer;
+        return _pools.GetOrAdd(address, hasPool ? Create(new() { ConnectionString = address }) : null);
+    }
+
+    private static Pool? Create(DbConnectionStringBuilder settings)
+    {
+        string? Read(params string[] names) => settings.Keys.Cast<string>()
+            .Where(key => names.Contains(key.Replace(" ", "", StringComparison.Ordinal), StringComparer.Ordinal))
+            .Select(key => (string)settings[key]).FirstOrDefault();
+
+        if (bool.TryParse(Read("pooling"), out bool isPooling) && !isPooling)
+            return null;
+        if (!int.TryParse(Read("maxpoolsize", "maximumpoolsize"), CultureInfo.InvariantCulture, out int size))
+            size = UsualPoolSize;
+        return new(new SemaphoreSlim(int.Max((size + 1) / 2, size - int.Max(size / 5, FewestSpare))));
+    }
+
+    private sealed record Pool(SemaphoreSlim Slots)
+    {
+        /// <summary>Changes whenever a slot is taken. The exact number does not matter.</summary>
+        internal long Taken { get; set; }
+    }
+}

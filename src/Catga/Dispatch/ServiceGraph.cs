@@ -1,0 +1,61 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Dispatch;
+
+/// <summary>Reads from the registrations which services a handler can reach through constructors.</summary>
+/// <param name="services">The registrations.</param>
+/// <param name="isLeftOut">Selects services that do not matter to the caller, with all that they need.</param>
+internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDescriptor, bool> isLeftOut)
+{
+    /// <summary>Stands for all services of the scope, where the registrations do not show which are used.</summary>
+    internal static readonly Type Any = typeof(IServiceProvider);
+
+    private readonly ILookup<Type, ServiceDescriptor> _registered = services.ToLookup(service => service.ServiceType);
+
+    /// <summary>Lists the services, without loggers, options and the clock, which carry no state of a call.</summary>
+    internal HashSet<Type> Reach(Type handler)
+    {
+        HashSet<Type> reached = [];
+        Follow(handler, isInScope: true, reached);
+        reached.Remove(handler);
+        return reached;
+    }
+
+    /// <summary>Returns the classes that are registered for a service.</summary>
+    internal IEnumerable<Type> ClassesOf(Type service) =>
+        Find(service).Where(each => !each.IsKeyedService).Select(each => each.ImplementationType).OfType<Type>();
+
+    private static bool IsStateless(Type service) => service == typeof(TimeProvider) || service.Namespace
+        is "Microsoft.Extensions.Logging" or "Microsoft.Extensions.Options" or "Microsoft.Extensions.Configuration";
+
+    private ServiceDescriptor[] Find(Type service) =>
+    [
+        .. _registered[service],
+        .. service.IsConstructedGenericType ? _registered[service.GetGenericTypeDefinition()] : [],
+    ];
+
+    private void Follow(Type service, bool isInScope, HashSet<Type> reached)
+    {
+        ServiceDescriptor[] found = Find(service);
+        if (IsStateless(service) || found.Any(isLeftOut) || (found.Length == 0 && !isInScope) || !reached.Add(service))
+            return;
+
+        if (found.Length == 0)
+            reached.Add(Any);
+        foreach (ServiceDescriptor each in found)
+        {
+            // A singleton reaches nothing of the scope.
+            bool staysInScope = isInScope && each.Lifetime != ServiceLifetime.Singleton;
+            if (!each.IsKeyedService && each.ImplementationType is { } implementation)
+            {
+                foreach (ParameterInfo need in implementation.GetConstructors().SelectMany(one => one.GetParameters()))
+                    Follow(need.ParameterType, staysInScope, reached);
+            }
+            else if (staysInScope)
+            {
+                reached.Add(Any);
+            }
+        }
+    }
+}

@@ -1,0 +1,192 @@
+// An application as teams write it without the help of Catga, for the programs with the comment "Uses: Office".
+using System.Data.Common;
+using Catga.EntityFrameworkCore;
+using Dapper;
+using Microsoft.AspNetCore.Identity;
+using Microsoft.AspNetCore.Identity.EntityFrameworkCore;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
+
+public class Invoice
+{
+    public int Id { get; set; }
+    public string Tenant { get; set; } = "north";
+    public int Charges { get; set; }
+    public bool IsMarked { get; set; }
+}
+
+public record AuditEntry(Guid Id, string Text);
+
+public class Office(DbContextOptions<Office> options) : IdentityDbContext(options)
+{
+    public DbSet<Invoice> Invoices => Set<Invoice>();
+
+    public DbSet<AuditEntry> Audit => Set<AuditEntry>();
+
+    protected override void OnModelCreating(ModelBuilder model)
+    {
+        base.OnModelCreating(model);
+        model.AddCatgaModel(version: 2);
+    }
+}
+
+class TenantView(DbContextOptions<TenantView> options) : DbContext(options)
+{
+    public DbSet<Invoice> Invoices => Set<Invoice>();
+}
+
+class TenantRole : DbConnectionInterceptor
+{
+    public override Task ConnectionOpenedAsync(DbConnection connection, ConnectionEndEventData opened, CancellationToken cancellationToken) =>
+        connection.ExecuteAsync("SET ROLE pg_read_all_data");
+}
+
+class Auditor : SaveChangesInterceptor
+{
+    public override async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData saving, InterceptionResult<int> result, CancellationToken cancellationToken)
+    {
+        saving.Context!.AddRange(saving.Context.ChangeTracker.Entries()
+            .Where(entry => entry.State != EntityState.Unchanged && entry.Entity is not AuditEntry)
+            .Select(entry => new AuditEntry(Guid.NewGuid(), $"{entry.State} {entry.Metadata.ShortName()}")).ToList());
+        return result;
+    }
+}
+
+public class UnitOfWork(Office office)
+{
+    public Task RunAsync(Func<Task<bool>> work) => office.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+    {
+        await using IDbContextTransaction transaction = await office.Database.BeginTransactionAsync();
+        if (!await work())
+            return;
+
+        await office.SaveChangesAsync();
+        await transaction.CommitAsync();
+    });
+}
+
+[ApiController]
+public class OfficeController(Office office, ISender sender, UnitOfWork unit) : ControllerBase
+{
+    [HttpPost("charge-all")]
+    public async Task<int> ChargeAll()
+    {
+        foreach (Invoice invoice in await office.Invoices.Where(each => !each.IsMarked).OrderBy(each => each.Id).ToListAsync())
+            invoice.IsMarked = (await sender.SendAsync(new Charge(invoice.Id))).IsSuccess;
+        return await office.SaveChangesAsync();
+    }
+
+    [HttpPost("charge-both/{first}/{second}")]
+    public Task ChargeBoth(int first, int second) => unit.RunAsync(async () =>
+        (await sender.SendAsync(new Charge(first))).IsSuccess && (await sender.SendAsync(new Charge(second))).IsSuccess);
+
+    [HttpPost("overview")]
+    public Task<int[]> Overview() =>
+        Task.WhenAll(Enumerable.Range(1, 3).Select(async id => (await sender.SendAsync(new ReadCharges(id))).Value));
+
+    [HttpPost("{name}/{password?}")]
+    public async Task<string> Send(string name, string? password)
+    {
+        CatgaResult<int> result = await sender.SendAsync<int>(name switch
+        {
+            "login" => new LogIn(password!),
+            "plain-login" => new PlainLogIn(password!),
+            "import" => new Import(),
+            "refund" => new Refund(1),
+            "mine" => new CountMine(),
+            "collect" => new Collect(),
+            "forget-to-save" => new Sloppy(Saves: false),
+            "save-and-refuse" => new Sloppy(Saves: true),
+            _ => new OwnTransaction(),
+        });
+        return result.Error?.Message ?? $"{result.Value}";
+    }
+}
+
+record Charge(int Id) : IRequest<int>;
+record Collect : IRequest<int>;
+record CountMine : IRequest<int>;
+record Import : IRequest<int>;
+record LogIn(string Password) : IRequest<int>;
+record OwnTransaction : IRequest<int>;
+record PlainLogIn(string Password) : IRequest<int>;
+record ReadCharges(int Id) : IRequest<int>;
+record Refund(int Id) : IRequest<int>;
+record Sloppy(bool Saves) : IRequest<int>;
+
+class Billing(Office office, ISender sender) : IRequestHandler<Charge, int>, IRequestHandler<Collect, int>, IRequestHandler<Sloppy, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(Charge charge, CancellationToken cancellationToken)
+    {
+        if (charge.Id == 3)
+            return CatgaError.Conflict("The card is declined.");
+
+        (await office.Invoices.SingleAsync(each => each.Id == charge.Id)).Charges++;
+        return await office.SaveChangesAsync(cancellationToken);
+    }
+
+    public async ValueTask<CatgaResult<int>> HandleAsync(Collect collect, CancellationToken cancellationToken) =>
+        await sender.SendAsync(new Charge(3)) is { IsSuccess: true } first ? first : await sender.SendAsync(new Charge(4));
+
+    public async ValueTask<CatgaResult<int>> HandleAsync(Sloppy sloppy, CancellationToken cancellationToken)
+    {
+        office.Add(new Invoice { Id = sloppy.Saves ? 20 : 21 });
+        return sloppy.Saves ? CatgaError.Conflict($"{await office.SaveChangesAsync()} rows are too many.") : 0;
+    }
+}
+
+class Archive(IDbContextFactory<Office> factory) : IRequestHandler<ReadCharges, int>, IRequestHandler<Import, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(ReadCharges read, CancellationToken cancellationToken)
+    {
+        await using Office office = await factory.CreateDbContextAsync(cancellationToken);
+        return (await office.Invoices.SingleAsync(each => each.Id == read.Id)).Charges;
+    }
+
+    public async ValueTask<CatgaResult<int>> HandleAsync(Import import, CancellationToken cancellationToken)
+    {
+        await using Office office = await factory.CreateDbContextAsync(cancellationToken);
+        return await office.Add(new Invoice { Id = 10, Tenant = "south" }).Context.SaveChangesAsync(cancellationToken);
+    }
+}
+
+class RefundHandler(Office office) : IRequestHandler<Refund, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(Refund refund, CancellationToken cancellationToken) =>
+        await office.Database.GetDbConnection().ExecuteAsync(
+            """UPDATE "Invoices" SET "Charges" = "Charges" - 1 WHERE "Id" = @Id""",
+            refund,
+            office.Database.CurrentTransaction?.GetDbTransaction());
+}
+
+class CountMineHandler(TenantView view) : IRequestHandler<CountMine, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(CountMine count, CancellationToken cancellationToken) => await view.Invoices.CountAsync();
+}
+
+class OwnTransactionHandler(UnitOfWork unit) : IRequestHandler<OwnTransaction, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(OwnTransaction request, CancellationToken cancellationToken)
+    {
+        await unit.RunAsync(async () => true);
+        return 0;
+    }
+}
+
+[NotTransactional]
+class LogInHandler(SignInManager<IdentityUser> logins) : IRequestHandler<LogIn, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(LogIn login, CancellationToken cancellationToken)
+    {
+        var result = await logins.PasswordSignInAsync("ann", login.Password, isPersistent: false, lockoutOnFailure: true);
+        return result.Succeeded ? 1 : new CatgaError(CatgaErrorCodes.Unauthorized, $"{result}");
+    }
+}
+
+class PlainLogInHandler(LogInHandler inner) : IRequestHandler<PlainLogIn, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(PlainLogIn login, CancellationToken cancellationToken) =>
+        await inner.HandleAsync(new LogIn(login.Password), cancellationToken);
+}
