@@ -55,7 +55,7 @@ public static class DatabaseServiceExtensions
 
         bool needsLeader = HandlerCheck.FindNeeds(RouteCatalog.Of(services))
             .Any(need => need.Call.Call == NeedsCallAttribute.Cluster);
-        return needsLeader ? services.UseLeader() : services;
+        return needsLeader ? services.UseLeader() : services.IdleDuringBuild();
     }
 
     /// <summary>
@@ -95,7 +95,7 @@ public static class DatabaseServiceExtensions
         }
 
         CommonSetup.AddClusterHealth(services);
-        return services;
+        return services.IdleDuringBuild();
     }
 
     private static void ConfigureWorker(RaftClusterConfiguration node, IServiceProviderIsService registered)

@@ -26,7 +26,7 @@ public static class RabbitMqServiceExtensions
         services.AddOptions<RabbitMqOptions>().Configure<IConfiguration>((options, configuration) =>
             options.Broker = FindBroker(configuration, connectionName) ?? options.Broker);
         CommonSetup.AddHealthCheckOnce(services, "rabbitmq", static health => health.AddRabbitMqHealthCheck());
-        return services;
+        return services.IdleDuringBuild();
     }
 
     // An address can contain a password, so the messages name only its setting.

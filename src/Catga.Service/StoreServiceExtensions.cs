@@ -33,6 +33,6 @@ public static class StoreServiceExtensions
         CommonSetup.Complete(services);
         CommonSetup.AddClusterHealth(services);
         DefaultBehaviors.AddForReplicatedStore(services);
-        return services.AddSingleton<IStartCheck, ContextCheck>();
+        return services.AddSingleton<IStartCheck, ContextCheck>().IdleDuringBuild();
     }
 }

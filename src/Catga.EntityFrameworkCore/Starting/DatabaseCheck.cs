@@ -47,6 +47,9 @@ internal sealed class DatabaseCheck(
         await using (scope.ConfigureAwait(false))
         {
             TableCreation.RequireTables(context);
+            if (!CheckReplacement(context, report))
+                return;
+
             CheckContexts(scope.ServiceProvider, context, report);
             TimeSpan longest = report.IsStrict ? options.Value.StartTimeout : ShortWait;
             using TimeLimit limit = new(longest, clock, cancellationToken);
@@ -103,6 +106,27 @@ internal sealed class DatabaseCheck(
     private static string Describe(IEnumerable<MissingTable> tables) =>
         "The database lacks these tables, or some of their columns: "
         + $"{string.Join(", ", tables.Select(each => each.Name))} ({tables.First().Reason}).";
+
+    /// <summary>Names the replacements for a database that tests often use. Returns whether there are tables.</summary>
+    private bool CheckReplacement(DbContext context, StartReport report)
+    {
+        const string Remedy = "Give each test a SQLite file of its own, with UseSqlite(\"Data Source=…\").";
+        if (!context.Database.IsRelational())
+        {
+            report.Object($"Catga needs transactions and SQL, which {context.Database.ProviderName} lacks. {Remedy}");
+            return false;
+        }
+
+        using AsyncServiceScope second = database.Open(out DbContext other);
+        if (other != context && other.Database.GetDbConnection() == context.Database.GetDbConnection())
+        {
+            Action<string> reject = defaults.AreNew ? report.Object : report.Warn;
+            reject($"All instances of {database.ContextType.Name} share one connection, so requests fail whenever "
+                + $"Catga uses it in the background at the same time. {Remedy}");
+        }
+
+        return true;
+    }
 
     private void CheckContexts(IServiceProvider scope, DbContext own, StartReport report)
     {

@@ -15,6 +15,10 @@ internal sealed class ApplicationDatabase(
     IServiceScopeFactory scopes, Type contextType, ProcessMark mark, IOptions<EntityFrameworkOptions> options)
 {
     private readonly ReadOnlySessions _readOnly = new();
+    private readonly AsyncLocal<bool> _isAtWork = new();
+
+    /// <summary>Whether the caller runs inside of <see cref="RunAsync"/>.</summary>
+    internal bool IsAtWork => _isAtWork.Value;
 
     internal Type ContextType => contextType;
 
@@ -35,6 +39,7 @@ internal sealed class ApplicationDatabase(
     internal async Task<T> RunAsync<T>(
         Func<DbContext, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
+        _isAtWork.Value = true;
         try
         {
             AsyncServiceScope scope = Open(out DbContext context);

@@ -1,7 +1,9 @@
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -9,7 +11,8 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>Gives the interceptors of Catga to each context that can take part in a handler's transaction.</summary>
 /// <typeparam name="TContext">The class of a context. The application can have named its base class.</typeparam>
 internal sealed class ContextInterceptors<TContext>(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options) : IDbContextOptionsConfiguration<TContext>
+    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, ChosenDefaults defaults)
+    : IDbContextOptionsConfiguration<TContext>
     where TContext : DbContext
 {
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
@@ -24,7 +27,17 @@ internal sealed class ContextInterceptors<TContext>(
                 serviceProvider.GetRequiredService<ConnectionGuard>());
         }
 
-        if (isOwn)
-            optionsBuilder.AddInterceptors(serviceProvider.GetRequiredService<RowCounts>());
+        if (!isOwn)
+            return;
+
+        optionsBuilder.AddInterceptors(serviceProvider.GetRequiredService<RowCounts>());
+
+        // Entity Framework refuses a factory of loggers beside an internal service provider of the application.
+        if (defaults.AreStrict
+            && optionsBuilder.Options.GetExtension<CoreOptionsExtension>() is { InternalServiceProvider: null } core)
+        {
+            optionsBuilder.UseLoggerFactory(new OwnStatementLog(
+                core.LoggerFactory ?? serviceProvider.GetRequiredService<ILoggerFactory>(), database));
+        }
     }
 }
