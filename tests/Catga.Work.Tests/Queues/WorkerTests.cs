@@ -1,3 +1,4 @@
+using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Work.Tests.Harness;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -11,12 +12,20 @@ public sealed class WorkerTests(TestServers servers)
 {
     private static CancellationToken Cancelled => Site.Cancelled;
 
+    // If the other replica does not end the session of the frozen worker, only the fence refuses the commit.
     [Theory]
-    [InlineData(StoreKind.Postgres)]
-    [InlineData(StoreKind.MariaDb)]
-    public async Task The_run_of_a_frozen_worker_moves_and_its_late_commit_is_refused(StoreKind store)
+    [InlineData(StoreKind.Postgres, false)]
+    [InlineData(StoreKind.Postgres, true)]
+    [InlineData(StoreKind.MariaDb, false)]
+    [InlineData(StoreKind.MariaDb, true)]
+    public async Task The_run_of_a_frozen_worker_moves_and_its_late_commit_is_refused(StoreKind store, bool endsSession)
     {
-        await using Site site = new(servers, store) { Configure = static (_, jobs) => jobs.AddQueue("default", 1) };
+        await using Site site = new(servers, store)
+        {
+            Configure = static (_, jobs) => jobs.AddQueue("default", 1),
+            More = services =>
+                services.PostConfigure<EntityFrameworkOptions>(options => options.EndsFrozenTransactions = endsSession),
+        };
         await site.StartAsync(replicas: 1);
         site.Act = call => call.Replica == "replica 0" ? site.Gate.Task : Task.CompletedTask;
         Guid id = await site.EnqueueAsync(new Book("once"));
