@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Tests;
@@ -62,11 +61,18 @@ public sealed class SchedulerTests : IAsyncDisposable
     {
         await Start(services => services.AddSchedule(new Remind("Ada"), every: TimeSpan.FromSeconds(1), "second"));
 
-        // Only the clock wakes the scheduler.
+        for (int second = 1; second <= 3; second++)
+        {
+            Advance(TimeSpan.FromSeconds(1));
+            await Ended("second", second);
+            Assert.Equal(second, Journal.Count("remind Ada"));
+        }
+
+        // Now only the clock wakes the scheduler.
         await Until(() =>
         {
             _clock.Advance(TimeSpan.FromSeconds(0.1));
-            return Journal.Count("remind Ada") >= 3;
+            return Journal.Count("remind Ada") >= 6;
         });
     }
 
@@ -263,17 +269,13 @@ public sealed class SchedulerTests : IAsyncDisposable
     private static Task Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
         Eventually.HoldsAsync(condition, what);
 
-    private static async Task Until(
-        Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
-    {
-        long start = Stopwatch.GetTimestamp();
-        while (!await condition())
-            Assert.True(Stopwatch.GetElapsedTime(start) < Eventually.Patience, $"It never came: {what}.");
-    }
+    private static Task Until(
+        Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
+        Eventually.HoldsAsync(condition, what);
 
     private void Advance(TimeSpan duration)
     {
-        _clock.Advance(duration);
+        _clock.Advance(duration, jumps: 100);
 
         // The loop may just have calculated how long to wait.
         _host!.Services.GetRequiredService<JobSignals>().WakeAll();

@@ -42,12 +42,23 @@ internal sealed class FakeTimeProvider : TimeProvider
             timer.Fire();
     }
 
+    /// <summary>Advances the clock in jumps, so that a timer that is set again and again fires once for each.</summary>
+    public void Advance(TimeSpan duration, int jumps)
+    {
+        for (int jump = 0; jump < jumps; jump++)
+        {
+            lock (_lock)
+                _now += duration / jumps;
+            Advance(TimeSpan.Zero);
+        }
+    }
+
     private FakeTimer? NextTimerUntil(DateTimeOffset end)
     {
         lock (_lock)
         {
             FakeTimer? next = _timers.Where(timer => timer.DueAt <= end).MinBy(timer => timer.DueAt);
-            _now = next?.DueAt ?? end;
+            _now = next is null ? end : next.DueAt > _now ? next.DueAt : _now;
             if (next is not null)
                 _timers.Remove(next);
             return next;

@@ -9,11 +9,14 @@ internal static class Eventually
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
 
-    internal static async Task HoldsAsync(Func<bool> condition, string what)
+    internal static Task HoldsAsync(Func<bool> condition, string what) =>
+        HoldsAsync(() => Task.FromResult(condition()), what);
+
+    internal static async Task HoldsAsync(Func<Task<bool>> condition, string what)
     {
         using PeriodicTimer timer = new(Interval);
         long start = Stopwatch.GetTimestamp();
-        while (!condition())
+        while (!await condition())
         {
             Assert.True(Stopwatch.GetElapsedTime(start) < Patience, $"It never came: {what}.");
             await timer.WaitForNextTickAsync();
