@@ -15,7 +15,7 @@ internal static class FreePorts
     private const int Ranges = 40;
 
     private static readonly Lock Sync = new();
-    private static readonly (FileStream File, int First) Own = TakeRange();
+    private static readonly (TcpListener Claim, int First) Own = TakeRange();
     private static int _next;
 
     /// <summary>Chooses ports that nobody listens on. They follow each other if none between them is in use.</summary>
@@ -26,8 +26,9 @@ internal static class FreePorts
         {
             while (chosen.Count < count)
             {
-                int port = Own.First + (_next++ % RangeSize);
-                if (IsFree(port))
+                int port = Own.First + 1 + (_next++ % (RangeSize - 1));
+                using TcpListener? free = TryListen(port);
+                if (free is not null)
                     chosen.Add(port);
             }
         }
@@ -35,39 +36,30 @@ internal static class FreePorts
         return chosen;
     }
 
-    // The lock on the file ends with the process.
-    private static (FileStream File, int First) TakeRange()
+    // A process claims a range by listening on its first port. Unlike a lock file, that works for all users alike.
+    private static (TcpListener Claim, int First) TakeRange()
     {
-        string folder = Path.Combine(Path.GetTempPath(), "catga-test-ports");
-        Directory.CreateDirectory(folder);
-        for (int range = 0; range < Ranges; range++)
+        for (int first = First + ((Ranges - 1) * RangeSize); first >= First; first -= RangeSize)
         {
-            try
-            {
-                string path = Path.Combine(folder, $"{range}.lock");
-                FileStream file = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
-                return (file, First + (range * RangeSize));
-            }
-            catch (Exception taken) when (taken is IOException or UnauthorizedAccessException)
-            {
-                // Another test process has this range.
-            }
+            if (TryListen(first) is { } claim)
+                return (claim, first);
         }
 
         throw new InvalidOperationException($"All {Ranges} ranges of ports are in use by other test processes.");
     }
 
-    private static bool IsFree(int port)
+    private static TcpListener? TryListen(int port)
     {
-        using TcpListener listener = new(IPAddress.Loopback, port);
+        TcpListener listener = new(IPAddress.Loopback, port);
         try
         {
             listener.Start();
-            return true;
+            return listener;
         }
         catch (SocketException)
         {
-            return false;
+            listener.Dispose();
+            return null;
         }
     }
 }
