@@ -17,7 +17,7 @@ public sealed class TestServers : IAsyncLifetime
     }
 
     /// <summary>The folder with all data, which is deleted after the tests.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("catga-ef-").FullName;
+    public string Folder { get; } = CreateFolder();
 
     /// <summary>Whether PostgreSQL is installed.</summary>
     public static bool HasPostgres => PostgresServer.IsInstalled;
@@ -37,6 +37,16 @@ public sealed class TestServers : IAsyncLifetime
         await _postgres.DisposeAsync();
         await _mariaDb.DisposeAsync();
         Directory.Delete(Folder, recursive: true);
+    }
+
+    // Each database has hundreds of files, and a disk needs longer to create and delete them than most tests take.
+    private static string CreateFolder()
+    {
+        const string Memory = "/dev/shm";
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        return OperatingSystem.IsLinux() && new DriveInfo(Memory) is { IsReady: true, AvailableFreeSpace: > 6L << 30 }
+            ? Directory.CreateDirectory($"{Memory}/catga-ef-{Path.GetRandomFileName()}", Private).FullName
+            : Directory.CreateTempSubdirectory("catga-ef-").FullName;
     }
 
     private static string Require(bool isInstalled, string name, string connection)
