@@ -40,7 +40,7 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
         await StartAsync(1, tutorial, database);
 
         Task clients = Task.WhenAll(Enumerable.Range(0, Clients).Select(PlaceOrdersAsync));
-        int kills = Rounds.Of(brief: 2, extended: 20);
+        int kills = Rounds.Of(brief: 2, extended: 2, soak: 20);
         for (int kill = 0; kill < kills; kill++)
         {
             int enough = _confirmed.Count + OrdersBetweenKills;

@@ -9,6 +9,7 @@ using Catga.Store.Transactions;
 namespace Catga.Store.Tests;
 
 /// <summary>Measures a large store. This test takes long, so it runs only if you name it.</summary>
+[Trait("Suite", "Benchmark")]
 public sealed class StoreSizeTests(ITestOutputHelper output)
 {
     private const int Keys = 1_000_000;
@@ -21,7 +22,9 @@ public sealed class StoreSizeTests(ITestOutputHelper output)
         for (int i = 0; i < Keys; i++)
             machine.Apply(new LogIndex(i + 1), Write(Scatter(i)));
         output.WriteLine($"applied {Keys} entries in {watch.Elapsed.TotalSeconds:F2} s");
-        output.WriteLine($"live {GC.GetTotalMemory(forceFullCollection: true) >> 20} MiB, cost {machine.State.Cost >> 20} MiB");
+        long liveMebibytes = GC.GetTotalMemory(forceFullCollection: true) >> 20;
+        output.WriteLine($"live {liveMebibytes} MiB, cost {machine.State.Cost >> 20} MiB");
+        Assert.InRange(liveMebibytes, 1, 1024);
 
         watch.Restart();
         double[] normal = Measure(machine, 100_000, Keys);

@@ -21,12 +21,12 @@ public sealed class DatabaseFaults
         {
             await server.StartAsync();
 
-            // A round mostly waits. In the long run, each of the 25 faults therefore hits eight pairs of replicas.
-            BusyReplicas[] pairs = await Task.WhenAll(
-                Enumerable.Range(0, Rounds.Of(brief: 1, extended: 8)).Select(_ => BusyReplicas.StartAsync(server)));
+            // A round mostly waits. Each fault therefore hits several pairs of replicas.
+            BusyReplicas[] pairs = await Task.WhenAll(Enumerable.Range(0, Rounds.Of(brief: 1, extended: 2, soak: 8))
+                .Select(_ => BusyReplicas.StartAsync(server)));
             try
             {
-                for (int fault = 0; fault < Rounds.Of(brief: 2, extended: 25); fault++)
+                for (int fault = 0; fault < Rounds.Of(brief: 2, extended: 2, soak: 25); fault++)
                 {
                     await Task.WhenAll(pairs.Select(pair => pair.ProgressAsync()));
                     await (crashes ? CrashAsync(server) : PauseAsync(server, pairs));

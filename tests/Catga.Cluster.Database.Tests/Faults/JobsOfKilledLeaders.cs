@@ -12,7 +12,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 [Trait("Kind", "RealTime")]
 public sealed class JobsOfKilledLeaders(TestServers servers)
 {
-    private static readonly TimeSpan Duration = Rounds.IsLong ? TimeSpan.FromMinutes(2) : TimeSpan.Zero;
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(Rounds.Of(brief: 0, extended: 8, soak: 120));
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 

@@ -16,6 +16,11 @@ namespace Catga.Cluster.Database.Tests.Faults;
 [Trait("Kind", "RealTime")]
 public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
 {
+    /// <summary>The limit for a failover that waits for the lease of ten seconds, but not for a second one.</summary>
+    internal static readonly TimeSpan AfterALease = TimeSpan.FromSeconds(16);
+
+    private static readonly TimeSpan WithoutALease = TimeSpan.FromSeconds(6);
+
     [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, Route.Postgres);
 
@@ -35,10 +40,10 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     public Task Commands_and_events_go_on_with_etcd() => KillAsync(Setup.Etcd, Route.Postgres);
 
     /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>
-    internal static async Task KillAsync(SaleReplicas replicas, string name)
+    internal static async Task KillAsync(SaleReplicas replicas, TimeSpan limit, string name)
     {
-        (Times commands, Times events, Times jobs) = (new(), new(), new());
-        for (int round = 0; round < Rounds.Of(brief: 2, extended: 30); round++)
+        (Times commands, Times events, Times jobs, Times whole) = (new(), new(), new(), new());
+        for (int round = 0; round < Rounds.Of(brief: 2, extended: 2, soak: 30); round++)
         {
             await replicas.LeaderAsync();
             await replicas.RunAWhileAsync();
@@ -60,11 +65,13 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
                 jobs.AddSince(killed);
             }
 
+            whole.AddSince(killed);
             await SaleReplicas.ReturnAsync(leader);
         }
 
         TestContext.Current.SendDiagnosticMessage(
             "{0}: a forwarded command after {1}; its event after {2}; the lease of the jobs after {3}", name, commands, events, jobs);
+        whole.AssertAllWithin(limit, $"{name}: the failover");
     }
 
     /// <summary>Returns the token of the lease of the jobs; null with the single calls, whose leader takes none.</summary>
@@ -83,7 +90,8 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
         });
         await replicas.StartAsync();
 
-        await KillAsync(replicas, $"{setup} on {route}");
+        TimeSpan limit = setup is Setup.Service or Setup.Raft ? WithoutALease : AfterALease;
+        await KillAsync(replicas, limit, $"{setup} on {route}");
 
         Assert.True(await replicas.JudgeAsync() > 1);
     }

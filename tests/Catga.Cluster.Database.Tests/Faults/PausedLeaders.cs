@@ -22,8 +22,8 @@ public sealed class PausedLeaders(TestServers servers)
     public async Task The_database_refuses_every_transaction_that_was_open_when_another_node_took_over()
     {
         // The rounds mostly wait for leases, so several pairs of replicas can do it at the same time.
-        int pairs = Rounds.Of(brief: 1, extended: 4);
-        int rounds = Rounds.Of(brief: 1, extended: 50);
+        int pairs = Rounds.Of(brief: 1, extended: 1, soak: 4);
+        int rounds = Rounds.Of(brief: 1, extended: 3, soak: 50);
         List<Task<int>> work = [];
         for (int pair = 0; pair < pairs; pair++)
         {

@@ -16,7 +16,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 [Trait("Kind", "RealTime")]
 public sealed class PausedReplicas(TestServers servers)
 {
-    private const string Lease = "00:00:03";
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -31,9 +31,10 @@ public sealed class PausedReplicas(TestServers servers)
     /// <param name="replicas">The replicas.</param>
     /// <param name="rounds">The number of pauses.</param>
     /// <param name="hasLeader">Whether the leader is paused, and not the replica that publishes.</param>
+    /// <param name="limit">The longest time from a pause until another replica has published a new sale.</param>
     /// <returns>For each pause, how many sales the earlier terms had when the others worked again.</returns>
     internal static async Task<List<(long Term, int Sales)>> PauseAsync(
-        SaleReplicas replicas, int rounds, bool hasLeader, string name)
+        SaleReplicas replicas, int rounds, bool hasLeader, TimeSpan limit, string name)
     {
         Times times = new();
         List<(long Term, int Sales)> ended = [];
@@ -58,6 +59,7 @@ public sealed class PausedReplicas(TestServers servers)
         }
 
         TestContext.Current.SendDiagnosticMessage("{0}: another replica has published a new sale after {1}", name, times);
+        times.AssertAllWithin(limit, $"{name}: the failover");
         return ended;
     }
 
@@ -67,12 +69,14 @@ public sealed class PausedReplicas(TestServers servers)
     private async Task PauseAsync(Setup setup, Route route)
     {
         bool hasLeader = setup != Setup.Relay;
-        Dictionary<string, string> leases = new() { ["Catga__Database__RelayLease"] = Lease, ["Cluster__Lease"] = Lease };
+        Dictionary<string, string> leases =
+            new() { ["Catga__Database__RelayLease"] = $"{Lease}", ["Cluster__Lease"] = $"{Lease}" };
         await using SaleReplicas replicas = new(setup, count: 2, SaleReplicas.NewDatabase(servers, route), leases);
         await replicas.StartAsync();
 
-        List<(long Term, int Sales)> ended =
-            await PauseAsync(replicas, Rounds.Of(brief: 3, extended: 100), hasLeader, $"{setup} on {route}");
+        // A replica that had to wait for a second lease would exceed the limit.
+        List<(long Term, int Sales)> ended = await PauseAsync(
+            replicas, Rounds.Of(brief: 3, extended: 3, soak: 100), hasLeader, 2 * Lease, $"{setup} on {route}");
 
         await replicas.RunAWhileAsync();
         await replicas.JudgeAsync();

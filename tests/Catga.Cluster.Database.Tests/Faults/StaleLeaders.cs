@@ -30,7 +30,7 @@ public sealed class StaleLeaders(TestServers servers)
         using DatabaseLeases first = new(services.GetRequiredService<ApplicationDatabase>());
         using DatabaseLeases second = new(services.GetRequiredService<ApplicationDatabase>());
         Electorate nodes = new(first, second);
-        int rounds = Rounds.Of(brief: 5, extended: 200);
+        int rounds = Rounds.Of(brief: 5, extended: 20, soak: 200);
 
         for (int round = 0; round < rounds; round++)
         {

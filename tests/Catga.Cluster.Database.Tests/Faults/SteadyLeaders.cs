@@ -27,7 +27,7 @@ public sealed class SteadyLeaders(TestServers servers)
             await Task.WhenAll(((Route[])[Route.Postgres, Route.MariaDb, Route.TransactionPool]).Select(route => StayAsync(
                 route,
                 SaleReplicas.NewDatabase(servers, route),
-                _ => Poll.LastAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 10, extended: 600))))));
+                _ => Poll.LastAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 10, extended: 20, soak: 600))))));
         }
         finally
         {
@@ -55,7 +55,7 @@ public sealed class SteadyLeaders(TestServers servers)
 
             await StayAsync(route, $"{(isPostgres ? postgres.Connection : mariaDb.Connection)};Database=sales", async replicas =>
             {
-                for (int round = 0; round < Rounds.Of(brief: 1, extended: 5); round++)
+                for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 5); round++)
                 {
                     await (isPostgres ? postgres.CrashAsync() : mariaDb.StopAsync());
                     await Poll.LastAsync(TimeSpan.FromSeconds(1.5));

@@ -21,7 +21,7 @@ public sealed class PodFaults(TestServers servers)
     [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_when_leaders_are_killed() => RunAsync(async (_, replicas) =>
     {
-        await KilledLeaders.KillAsync(replicas, "Kubernetes");
+        await KilledLeaders.KillAsync(replicas, KilledLeaders.AfterALease, "Kubernetes");
 
         Assert.True(await replicas.JudgeAsync() > 1);
     });
@@ -29,7 +29,8 @@ public sealed class PodFaults(TestServers servers)
     [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_when_leaders_are_paused() => RunAsync(async (_, replicas) =>
     {
-        await PausedReplicas.PauseAsync(replicas, Rounds.Of(brief: 1, extended: 8), hasLeader: true, "Kubernetes");
+        int rounds = Rounds.Of(brief: 1, extended: 1, soak: 8);
+        await PausedReplicas.PauseAsync(replicas, rounds, hasLeader: true, KilledLeaders.AfterALease, "Kubernetes");
 
         await replicas.RunAWhileAsync();
         Assert.True(await replicas.JudgeAsync() > 1);

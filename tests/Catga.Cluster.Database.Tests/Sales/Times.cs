@@ -3,12 +3,15 @@ using System.Diagnostics;
 
 namespace Catga.Cluster.Database.Tests.Sales;
 
-/// <summary>Collects how long something has taken in each round. Tests print it, and assert nothing about it.</summary>
+/// <summary>Collects how long something has taken in each round.</summary>
 internal sealed class Times
 {
     private readonly ConcurrentQueue<double> _seconds = [];
 
     public void AddSince(long start) => _seconds.Enqueue(Stopwatch.GetElapsedTime(start).TotalSeconds);
+
+    public void AssertAllWithin(TimeSpan limit, string what) => Assert.True(
+        _seconds.Max() <= limit.TotalSeconds, $"{what} took {this}, and the limit is {limit.TotalSeconds} s.");
 
     public override string ToString()
     {

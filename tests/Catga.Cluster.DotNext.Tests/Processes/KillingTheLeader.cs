@@ -21,7 +21,7 @@ public sealed class KillingTheLeader
         Task[] clients =
             [.. Enumerable.Range(0, Clients).Select(client => PrintAsync(client, cluster, answers, finished.Token))];
 
-        for (int kill = 0; kill < Rounds.Of(brief: 1, extended: 50); kill++)
+        for (int kill = 0; kill < Rounds.Of(brief: 1, extended: 3, soak: 50); kill++)
         {
             int before = answers.Values.Count(answer => answer == HttpStatusCode.OK);
             await Poll.UntilAsync("labels are printed again", () => Task.FromResult(

@@ -15,7 +15,7 @@ public sealed class PausingTheLeader
     public async Task A_paused_leader_refuses_at_once_when_it_resumes(string engine)
     {
         await using PrinterCluster cluster = await PrinterCluster.StartAsync(engine);
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 20); round++)
         {
             PrinterNode old = await cluster.LeaderAsync();
             old.Pause();

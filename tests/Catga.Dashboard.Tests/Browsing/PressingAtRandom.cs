@@ -29,7 +29,7 @@ public sealed class PressingAtRandom(Browser browser)
         Dictionary<string, string> settings = new(StringComparer.Ordinal)
         {
             ["Cluster__ElectionTimeout"] = "00:00:01",
-            ["Page__PauseSeconds"] = Rounds.IsLong ? "10" : "2",
+            ["Page__PauseSeconds"] = FormattableString.Invariant($"{Rounds.Of(brief: 2, extended: 2, soak: 10)}"),
         };
         await using ClusterScript script = await ClusterScript.StartAsync(settings: settings, options: "--no-build");
         Uri[] nodes = [.. Enumerable.Range(script.BasePort, Nodes).Select(AddressOf)];
@@ -39,7 +39,7 @@ public sealed class PressingAtRandom(Browser browser)
         Microsoft.Playwright.IRequest count = await first.Page.RunAndWaitForRequestAsync(
             () => first.Button("Place orders without pause").ClickAsync(), "**/page/stored?*");
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 30); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 30); round++)
         {
             await Task.WhenAll(windows.Select(AwaitAllNodesAsync));
             await PressAsync(windows, random);

@@ -25,7 +25,7 @@ public sealed class KillingTheApplication(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);
         ConcurrentBag<Guid> confirmed = [];
-        int rounds = Rounds.Of(brief: 1, extended: 20);
+        int rounds = Rounds.Of(brief: 1, extended: 2, soak: 20);
         for (int round = 0; round < rounds; round++)
         {
             int before = confirmed.Count;

@@ -9,8 +9,9 @@ namespace Catga.Events.Tests.Faults;
 /// <summary>An event has three handlers, of which one fails twice, while the three replicas are killed in turns.</summary>
 public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
 {
-    private const int Kills = 9;
     private const int OrdersBetweenKills = 30;
+
+    private static readonly int Kills = Rounds.Of(brief: 3, extended: 3, soak: 9);
 
     private readonly ConcurrentQueue<Guid> _orders = [];
 

@@ -8,7 +8,7 @@ namespace Catga.Events.Tests.Turns;
 /// <summary>Handlers with the same key, on two replicas that share a database.</summary>
 public sealed class TurnTests(TestBroker broker, Databases databases)
 {
-    private static readonly int Orders = Rounds.Of(brief: 10, extended: 200);
+    private static readonly int Orders = Rounds.Of(brief: 10, extended: 50, soak: 200);
 
     [Fact]
     public async Task The_process_is_right_when_its_messages_come_together_early_twice_or_at_the_timeout()

@@ -151,7 +151,8 @@ public sealed class BillingAfterMassTransit(TestBroker broker) : BillingContract
     {
         IHost old = await StartOldAsync();
         await StartNewAsync();
-        Guid[] orders = [.. Enumerable.Range(0, Rounds.Of(brief: 50, extended: 1_000)).Select(_ => Guid.NewGuid())];
+        Guid[] orders =
+            [.. Enumerable.Range(0, Rounds.Of(brief: 50, extended: 200, soak: 1_000)).Select(_ => Guid.NewGuid())];
         await using NewContext billing = new(new DbContextOptionsBuilder<NewContext>().UseSqlite(Database).Options);
 
         await PlaceAsync(orders[..^10]);

@@ -16,7 +16,7 @@ namespace Catga.RabbitMQ.Tests.Faults;
 public sealed class ServicesUnderFaults : IAsyncLifetime
 {
     private static readonly string[] Services = ["bank", "shop"];
-    private static readonly int Kills = Rounds.Of(brief: 8, extended: 30);
+    private static readonly int Kills = Rounds.Of(brief: 8, extended: 8, soak: 30);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-faults-").FullName;

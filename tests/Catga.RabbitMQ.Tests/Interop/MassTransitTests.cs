@@ -19,7 +19,7 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task Messages_arrive_whole_in_both_directions_and_each_side_retries_them_and_reports_failures()
     {
-        int[] orders = [.. Enumerable.Range(1, Rounds.Of(200, 10_000))];
+        int[] orders = [.. Enumerable.Range(1, Rounds.Of(brief: 200, extended: 1_000, soak: 10_000))];
         await using Warehouse warehouse = await Warehouse.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 

@@ -20,7 +20,7 @@ public sealed class LostConnectionTests(TestBroker broker) : IDisposable
     [Fact]
     public async Task Each_order_gets_one_parcel_although_the_connection_is_lost_again_and_again()
     {
-        int orders = Rounds.Of(100, 5_000);
+        int orders = Rounds.Of(brief: 100, extended: 200, soak: 5_000);
         await using TestService shop = await TestService.StartAsync(
             broker,
             bus =>

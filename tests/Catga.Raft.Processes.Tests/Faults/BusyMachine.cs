@@ -10,7 +10,7 @@ public sealed class BusyMachine
 
     // The short version may run beside other work, which makes the machine busier than this test means it to be.
     private static readonly int MostChanges = Rounds.Of(brief: 10, extended: 1);
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 120));
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 20, soak: 120));
 
     [Fact(Explicit = true)]
     public async Task A_busy_machine_keeps_its_leader()

@@ -18,7 +18,7 @@ public sealed class Failover
         History history = new();
         List<TimeSpan> gaps = [];
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 100); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 9, soak: 100); round++)
         {
             await cluster.SettleAsync();
             ClusterNode leader = await cluster.LeaderAsync();

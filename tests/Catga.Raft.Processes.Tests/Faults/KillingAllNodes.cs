@@ -14,7 +14,7 @@ public sealed class KillingAllNodes
         await using TestCluster cluster = await TestCluster.StartAsync();
         History history = new();
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 3, soak: 20); round++)
         {
             await using Writers writers = Writers.Start(cluster, history);
             await writers.ProgressAsync(RandomNumberGenerator.GetInt32(1, MostWritesBetween));

@@ -19,7 +19,7 @@ public sealed class Partitioning
         History history = new();
         List<(TimeSpan SteppedDown, TimeSpan NewWrite)> rounds = [];
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 3, soak: 20); round++)
         {
             await cluster.SettleAsync();
             ClusterNode old = await cluster.LeaderAsync();

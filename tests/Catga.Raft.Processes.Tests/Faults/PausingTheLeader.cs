@@ -47,7 +47,7 @@ public sealed class PausingTheLeader
         using CancellationTokenSource stopped = new();
         Task[] readers = [.. cluster.Nodes.Select(node => ReadAsync(node, history, stale, stopped.Token))];
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 20); round++)
         {
             await writers.ProgressAsync();
             ClusterNode leader = await cluster.LeaderAsync();

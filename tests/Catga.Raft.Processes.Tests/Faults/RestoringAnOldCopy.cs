@@ -29,7 +29,7 @@ public sealed class RestoringAnOldCopy
     [Fact(Explicit = true)]
     public async Task Nothing_is_lost_when_an_old_copy_and_an_absent_node_come_back_to_a_node_that_remembers()
     {
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 20); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 20); round++)
         {
             await using TestCluster cluster = await TestCluster.StartAsync();
             History history = new();
@@ -48,7 +48,7 @@ public sealed class RestoringAnOldCopy
     [Fact(Explicit = true)]
     public async Task A_node_whose_committed_entries_were_replaced_stops_alone_and_names_its_folder()
     {
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 10); round++)
+        for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 10); round++)
         {
             await using TestCluster cluster = await TestCluster.StartAsync();
             (ClusterNode leader, ClusterNode restored, ClusterNode absent) =

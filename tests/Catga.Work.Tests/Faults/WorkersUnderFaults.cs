@@ -11,8 +11,6 @@ namespace Catga.Work.Tests.Faults;
 /// <summary>Real processes on PostgreSQL. <see cref="Queues.WorkerTests"/> checks the same rules quickly.</summary>
 public sealed class WorkersUnderFaults(TestServers servers)
 {
-    private const int Commands = 20_000;
-    private const int Keys = 200;
     private const int TotalExports = 4;
     private const int ExportsPerReplica = 2;
 
@@ -39,6 +37,9 @@ public sealed class WorkersUnderFaults(TestServers servers)
         SELECT coalesce(max(extract(epoch FROM next - began)), 0)::float AS "Value" FROM (
             SELECT began, lost, lead(began) OVER (PARTITION BY id ORDER BY began) AS next FROM claims) steps WHERE lost
         """;
+
+    private static readonly int Commands = Rounds.Of(brief: 5_000, extended: 5_000, soak: 20_000);
+    private static readonly int Keys = Commands / 100;
 
     private readonly string _name = $"faults_{Guid.NewGuid():N}";
 
@@ -145,7 +146,7 @@ public sealed class WorkersUnderFaults(TestServers servers)
                 else
                 {
                     // Some pauses are so long that the runs move, and their first worker then goes on with them.
-                    paused[victim] = workers[victim].PauseAsync(TimeSpan.FromSeconds(++pauses % 15 == 0 ? 14 : 1));
+                    paused[victim] = workers[victim].PauseAsync(TimeSpan.FromSeconds(++pauses % 15 == 3 ? 14 : 1));
                 }
             }
 

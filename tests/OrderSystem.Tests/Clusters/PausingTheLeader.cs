@@ -16,7 +16,7 @@ public sealed class PausingTheLeader
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
 
-        int rounds = Rounds.Of(1, 20);
+        int rounds = Rounds.Of(brief: 1, extended: 2, soak: 20);
         for (int round = 0; round < rounds; round++)
             await PauseOnceAsync(cluster, round);
 

@@ -28,7 +28,7 @@ public sealed class PausingTheOnlyNode
         Task<List<Reply>>[] customers =
             [.. Enumerable.Range(0, Customers).Select(number => OrderAsync(node, $"c{number}", stopped.Token))];
 
-        int rounds = Rounds.Of(brief: 1, extended: 20);
+        int rounds = Rounds.Of(brief: 1, extended: 3, soak: 20);
         for (int round = 0; round < rounds; round++)
         {
             Assert.Equal(HttpStatusCode.Created, (await node.OrderAsync($"round-{round}")).Status);

@@ -11,10 +11,11 @@ public sealed class RestartingAFullStore
     private const long Mebibyte = 1024 * 1024;
     private const long Container = 2048 * Mebibyte;
     private const int Clients = 16;
-    private const int Restarts = 10;
 
     // So many orders arrive between two restarts that the node also has a log to read.
     private const int PaidBetween = 2_000;
+
+    private static readonly int Restarts = Rounds.Of(brief: 1, extended: 2, soak: 10);
 
     // .NET gives its heap three quarters of the memory of a container.
     private static readonly Dictionary<string, string> Settings = new()
@@ -27,7 +28,7 @@ public sealed class RestartingAFullStore
         ',', Enumerable.Range(0, 100).Select(item => $$"""{"sku":"{{item:d40}}","quantity":1,"unitPrice":10}"""));
 
     [Fact(Explicit = true)]
-    public async Task A_node_with_a_full_store_restarts_ten_times_in_a_container_of_two_gibibytes()
+    public async Task A_node_with_a_full_store_restarts_in_a_container_of_two_gibibytes()
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings, size: 1);
         OrderNode node = cluster.Nodes[0];

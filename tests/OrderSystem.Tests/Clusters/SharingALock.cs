@@ -14,7 +14,7 @@ public sealed class SharingALock
     public async Task Holders_on_three_nodes_never_overlap_while_leaders_are_killed_and_holders_are_frozen()
     {
         long began = Stopwatch.GetTimestamp();
-        int acquisitions = Rounds.Of(30, 500);
+        int acquisitions = Rounds.Of(brief: 30, extended: 50, soak: 500);
         await using OrderCluster cluster = await OrderCluster.StartAsync(
             isPersistent: true, new Dictionary<string, string> { ["Probe__Lock"] = "true" });
 

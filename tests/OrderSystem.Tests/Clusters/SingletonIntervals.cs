@@ -23,7 +23,7 @@ public sealed class SingletonIntervals
         int earlier = Array.FindLastIndex(cluster.Probe.Intervals.Read(), line => line[0] == IntervalTask.Start);
         List<(string Node, long At)> ends = [];
 
-        int rounds = Rounds.Of(1, 7);
+        int rounds = Rounds.Of(brief: 1, extended: 1, soak: 7);
         for (int round = 0; round < rounds; round++)
         {
             await KillAsync(cluster, ends);

@@ -6,6 +6,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Benchmark")]
 public sealed class SnapshotsUnderLoad
 {
     private const int Writers = 4;

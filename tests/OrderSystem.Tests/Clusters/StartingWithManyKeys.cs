@@ -44,6 +44,7 @@ public sealed class StartingWithManyKeys
     }
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Benchmark")]
     public async Task A_node_that_reads_many_keys_from_a_snapshot_is_ready_within_seconds_and_takes_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 1);
@@ -62,6 +63,7 @@ public sealed class StartingWithManyKeys
     }
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Benchmark")]
     public async Task Nodes_of_a_cluster_with_many_keys_are_ready_within_seconds_and_take_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 3);

@@ -30,7 +30,7 @@ public sealed class KillingTheLeader(TestServers servers)
     {
         await using TaskCluster cluster = await TaskCluster.StartAsync(2, kind, servers);
         await using BusyMembers members = await BusyMembers.StartAsync(cluster, Members);
-        int rounds = Rounds.Of(brief: 1, extended: kind == DatabaseKind.Postgres ? 50 : 10);
+        int rounds = Rounds.Of(brief: 1, extended: 2, soak: kind == DatabaseKind.Postgres ? 50 : 10);
         List<double> failovers = [];
         for (int round = 0; round < rounds; round++)
         {

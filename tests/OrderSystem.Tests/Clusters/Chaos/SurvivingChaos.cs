@@ -67,7 +67,7 @@ public sealed class SurvivingChaos
     // On a busy machine, no node may have had the time for an order before it was killed again.
     private static async Task StrikeAsync(Misfortune misfortune, OrderingClients ordering)
     {
-        await misfortune.StrikeAsync(TimeSpan.FromSeconds(Rounds.Of(4, 60)));
+        await misfortune.StrikeAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 15, soak: 60)));
         await Poll.UntilAsync("an order is confirmed", () => Task.FromResult(
             ordering.Orders.Any(order => order.Verdict == Verdict.Done)));
     }

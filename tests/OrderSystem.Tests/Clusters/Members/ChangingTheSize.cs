@@ -91,7 +91,7 @@ public sealed class ChangingTheSize
         OrderNode[] first = [.. cluster.Nodes];
         return Shoppers.OrderDuringAsync(cluster, first, async () =>
         {
-            for (int round = 0; round < Rounds.Of(1, 5); round++)
+            for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 5); round++)
             {
                 OrderNode[] added = [cluster.Add(), cluster.Add()];
                 foreach (OrderNode node in added)

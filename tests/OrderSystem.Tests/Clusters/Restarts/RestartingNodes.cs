@@ -11,6 +11,8 @@ public sealed class RestartingNodes
     private const int Clients = 16;
     private const int LastRequests = 4;
 
+    private static readonly int Stored = Rounds.Of(brief: 1_000, extended: 10_000, soak: 100_000);
+
     // The processor is needed for the nodes that start.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(500, 50));
 
@@ -30,7 +32,7 @@ public sealed class RestartingNodes
     /// <summary>Each node returns without its folder, as with an <c>emptyDir</c> of Kubernetes.</summary>
     [Fact(Explicit = true)]
     public Task Nodes_that_are_replaced_by_empty_ones_under_load_refuse_nothing_and_lose_nothing() =>
-        RestartUnderLoadAsync(stored: Rounds.Of(1_000, 100_000), losesFolders: true);
+        RestartUnderLoadAsync(Stored, losesFolders: true);
 
     /// <summary>Each node returns with its name and another IP address, as a pod of Kubernetes.</summary>
     [Theory(Explicit = true)]
@@ -41,7 +43,7 @@ public sealed class RestartingNodes
         if (await NetworkLab.WhyNotAsync() is { } reason)
             Assert.Skip(reason);
         await using NetworkLab lab = await NetworkLab.CreateAsync(nodes: 3);
-        await RestartUnderLoadAsync(stored: Rounds.Of(1_000, 100_000), losesFolders, lab);
+        await RestartUnderLoadAsync(Stored, losesFolders, lab);
     }
 
     private static async Task RestartUnderLoadAsync(int stored, bool losesFolders = false, NetworkLab? lab = null)
@@ -51,7 +53,7 @@ public sealed class RestartingNodes
         BalancedNode[] nodes = [.. cluster.Nodes.Select(node => new BalancedNode(node))];
         SteadyClients clients = new(nodes);
 
-        Task<int[]> restarts = RestartAllAsync(nodes, clients, Rounds.Of(1, 3), async node =>
+        Task<int[]> restarts = RestartAllAsync(nodes, clients, Rounds.Of(brief: 1, extended: 1, soak: 3), async node =>
         {
             if (losesFolders)
                 Directory.Delete(cluster.StateOf(node), recursive: true);

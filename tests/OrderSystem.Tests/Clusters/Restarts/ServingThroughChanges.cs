@@ -19,13 +19,13 @@ public sealed class ServingThroughChanges
     };
 
     [Fact(Explicit = true)]
-    public Task Six_rolling_restarts_under_load_refuse_no_order() => ServeAsync(
-        Rounds.Of(1_000, 50_000),
+    public Task Rolling_restarts_under_load_refuse_no_order() => ServeAsync(
+        Rounds.Of(brief: 1_000, extended: 2_000, soak: 50_000),
         async (cluster, clients) =>
         {
             // A cluster that is updated has served before.
             await clients.WarmUpAsync();
-            for (int round = 0; round < Rounds.Of(1, 6); round++)
+            for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 6); round++)
             {
                 foreach (OrderNode node in cluster.Nodes)
                 {
@@ -37,10 +37,10 @@ public sealed class ServingThroughChanges
 
     [Fact(Explicit = true)]
     public Task Leaders_that_are_killed_under_load_refuse_no_order_and_lose_none() => ServeAsync(
-        Rounds.Of(1_000, 50_000),
+        Rounds.Of(brief: 1_000, extended: 2_000, soak: 50_000),
         async (cluster, clients) =>
         {
-            for (int round = 0; round < Rounds.Of(2, 18); round++)
+            for (int round = 0; round < Rounds.Of(brief: 2, extended: 3, soak: 18); round++)
             {
                 // If each leader were killed before its first answer, orders would wait until their timeout.
                 await clients.ProgressAsync(4 * Clients);
@@ -55,7 +55,7 @@ public sealed class ServingThroughChanges
         atLeast: 1_000,
         async (cluster, clients) =>
         {
-            for (int round = 0; round < Rounds.Of(5, 100); round++)
+            for (int round = 0; round < Rounds.Of(brief: 5, extended: 5, soak: 100); round++)
             {
                 OrderNode leader = await cluster.LeaderAsync();
                 leader.Pause();
