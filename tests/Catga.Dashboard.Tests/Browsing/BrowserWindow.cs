@@ -58,7 +58,10 @@ internal sealed class BrowserWindow : IAsyncDisposable
         return questions;
     }
 
-    /// <summary>Saves pictures of the page on a wide screen, and in dark mode on a phone.</summary>
+    /// <summary>
+    /// Checks that the page fits a wide screen, and a phone in dark mode. With <c>CATGA_SCREENSHOTS=true</c>, it also
+    /// saves pictures of both in <c>artifacts/screenshots</c>.
+    /// </summary>
     public async Task TakePicturesAsync(string name)
     {
         await TakePictureAsync($"{name}-wide", ColorScheme.Light, 1200);
@@ -73,6 +76,9 @@ internal sealed class BrowserWindow : IAsyncDisposable
         await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = scheme });
         int contentWidth = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth");
         Assert.True(contentWidth <= width, $"At {width} pixels, the page is {contentWidth} pixels wide.");
+        if (Environment.GetEnvironmentVariable("CATGA_SCREENSHOTS") != "true")
+            return;
+
         string folder = Path.Combine(AppContext.BaseDirectory, "../../../../../artifacts/screenshots");
         await Page.ScreenshotAsync(new PageScreenshotOptions
         {

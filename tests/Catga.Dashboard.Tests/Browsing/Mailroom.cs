@@ -35,6 +35,7 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         builder.Logging.ClearProviders();
         builder.Services
             .AddSingleton<MailServer>()
+            .AddSingleton<TimeProvider, QuickSnapshots>()
             .AddDbContext<TContext>(options => options.UseSqlite($"Data Source={Path.Combine(folder, "mail.db")}"))
             .AddRequestHandler<WriteReport, Unit, WriteReportHandler>()
             .AddNotificationHandler<CustomerJoined, WelcomeMail>()

@@ -37,6 +37,7 @@ public sealed class Warehouse : IAsyncLifetime
             "Development",
             configure: services => services
                 .AddSingleton(Door)
+                .AddSingleton<TimeProvider, QuickSnapshots>()
                 .AddRequestHandler<StorePart, Unit, StorePartHandler>()
                 .AddRequestHandler<OrderPart, Unit, OrderPartHandler>()
                 .AddRabbitMq(bus =>

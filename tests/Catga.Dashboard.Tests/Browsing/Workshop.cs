@@ -20,6 +20,7 @@ public sealed class Workshop : IAsyncLifetime
         "Development",
         configure: services => services
             .AddSingleton(Repairs)
+            .AddSingleton<TimeProvider, QuickSnapshots>()
             .Configure<OutboxRelayOptions>(options => options.MaxAttempts = 1)
             .AddRequestHandler<Weld, Unit, WeldHandler>()
             .AddRequestHandler<SweepFloor, Unit, SweepFloorHandler>()
