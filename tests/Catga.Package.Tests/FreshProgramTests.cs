@@ -31,6 +31,7 @@ public sealed class FreshProgramTests(PackedCatga package)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Without_interception_the_results_are_the_same()
     {
         using FreshFolder folder = Samples();

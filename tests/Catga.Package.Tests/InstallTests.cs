@@ -48,6 +48,7 @@ public sealed class InstallTests(PackedCatga package)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_project_that_references_the_projects_of_a_clone_has_AddCatga()
     {
         string references = Readme.BlockAfter(package.Repository, "references")

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 namespace Catga.Package.Tests;
 
 /// <summary>Creates services from the templates, as a user does, with the packages alone.</summary>
+[Trait("Suite", "Full")]
 public sealed class TemplateTests(PackedCatga package)
 {
     /// <summary>A name with all that is difficult: a digit at the start, a space, a dash, a dot, other letters.</summary>

@@ -5,6 +5,7 @@ using Catga.Raft.Processes.Tests.Harness;
 
 namespace Catga.Package.Tests;
 
+[Trait("Suite", "Full")]
 public sealed class TutorialTests(PackedCatga package)
 {
     [Fact]

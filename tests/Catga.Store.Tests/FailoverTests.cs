@@ -98,6 +98,7 @@ public sealed class FailoverTests
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task Without_a_transaction_the_outcome_is_unknown_and_the_command_does_not_run_again()
     {
         await using RealCluster cluster = await StartAsync();
@@ -117,6 +118,7 @@ public sealed class FailoverTests
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task A_client_that_repeats_its_command_id_gets_the_recorded_answer_from_the_next_leader()
     {
         await using RealCluster cluster = await StartAsync();

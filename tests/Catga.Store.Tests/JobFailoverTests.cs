@@ -36,6 +36,7 @@ public sealed class JobFailoverTests
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task Every_run_of_a_job_takes_effect_once_while_the_leader_changes_again_and_again()
     {
         await using RealCluster cluster = await StartAsync(

@@ -24,6 +24,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task An_idle_cluster_writes_no_log_entries_and_does_not_call_the_outbox()
     {
         await using RealCluster cluster = await RealCluster.StartAsync(3, Configure);

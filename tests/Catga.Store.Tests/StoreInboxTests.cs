@@ -25,6 +25,7 @@ public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<I
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_reply_is_stored_for_the_whole_window_even_if_many_others_follow()
     {
         using TestStore store = new();

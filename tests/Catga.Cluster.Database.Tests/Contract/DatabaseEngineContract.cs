@@ -32,6 +32,8 @@ public abstract class DatabaseEngineContract(TestServers servers, DatabaseKind k
 
 public sealed class PostgresEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.Postgres);
 
+[Trait("Suite", "Full")]
 public sealed class SqliteEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.Sqlite);
 
+[Trait("Suite", "Full")]
 public sealed class MariaDbEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.MariaDb);

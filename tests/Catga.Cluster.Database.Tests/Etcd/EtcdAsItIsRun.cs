@@ -6,6 +6,7 @@ using Microsoft.Extensions.Options;
 namespace Catga.Cluster.Database.Tests.Etcd;
 
 /// <summary>A node on an etcd with several members, users and certificates.</summary>
+[Trait("Suite", "Full")]
 public sealed class EtcdAsItIsRun
 {
     private const string Problem = "The leases cannot be read";

@@ -47,6 +47,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Routes))]
+    [Trait("Suite", "Full")]
     public async Task A_handler_of_a_process_that_runs_can_wait_for_many_leases(Route route)
     {
         await StartAsync(route);
@@ -118,6 +119,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Leases))]
+    [Trait("Suite", "Full")]
     public async Task A_lease_that_is_renewed_stays_with_its_process(Route route, string work)
     {
         await StartAsync(route);

@@ -105,6 +105,7 @@ public sealed class FrozenLocks(TestServers servers)
 
     [Fact]
     [Trait("Kind", "RealTime")]
+    [Trait("Suite", "Full")]
     public async Task On_SQLite_the_health_check_names_the_lock_that_a_node_waits_for()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);

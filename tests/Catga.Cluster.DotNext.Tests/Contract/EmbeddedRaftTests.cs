@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Cluster.DotNext.Tests.Contract;
 
+[Trait("Suite", "Full")]
 public sealed class EmbeddedRaftTests : EngineContract
 {
     protected override bool HasFencing => true;

@@ -11,6 +11,7 @@ namespace Catga.Cluster.DotNext.Tests.Contract;
 /// <summary>
 /// A DotNext cluster that an application runs already, in memory, as DotNext's documentation shows it.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class ExistingDotNextClusterTests : EngineContract
 {
     protected override bool HasFencing => false;

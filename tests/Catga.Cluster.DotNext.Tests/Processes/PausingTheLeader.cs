@@ -5,6 +5,7 @@ namespace Catga.Cluster.DotNext.Tests.Processes;
 
 /// <summary>The part of the engines' contract that needs a process of its own: a process that is paused.</summary>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class PausingTheLeader
 {
     private const int Waiting = 16;

@@ -90,6 +90,7 @@ public sealed class MessengerTests
     }
 
     [Fact(Timeout = 300_000)]
+    [Trait("Suite", "Full")]
     public async Task While_nodes_crash_the_outcomes_are_true_and_nothing_takes_effect_twice()
     {
         string[] endpoints = FreePorts.Endpoints(3);

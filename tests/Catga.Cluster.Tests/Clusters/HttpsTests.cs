@@ -46,6 +46,7 @@ public sealed class HttpsTests : IDisposable
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task Under_mutual_TLS_a_node_with_another_certificate_is_refused_and_the_others_go_on()
     {
         await using RealCluster cluster = new();

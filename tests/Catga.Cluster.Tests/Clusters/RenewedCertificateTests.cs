@@ -38,6 +38,7 @@ public sealed class RenewedCertificateTests : IDisposable
 
     // The server closes its port to apply the new certificate.
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task A_certificate_that_the_server_itself_reads_again_costs_no_command()
     {
         string[] endpoints = Endpoints(3);

@@ -37,6 +37,7 @@ public sealed class ThreeNodeTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Any_node_gets_a_lock_which_ends_with_the_leader_that_granted_it()
     {
         await using RealCluster cluster = await RealCluster.StartAsync(3);

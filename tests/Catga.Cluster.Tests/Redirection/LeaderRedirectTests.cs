@@ -35,6 +35,7 @@ public sealed class LeaderRedirectTests : IDisposable
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task Without_a_leader_the_answer_is_503_and_tells_when_to_try_again()
     {
         await using RealCluster cluster = await RealCluster.StartAsync(3, map: Map);

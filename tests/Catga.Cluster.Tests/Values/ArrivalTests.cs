@@ -16,7 +16,7 @@ public sealed class ArrivalTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(2, Traits = ["Suite", "Full"])]
     public async Task A_value_reaches_the_leader_from_another_node_and_comes_back(int seed)
     {
         SampleValues samples = new(seed);
@@ -41,6 +41,7 @@ public sealed class ArrivalTests
 
     [Theory]
     [InlineData(3)]
+    [Trait("Suite", "Full")]
     public async Task A_value_is_read_from_the_replicated_store_as_it_was_written(int seed)
     {
         SampleValues samples = new(seed);
@@ -55,6 +56,7 @@ public sealed class ArrivalTests
 
     [Theory]
     [InlineData(4)]
+    [Trait("Suite", "Full")]
     public async Task The_outbox_and_the_inbox_in_memory_treat_a_value_as_the_others_do(int seed)
     {
         SampleValues samples = new(seed);

@@ -6,6 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Catga.Dashboard.Tests.Browsing;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class BreakingTheCluster(Browser browser)
 {
     [Fact]

@@ -13,6 +13,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task An_operator_finds_the_failed_run_of_one_customer_among_a_thousand_reads_why_and_retries_it()
     {
         const long Number = 9_007_199_254_740_993; // A browser would round it.
@@ -117,6 +118,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_page_names_the_run_for_which_a_job_is_skipped_also_with_the_first_tables()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();
@@ -134,6 +136,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_page_names_a_queue_whose_command_was_renamed()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
@@ -150,6 +153,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task An_operator_finds_one_waiting_message_among_thousands_and_stops_it()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();

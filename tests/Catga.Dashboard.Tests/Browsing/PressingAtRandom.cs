@@ -11,6 +11,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 /// <summary>A visitor runs the script of the README, and presses buttons in two windows.</summary>
 /// <remarks>The variable CATGA_PAGE_SEED repeats the presses of a seed, but not their timing.</remarks>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class PressingAtRandom(Browser browser)
 {
     private const int Nodes = 3;

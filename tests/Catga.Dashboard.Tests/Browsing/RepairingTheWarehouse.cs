@@ -6,6 +6,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 
 [Collection(DashboardApplication.Collection)]
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) : IClassFixture<Warehouse>
 {
     [Fact]

@@ -33,6 +33,7 @@ public sealed class WatchingTheCluster(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task On_a_follower_an_operator_stops_a_retried_message_and_opens_a_run()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
@@ -55,6 +56,7 @@ public sealed class WatchingTheCluster(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Commands_are_counted_once_whichever_node_gets_them()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
@@ -69,6 +71,7 @@ public sealed class WatchingTheCluster(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_lost_majority_is_red_and_says_which_nodes_to_start_also_on_a_node_that_has_not_met_them()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync();
@@ -91,6 +94,7 @@ public sealed class WatchingTheCluster(Browser browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task When_its_node_does_not_answer_the_page_goes_on_with_another()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync();

@@ -13,6 +13,7 @@ namespace Catga.EntityFrameworkCore.Tests.Processes;
 
 /// <summary>Three nodes of a cluster that share one database.</summary>
 [Trait("Kind", "Elections")]
+[Trait("Suite", "Full")]
 public sealed class ClusterOnOneDatabase(TestServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -10,13 +10,14 @@ using OutboxShop;
 namespace Catga.EntityFrameworkCore.Tests.Processes;
 
 /// <summary>Kills a real process with kill -9 while it places orders and sends parcels.</summary>
+[Trait("Suite", "Full")]
 public sealed class KillingTheApplication(TestServers servers)
 {
     private const string Writers = "4";
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    // RelayTests and the contracts check a second relay on every database, so eng/test kills only one application.
+    // RelayTests and the contracts check a second relay on every database, so the full suite kills only one application.
     [Theory]
     [InlineData(DatabaseKind.Postgres)]
     [InlineData(DatabaseKind.Sqlite, Explicit = true)]

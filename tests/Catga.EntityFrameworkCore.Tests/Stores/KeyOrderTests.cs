@@ -43,6 +43,7 @@ public sealed class KeyOrderTests(TestServers servers)
 
     [Theory]
     [EveryDatabase]
+    [Trait("Suite", "Full")]
     public async Task A_retry_changes_few_rows_whatever_waits_behind_the_message(DatabaseKind kind)
     {
         const int Behind = 3_000;

@@ -20,6 +20,7 @@ public sealed class JourneyTests(TestBroker broker, Databases databases)
 
     [Fact]
     [Trait("Kind", "Elections")]
+    [Trait("Suite", "Full")]
     public async Task They_pass_a_follower_an_event_a_delayed_retry_and_MassTransit()
     {
         var trace = ActivityTraceId.CreateRandom();

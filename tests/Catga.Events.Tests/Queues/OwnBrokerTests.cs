@@ -5,6 +5,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace Catga.Events.Tests.Queues;
 
 /// <summary>A broker that accepts large messages, waits for only 7.5 seconds, and can have an alarm.</summary>
+[Trait("Suite", "Full")]
 public sealed class OwnBrokerTests(OwnBroker broker) : IClassFixture<OwnBroker>
 {
     [Fact]

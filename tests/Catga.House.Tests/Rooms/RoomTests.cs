@@ -13,8 +13,12 @@ public sealed class RoomTests
 
     [Theory]
     [MemberData(nameof(Projects))]
+    [Trait("Suite", "Full")]
     public void No_project_has_circular_dependencies_between_rooms(string project) =>
         Rule.Holds(RoomRule.CheckCircles(Draw(project)));
+
+    [Fact]
+    public void The_library_has_no_circular_dependencies_between_rooms() => Rule.Holds(RoomRule.CheckCircles(Library));
 
     [Fact]
     public void Dispatch_does_not_use_the_rooms_above_it() =>

@@ -139,6 +139,7 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     }
 }
 
+[Trait("Suite", "Full")]
 public sealed class BillingWithMassTransit(TestBroker broker) : BillingContract(broker)
 {
     private protected override Task<IHost> StartAsync() => StartOldAsync();

@@ -78,6 +78,7 @@ public sealed class NewsletterTests : IAsyncLifetime, IMailServer
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task What_Hangfire_has_stored_still_runs_beside_Catga_and_its_schedule_is_gone()
     {
         IHost before = await StartAsync(services => WithHangfire.Register(services, Connection, hasServer: false));

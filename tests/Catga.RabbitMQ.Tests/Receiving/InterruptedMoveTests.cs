@@ -39,6 +39,7 @@ public sealed class InterruptedMoveTests(TestBroker broker)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task An_operator_who_stops_waiting_leaves_each_failed_message_in_one_queue()
     {
         await using TestService shop = await StartAsync(parallelMessages: 1);

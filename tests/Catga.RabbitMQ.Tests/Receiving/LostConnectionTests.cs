@@ -11,6 +11,7 @@ using OutboxShop;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>A service with a database sends a message for each order, and receives it.</summary>
+[Trait("Suite", "Full")]
 public sealed class LostConnectionTests(TestBroker broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-mq-db-").FullName;

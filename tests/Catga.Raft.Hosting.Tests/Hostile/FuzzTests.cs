@@ -9,6 +9,7 @@ public sealed class FuzzTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Ten_thousand_conversations_gone_wrong_end_and_harm_nobody()
     {
         await using PeerNode node = await PeerNode.StartAsync("node");

@@ -65,6 +65,7 @@ public sealed class ReconnectTests
 
     [Fact]
     [Trait("Kind", "RealTime")]
+    [Trait("Suite", "Full")]
     public async Task A_silent_stream_is_kept_alive_by_pings()
     {
         PeerNodeSettings quick = new()

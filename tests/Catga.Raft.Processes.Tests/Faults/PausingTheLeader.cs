@@ -9,6 +9,7 @@ public sealed class PausingTheLeader
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_leader_that_wakes_after_three_seconds_answers_no_stale_read_and_rules_no_more()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();

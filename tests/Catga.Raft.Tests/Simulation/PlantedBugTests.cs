@@ -9,6 +9,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Suite", "Full")]
     public void A_planted_bug_is_caught(string name)
     {
         RandomBug planted = PlantedBugs.All.Single(one => one.Bug.Name == name);

@@ -29,6 +29,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Syncs))]
+    [Trait("Suite", "Full")]
     public void A_sync_that_is_left_out_is_noticed(string sync)
     {
         SyncSite leftOut = Enum.Parse<SyncSite>(sync);

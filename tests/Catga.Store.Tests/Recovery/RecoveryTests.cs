@@ -44,6 +44,7 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Fact(Timeout = 180_000)]
+    [Trait("Suite", "Full")]
     public async Task A_restored_cluster_refuses_nodes_of_the_old_cluster_and_names_both_clusters()
     {
         string backup = Path.Combine(_root, "the.backup");
@@ -66,6 +67,7 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Fact(Timeout = 180_000)]
+    [Trait("Suite", "Full")]
     public async Task The_last_of_three_nodes_keeps_all_its_data_and_two_new_nodes_join_it()
     {
         FencingToken before;

@@ -268,6 +268,7 @@ public sealed class QueuesOnSqlite(TestServers servers) : QueueContract(servers,
 
 public sealed class QueuesOnPostgres(TestServers servers) : QueueContract(servers, StoreKind.Postgres);
 
+[Trait("Suite", "Full")]
 public sealed class QueuesOnMariaDb(TestServers servers) : QueueContract(servers, StoreKind.MariaDb);
 
 public sealed class QueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated);

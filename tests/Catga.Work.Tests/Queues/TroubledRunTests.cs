@@ -16,6 +16,7 @@ public sealed class TroubledRunTests(TestServers servers)
     [Theory]
     [InlineData(StoreKind.Postgres)]
     [InlineData(StoreKind.MariaDb)]
+    [Trait("Suite", "Full")]
     public async Task The_heartbeat_goes_on_while_handlers_have_all_connections_of_the_pool(StoreKind store)
     {
         await using Site site = new(servers, store)
@@ -106,6 +107,7 @@ public sealed class TroubledRunTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_only_replica_runs_a_command_although_the_answer_to_its_claim_was_lost()
     {
         LostAnswer loss = new();

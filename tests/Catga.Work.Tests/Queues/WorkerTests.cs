@@ -59,6 +59,7 @@ public sealed class WorkerTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_follower_works_on_through_an_election_and_its_run_moves_when_it_ends()
     {
         await using Site site = new(servers, StoreKind.Replicated)

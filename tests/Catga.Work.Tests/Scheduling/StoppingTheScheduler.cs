@@ -76,6 +76,7 @@ public sealed class StoppingTheScheduler(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Other_commands_run_beside_a_long_one_after_a_restart_of_the_database()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");

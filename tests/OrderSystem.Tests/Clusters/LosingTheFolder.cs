@@ -5,6 +5,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class LosingTheFolder
 {
     // The log begins a new file after 64 KiB: a few hundred orders.

@@ -6,6 +6,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class PausingTheLeader
 {
     private const int Waiting = 4;

@@ -5,6 +5,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class PausingTheOnlyNode
 {
     private const int Customers = 16;

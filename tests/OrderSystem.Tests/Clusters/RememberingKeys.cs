@@ -8,6 +8,7 @@ namespace OrderSystem.Tests.Clusters;
 
 /// <summary>However many orders follow: an idempotency key is known for its whole day.</summary>
 [Trait("Kind", "Slow")]
+[Trait("Suite", "Full")]
 public sealed class RememberingKeys
 {
     private const int Clients = 32;

@@ -51,6 +51,7 @@ public sealed partial class RunningTheScript
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_script_that_is_told_to_end_takes_its_nodes_along()
     {
         await using ClusterScript script = await ClusterScript.StartAsync(options: "--no-build");

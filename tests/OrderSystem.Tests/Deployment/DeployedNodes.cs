@@ -24,6 +24,7 @@ public sealed class DeployedNodes
         .Parse(File.ReadAllText(DeploymentFiles.Kubernetes)).OfType<V1StatefulSet>().Single();
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_nodes_of_the_compose_file_take_an_order_and_answer_the_probes_of_Kubernetes()
     {
         SkipWithoutCompose();

@@ -7,6 +7,7 @@ namespace OrderSystem.Tests.Processes;
 
 /// <summary>A store that has reached its limit can be emptied over HTTP, and is then as good as new.</summary>
 [Trait("Kind", "Slow")]
+[Trait("Suite", "Full")]
 public sealed class FillingTheStore
 {
     private const int Clients = 8;

@@ -22,6 +22,7 @@ public sealed partial class ReadmeLines
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_curl_lines_of_the_README_end_also_when_they_are_pasted_again()
     {
         await using OrderSystemProcess orderSystem = await OrderSystemProcess.StartAsync();

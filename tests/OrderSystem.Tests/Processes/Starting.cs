@@ -90,6 +90,7 @@ public sealed class Starting
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_port_that_another_process_has_ends_it_with_a_sentence()
     {
         await using OrderSystemProcess first = await OrderSystemProcess.StartAsync();
@@ -105,6 +106,7 @@ public sealed class Starting
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_folder_that_another_process_has_ends_it_with_a_sentence()
     {
         await using OrderSystemProcess first = await OrderSystemProcess.StartAsync();

@@ -7,6 +7,7 @@ namespace OrderSystem.Tests.Processes;
 public sealed class StartingWithoutSecret
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Three_nodes_that_start_together_share_a_secret_and_the_backup_command_finds_it()
     {
         await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();

@@ -29,6 +29,7 @@ public sealed class StrangersBehindAProxy
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Three_nodes_refuse_strangers_and_serve_clients()
     {
         await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();

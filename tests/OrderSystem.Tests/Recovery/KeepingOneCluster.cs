@@ -6,6 +6,7 @@ namespace OrderSystem.Tests.Recovery;
 
 /// <summary>A restore or a recovery beside running nodes would create a second cluster.</summary>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class KeepingOneCluster : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("order-backup-").FullName;

@@ -58,6 +58,7 @@ public sealed class RunningTheCommands : IDisposable
     [InlineData("--port is not known here; there are --node.", "members", "add", "http://localhost:5003", "--port", "1")]
     [InlineData(
         "members add takes an address like http://localhost:5003, but \"nonsense\" was given.", "members", "add", "nonsense")]
+    [Trait("Suite", "Full")]
     public async Task A_command_that_is_mistyped_ends_with_a_sentence(string sentence, params string[] arguments)
     {
         CommandRun run = await RunAsync(arguments);

@@ -12,6 +12,7 @@ using Activity = TeamTasks.Domain.Activity;
 namespace TeamTasks.Tests.Faults;
 
 /// <summary>Two replicas, whose leader is killed with kill -9 while members add and complete tasks.</summary>
+[Trait("Suite", "Full")]
 public sealed class KillingTheLeader(TestServers servers)
 {
     private const int Members = 4;

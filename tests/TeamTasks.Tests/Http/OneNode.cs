@@ -4,6 +4,7 @@ using TeamTasks.Tests.Nodes;
 namespace TeamTasks.Tests.Http;
 
 /// <summary>The rules on one node, which runs with PostgreSQL and without any settings of a cluster.</summary>
+[Trait("Suite", "Full")]
 public sealed class OneNode(SingleNode fixture) : HttpRules, IClassFixture<SingleNode>
 {
     private protected override TaskNode Node => fixture.Node;

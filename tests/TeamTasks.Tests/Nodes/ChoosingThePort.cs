@@ -6,6 +6,7 @@ namespace TeamTasks.Tests.Nodes;
 public sealed class ChoosingThePort
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_application_listens_on_the_port_of_its_option()
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-team-tasks-");

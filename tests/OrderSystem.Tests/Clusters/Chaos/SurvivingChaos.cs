@@ -7,6 +7,7 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Clusters.Chaos;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class SurvivingChaos
 {
     private const int Clients = 8;

@@ -6,6 +6,7 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Clusters.Restarts;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class RestartingNodes
 {
     private const int Clients = 16;
