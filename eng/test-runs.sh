@@ -19,6 +19,7 @@ build_projects() {
 }
 
 # Runs some tests of a project, and prints their numbers: PHASE PROJECT [OPTIONS OF THE TEST RUNNER]
+# The runner sees the trait of a single row of a theory only with -preEnumerateTheories.
 run_project() {
     local name=$2.$1 project=$2 passed failed skipped
     shift 2
@@ -28,7 +29,7 @@ run_project() {
     # hexadecimal number of milliseconds, about 17 minutes. Idle threads also use the processor before they sleep.
     DOTNET_TieredPGO=0 DOTNET_TC_CallCountingDelayMs=100000 DOTNET_EnableWriteXorExecute=0 \
         DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 dotnet exec "tests/$project/bin/Release/net10.0/$project.dll" \
-        -noLogo -noColor -noAutoReporters -xml "$report" "$@" < /dev/null > "$log" 2>&1
+        -noLogo -noColor -noAutoReporters -preEnumerateTheories -xml "$report" "$@" < /dev/null > "$log" 2>&1
     local exit_code=$?
     # A project that ends without a complete report counts as failed.
     if ! grep -q '<assembly ' "$report" 2> /dev/null || { [ "$exit_code" -ne 0 ] && ! has_failures "$report"; }; then

@@ -27,8 +27,9 @@ public sealed class InstallTests(PackedCatga package)
         Assert.Contains(Answer, second, StringComparison.Ordinal);
     }
 
-    /// <summary>Builds the whole repository twice, so this test runs only in eng/faults.</summary>
+    /// <summary>Builds the whole repository twice, so this test runs only in eng/faults --soak.</summary>
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public async Task A_fresh_clone_starts_the_order_system_and_makes_the_packages_of_a_new_service()
     {
         using FreshFolder folder = new();

@@ -41,7 +41,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     [Theory(Explicit = true)]
     [InlineData(1)]
     [InlineData(3)]
-    [Trait("Suite", "Benchmark")]
+    [Trait("Suite", "Soak")]
     public async Task From_commit_to_the_start_of_a_handler_on_an_idle_cluster_it_takes_milliseconds(int nodes)
     {
         const int Messages = 500;

@@ -9,7 +9,7 @@ using Catga.Store.Transactions;
 namespace Catga.Store.Tests;
 
 /// <summary>Measures a large store. This test takes long, so it runs only if you name it.</summary>
-[Trait("Suite", "Benchmark")]
+[Trait("Suite", "Soak")]
 public sealed class StoreSizeTests(ITestOutputHelper output)
 {
     private const int Keys = 1_000_000;

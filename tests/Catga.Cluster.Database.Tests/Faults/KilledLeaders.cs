@@ -28,15 +28,18 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     public Task Commands_and_events_go_on_in_a_service_on_MariaDB() => KillAsync(Setup.Service, Route.MariaDb);
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public Task Commands_and_events_go_on_in_a_service_behind_PgBouncer() => KillAsync(Setup.Service, Route.TransactionPool);
 
     [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_with_the_single_calls() => KillAsync(Setup.Database, Route.Postgres);
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public Task Commands_and_events_go_on_with_Raft() => KillAsync(Setup.Raft, Route.Postgres);
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public Task Commands_and_events_go_on_with_etcd() => KillAsync(Setup.Etcd, Route.Postgres);
 
     /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>

@@ -22,7 +22,7 @@ public sealed class PausedReplicas(TestServers servers)
 
     [Theory(Explicit = true)]
     [InlineData(Setup.Service)]
-    [InlineData(Setup.Database)]
+    [InlineData(Setup.Database, Traits = ["Suite", "Soak"])]
     [InlineData(Setup.Relay)]
     public Task The_other_replica_works_and_no_late_write_commits(Setup setup) =>
         Task.WhenAll(PauseAsync(setup, Route.Postgres), PauseAsync(setup, Route.MariaDb));

@@ -41,7 +41,7 @@ public sealed class SteadyLeaders(TestServers servers)
 
     [Theory(Explicit = true)]
     [InlineData(Route.Postgres)]
-    [InlineData(Route.MariaDb)]
+    [InlineData(Route.MariaDb, Traits = ["Suite", "Soak"])]
     [InlineData(Route.TransactionPool)]
     public async Task The_leader_stays_when_the_database_restarts(Route route)
     {

@@ -37,6 +37,7 @@ public sealed class PodFaults(TestServers servers)
     });
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public Task A_node_leads_after_the_server_has_restarted_and_after_it_was_away_for_a_minute() => RunAsync(async (server, replicas) =>
     {
         await replicas.RunAWhileAsync();

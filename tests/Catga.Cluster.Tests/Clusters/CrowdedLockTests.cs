@@ -15,7 +15,7 @@ public sealed class CrowdedLockTests(ITestOutputHelper output)
     [InlineData(50)]
     [InlineData(500)]
     [InlineData(5_000)]
-    [Trait("Suite", "Benchmark")]
+    [Trait("Suite", "Soak")]
     public Task Any_number_of_callers_get_the_lock_alone(int callers) => TakeTurnsAsync(callers);
 
     private async Task TakeTurnsAsync(int callers)

@@ -16,10 +16,10 @@ public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
     private readonly ConcurrentQueue<Guid> _orders = [];
 
     [Theory(Explicit = true)]
-    [InlineData(true, false)]
+    [InlineData(true, false, Traits = ["Suite", "Soak"])]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    [InlineData(false, true)]
+    [InlineData(false, true, Traits = ["Suite", "Soak"])]
     public async Task Each_handler_takes_effect_once(bool hasDatabase, bool hasBroker)
     {
         // The queue of one handler has a fixed name, and belongs to the service of the case before.

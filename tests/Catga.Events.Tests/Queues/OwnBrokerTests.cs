@@ -60,6 +60,7 @@ public sealed class OwnBrokerTests(OwnBroker broker) : IClassFixture<OwnBroker>
     [Theory(Explicit = true)]
     [InlineData("00:00:07.500", 0)]
     [InlineData("00:30:00", 1)]
+    [Trait("Suite", "Soak")]
     public async Task Forty_slow_messages_of_one_key_are_handled_in_time(string timeout, int lostChannels)
     {
         ConcurrentQueue<int> handled = [];

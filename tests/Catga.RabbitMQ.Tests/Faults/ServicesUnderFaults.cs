@@ -48,7 +48,7 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
     /// </summary>
     [Theory(Explicit = true)]
     [InlineData(true)]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Suite", "Soak"])]
     public async Task No_entry_is_lost_or_copied_twice_and_each_account_keeps_its_order(bool killsOnTime)
     {
         Wire wire = new(_broker, "catga");

@@ -7,7 +7,7 @@ using Catga.Raft.Hosting.Tests.Streams;
 namespace Catga.Raft.Hosting.Tests.Figures;
 
 /// <summary>Two nodes talk as fast as they can. <c>eng/bench-faults</c> prints the figures.</summary>
-[Trait("Suite", "Benchmark")]
+[Trait("Suite", "Soak")]
 public sealed class TransportFigures(ITestOutputHelper output)
 {
     private static readonly TimeProvider Clock = TimeProvider.System;

@@ -7,7 +7,7 @@ namespace OrderSystem.Tests.Clusters;
 public sealed class HangingDisk
 {
     [Theory(Explicit = true)]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Suite", "Soak"])]
     [InlineData(true)]
     public async Task A_node_is_not_ready_while_its_disk_hangs_and_the_others_take_orders(bool isLeader)
     {

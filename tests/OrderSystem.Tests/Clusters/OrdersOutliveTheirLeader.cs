@@ -5,12 +5,13 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class OrdersOutliveTheirLeader
 {
     private const string Key = "the customer's own key";
     private static readonly Dictionary<string, string> Headers = new() { ["Idempotency-Key"] = Key };
 
-    // FailoverTests and SurvivingChaos check the same more quickly, so this runs only in eng/faults.
+    // FailoverTests and SurvivingChaos check the same more quickly, so this runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task Orders_their_answers_and_the_statistics_are_the_same_when_another_leads()
     {

@@ -6,13 +6,14 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class ReachingOtherNodes
 {
     private const int Messages = 200;
     private const int AnsweredBefore = 60;
     private const int Clients = 16;
 
-    // LeaderRedirectTests checks the same more quickly, so this runs only in eng/faults.
+    // LeaderRedirectTests checks the same more quickly, so this runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task Curl_follows_redirects_to_the_public_address_of_the_leader_until_there_is_none()
     {
@@ -39,7 +40,7 @@ public sealed class ReachingOtherNodes
             cluster.Probe.Visits.Read().Select(line => string.Join(' ', line)));
     }
 
-    // MessengerTests checks the same more quickly, so this runs only in eng/faults.
+    // MessengerTests checks the same more quickly, so this runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task Every_answer_about_200_messages_is_true_when_their_leader_is_killed()
     {

@@ -6,6 +6,7 @@ namespace OrderSystem.Tests.Clusters;
 
 /// <summary>A store that is full of real orders, in the memory that the guide and the deployment files give it.</summary>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class RestartingAFullStore
 {
     private const long Mebibyte = 1024 * 1024;

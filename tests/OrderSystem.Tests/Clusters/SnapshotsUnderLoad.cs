@@ -6,7 +6,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
-[Trait("Suite", "Benchmark")]
+[Trait("Suite", "Soak")]
 public sealed class SnapshotsUnderLoad
 {
     private const int Writers = 4;

@@ -6,6 +6,7 @@ namespace OrderSystem.Tests.Clusters;
 
 /// <summary>How long a node with much in its store takes from the start of its process, and how much memory.</summary>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class StartingWithManyKeys
 {
     private const long Mebibyte = 1024 * 1024;
@@ -44,7 +45,6 @@ public sealed class StartingWithManyKeys
     }
 
     [Fact(Explicit = true)]
-    [Trait("Suite", "Benchmark")]
     public async Task A_node_that_reads_many_keys_from_a_snapshot_is_ready_within_seconds_and_takes_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 1);
@@ -63,7 +63,6 @@ public sealed class StartingWithManyKeys
     }
 
     [Fact(Explicit = true)]
-    [Trait("Suite", "Benchmark")]
     public async Task Nodes_of_a_cluster_with_many_keys_are_ready_within_seconds_and_take_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 3);

@@ -5,6 +5,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class StubbornTasks
 {
     private const string Report = $"Singleton task {nameof(StubbornTask)} was cancelled";
@@ -13,7 +14,7 @@ public sealed class StubbornTasks
     // Chance decides who wins an election, and on a busy machine each one takes long.
     private static readonly TimeSpan LongEnoughForManyElections = TimeSpan.FromMinutes(6);
 
-    // Catga.Cluster.Tests checks the same in one process, so this test runs only in eng/faults.
+    // Catga.Cluster.Tests checks the same in one process, so this test runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task A_task_that_ignores_its_cancellation_is_reported_and_blocks_its_own_restart()
     {

@@ -5,6 +5,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class WithoutLeader
 {
     // How long a request waits for a leader. The default is 10 seconds.
@@ -13,7 +14,7 @@ public sealed class WithoutLeader
         ["Cluster__Forwarding__Timeout"] = "00:00:05",
     };
 
-    // Catga.Cluster.Tests checks the same in one process, so this test runs only in eng/faults.
+    // Catga.Cluster.Tests checks the same in one process, so this test runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task One_of_three_refuses_commands_and_says_so_until_another_returns()
     {

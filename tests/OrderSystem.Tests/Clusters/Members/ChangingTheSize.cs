@@ -39,6 +39,7 @@ public sealed class ChangingTheSize
     }
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public async Task By_a_changed_settings_file()
     {
         Dictionary<string, string> settings = new(Settings) { ["Cluster__Membership__ReloadMembers"] = "true" };
@@ -60,6 +61,7 @@ public sealed class ChangingTheSize
     }
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
     public async Task By_dns()
     {
         using DnsServer dns = DnsServer.Start();

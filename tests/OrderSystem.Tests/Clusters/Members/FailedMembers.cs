@@ -4,6 +4,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace OrderSystem.Tests.Clusters.Members;
 
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Soak")]
 public sealed class FailedMembers
 {
     private static readonly TimeSpan DemoteAfter = TimeSpan.FromSeconds(5);
@@ -15,7 +16,7 @@ public sealed class FailedMembers
         ["Cluster__Membership__DemoteAfter"] = $"{DemoteAfter}",
     };
 
-    // It is long, and only eng/faults runs it.
+    // It is long, and only eng/faults --soak runs it.
     [Fact(Explicit = true)]
     public async Task Two_of_seven_nodes_go_on_when_the_others_failed_one_by_one_and_a_slow_member_keeps_its_vote()
     {

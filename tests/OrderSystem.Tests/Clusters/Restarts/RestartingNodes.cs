@@ -38,7 +38,7 @@ public sealed class RestartingNodes
     /// <summary>Each node returns with its name and another IP address, as a pod of Kubernetes.</summary>
     [Theory(Explicit = true)]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Suite", "Soak"])]
     public async Task Nodes_that_return_at_other_addresses_under_load_refuse_nothing_and_lose_nothing(bool losesFolders)
     {
         if (await NetworkLab.WhyNotAsync() is { } reason)
