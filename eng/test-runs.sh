@@ -73,7 +73,8 @@ list_skipped() {
     local report name
     for report in "$reports"/*.xml; do
         name=$(basename "$report" .xml)
-        tests_of "$report" Skip | awk -F '\t' -v project="${name%.*}" '{ print $2 "\t" project }'
+        tests_of "$report" Skip |
+            awk -F '\t' -v project="${name%.*}" '{ sub(/\. eng\/install-test-servers .*/, ".", $2); print $2 "\t" project }'
     done | LC_ALL=C sort | uniq -c | awk -F '\t' '{
         count = $1 + 0; sub(/^ *[0-9]+ /, "", $1)
         if (NR == 1 || $1 != reason) printf "%s  %s\n    ", (NR > 1 ? "\n" : ""), (reason = $1); else printf ", "
@@ -103,7 +104,7 @@ finish() {
         exit_code=1
     fi
     if [ "$skipped" -gt 0 ]; then
-        echo "Skipped ($reports/skipped.txt names each test):"
+        echo "Skipped ($reports/skipped.txt names each test; eng/install-test-servers installs the servers):"
         for report in "$reports"/*.xml; do tests_of "$report" Skip; done > "$reports/skipped.txt"
         list_skipped
         if [ "${CI:-}" = true ]; then

@@ -16,6 +16,7 @@ public sealed class SlowHandlers(TestBroker shared) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _broker = new(_folder);
+        _ = shared.Address; // It skips the test if RabbitMQ is not installed.
         _broker.Start("consumer_timeout = 2000");
         await _broker.WaitAsync();
     }
