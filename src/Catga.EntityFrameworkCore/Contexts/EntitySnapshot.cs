@@ -63,10 +63,14 @@ internal sealed class EntitySnapshot
         }
 
         tracked.SetEntityState(_state == EntityState.Modified ? EntityState.Unchanged : _state);
-        foreach (Value value in _state is EntityState.Modified or EntityState.Deleted ? _values : [])
+        foreach (Value value in _state == EntityState.Added ? [] : _values)
         {
-            if (!value.Property.IsKey() && tracked.CanHaveOriginalValue(value.Property))
+            if (!value.Property.IsKey() && tracked.CanHaveOriginalValue(value.Property)
+                && !value.Property.GetValueComparer().Equals(value.Current, value.Original))
+            {
                 tracked.SetOriginalValue(value.Property, value.Original);
+            }
+
             if (value.IsModified)
                 tracked.SetPropertyModified(value.Property);
         }

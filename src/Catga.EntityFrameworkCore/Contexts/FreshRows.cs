@@ -95,6 +95,8 @@ internal static class FreshRows
 
     private static void Apply(EntityEntry entry, IProperty[] columns, object?[] row)
     {
+        // The application can have turned the automatic detection off.
+        entry.DetectChanges();
         bool isUnchanged = entry.State == EntityState.Unchanged;
         foreach ((IProperty column, object? value) in columns.Zip(row))
         {

@@ -118,7 +118,7 @@ internal sealed class DatabaseCheck(
         }
 
         using AsyncServiceScope second = database.Open(out DbContext other);
-        if (other != context && other.Database.GetDbConnection() == context.Database.GetDbConnection())
+        if (!ReferenceEquals(other, context) && other.Database.GetDbConnection() == context.Database.GetDbConnection())
         {
             Action<string> reject = defaults.AreNew ? report.Object : report.Warn;
             reject($"All instances of {database.ContextType.Name} share one connection, so requests fail whenever "

@@ -101,7 +101,7 @@ internal sealed class OwnershipCheck(
             try
             {
                 if (users.Length == 0 || scope.GetService(service.ServiceType) is not DbContext other
-                    || other == own || rules.CanShare(other, own))
+                    || ReferenceEquals(other, own) || rules.CanShare(other, own))
                 {
                     continue;
                 }

@@ -70,7 +70,7 @@ internal sealed class ServedDatabase(
         return _known[place] = isElsewhere;
     }
 
-    /// <summary>Throws an exception, or warns, if this process would never read what the caller wants to store.</summary>
+    /// <summary>Throws an exception, or warns, if this process would never read what the caller stores.</summary>
     /// <param name="isElsewhere">What the running transaction has found; null if there is none.</param>
     /// <param name="what">What the caller wants to store.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>

@@ -1,11 +1,12 @@
 using System.Data.Common;
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps the statements of a handler inside of its transaction, and notes where it has changed rows.</summary>
-internal sealed class StatementGuard(CurrentTransaction current, ContextRules rules)
+internal sealed class StatementGuard(CurrentTransaction current, ApplicationDatabase database, ContextRules rules)
     : DbCommandInterceptor, ISaveChangesInterceptor
 {
     // This blocks only if a handler uses a context that its constructors do not show.
@@ -86,7 +87,7 @@ internal sealed class StatementGuard(CurrentTransaction current, ContextRules ru
         {
             own.HasWritten = true;
         }
-        else
+        else if (!database.IsAtWork)
         {
             own.WrittenOutside = context.GetType();
             rules.WarnOfSaveOutside(own.Request, context);

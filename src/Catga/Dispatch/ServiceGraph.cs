@@ -17,7 +17,16 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
     internal HashSet<Type> Reach(Type handler)
     {
         HashSet<Type> reached = [];
-        Follow(handler, isInScope: true, reached);
+        try
+        {
+            Follow(handler, isInScope: true, reached);
+        }
+        catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
+        {
+            // A program works without the assemblies of a handler that it never uses.
+            reached.Add(Any);
+        }
+
         reached.Remove(handler);
         return reached;
     }
