@@ -33,7 +33,8 @@ public sealed class DiagnosticPageTests
             File.ReadAllText(Path.Combine(Pages, "README.md")).Replace("`", ""));
         Assert.Contains(
             $"{id} | {rule.Category} | {rule.DefaultSeverity} | {rule.Title}",
-            File.ReadAllLines(Path.Combine(Guide.Root, "src", "Catga.Cluster.Analyzers", "AnalyzerReleases.Unshipped.md")));
+            Directory.GetFiles(Path.Combine(Guide.Root, "src", "Catga.Cluster.Analyzers"), "AnalyzerReleases.*.md")
+                .SelectMany(File.ReadLines).ToArray());
     }
 
     [Theory, MemberData(nameof(Ids))]
