@@ -18,6 +18,8 @@ foreach (string way in (string[])["context", "second context", "factory", "Dappe
     Assert.Equal(301, await InScopeAsync(app, (Ledger ledger) => ledger.Notes.CountAsync(note => note.Text == way)));
 }
 
+// A retry would hide a timeout of the pool.
+Assert.Equal(5 * 301, BookHandler.Calls);
 NpgsqlConnection.ClearAllPools();
 
 record Book(Guid MessageId, string Way) : ICommand<int>, IIdentified;
@@ -29,8 +31,11 @@ class Second(DbContextOptions<Second> options) : DbContext(options)
 
 class BookHandler(Ledger ledger, Second second, IDbContextFactory<Ledger> factory) : IRequestHandler<Book, int>
 {
+    public static int Calls;
+
     public async ValueTask<CatgaResult<int>> HandleAsync(Book book, CancellationToken cancellationToken)
     {
+        Interlocked.Increment(ref Calls);
         const string Insert = """INSERT INTO "Notes" ("Text") VALUES (@Way)""";
         await using Ledger created = factory.CreateDbContext();
         await using NpgsqlConnection own = new(ledger.Database.GetConnectionString());
