@@ -12,10 +12,12 @@ public sealed record CatgaError(string Code, string Message)
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Details { get; init; }
 
     /// <summary>Creates an error for a request that refers to something that does not exist.</summary>
-    /// <param name="what">The missing item, in the caller's words, such as <c>order 7</c>.</param>
+    /// <param name="what">
+    /// The missing item, such as <c>order 7</c>, or a whole sentence, such as <c>No such booking.</c>
+    /// </param>
     /// <returns>An error with the code <see cref="CatgaErrorCodes.NotFound"/>.</returns>
     public static CatgaError NotFound(string what) =>
-        new(CatgaErrorCodes.NotFound, $"There is no {what}.");
+        new(CatgaErrorCodes.NotFound, IsSentence(what) ? what : $"There is no {what}.");
 
     /// <summary>Creates an error for a valid request that the current state does not allow.</summary>
     /// <param name="message">Why the current state does not allow the request.</param>
@@ -58,4 +60,11 @@ public sealed record CatgaError(string Code, string Message)
 
     /// <inheritdoc/>
     public override string ToString() => $"{Code}: {Message}";
+
+    private static bool IsSentence(string text) => text is [var first, .., var last] && !char.IsLower(first)
+        && (last is '.' or '!' or '\u3002'
+            || text.StartsWith("No ", StringComparison.Ordinal)
+            || text.StartsWith("There ", StringComparison.Ordinal)
+            || text.EndsWith("not found", StringComparison.OrdinalIgnoreCase)
+            || text.EndsWith("not exist", StringComparison.Ordinal));
 }

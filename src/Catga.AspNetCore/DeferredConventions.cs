@@ -18,11 +18,13 @@ internal sealed class DeferredConventions : IEndpointConventionBuilder
     /// <summary>Takes the place of the conventions of an endpoint.</summary>
     /// <param name="endpoint">The endpoint in its data source.</param>
     /// <param name="handler">The method that describes the endpoint.</param>
-    /// <param name="complete">Gets the endpoint and its filters, and returns the metadata to add.</param>
+    /// <param name="complete">
+    /// Gets the endpoint, the metadata that is not from its groups, and its filters. Returns the metadata to add.
+    /// </param>
     internal DeferredConventions(
         IEndpointConventionBuilder endpoint,
         MethodInfo handler,
-        Func<RouteEndpointBuilder, IReadOnlyList<FilterFactory>, IEnumerable<object>> complete)
+        Func<RouteEndpointBuilder, object[], IReadOnlyList<FilterFactory>, IEnumerable<object>> complete)
     {
         _endpoint = endpoint;
         endpoint.Add(builder =>
@@ -39,11 +41,12 @@ internal sealed class DeferredConventions : IEndpointConventionBuilder
         {
             // The filters that are there now were added by ASP.NET Core itself. They run first, as in other endpoints.
             Place place = builder.Metadata.OfType<Place>().Single();
+            int index = builder.Metadata.IndexOf(place);
+            object[] own = [.. builder.Metadata.Skip(index + 1)];
             IEnumerable<object> metadata =
-                complete((RouteEndpointBuilder)builder, [.. builder.FilterFactories, .. place.Filters]);
+                complete((RouteEndpointBuilder)builder, own, [.. builder.FilterFactories, .. place.Filters]);
 
             // Metadata that the application has added to this endpoint comes later, and therefore wins.
-            int index = builder.Metadata.IndexOf(place);
             builder.Metadata.RemoveAt(index);
             foreach (object each in metadata)
                 builder.Metadata.Insert(index++, each);

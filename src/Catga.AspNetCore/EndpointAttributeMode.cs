@@ -12,7 +12,9 @@ public enum EndpointAttributeMode
     /// <summary>They apply, unless they lift a demand of the endpoint, of its groups or of the application.</summary>
     Restrict,
 
-    /// <summary>They apply as in minimal APIs, where <c>[AllowAnonymous]</c> opens every endpoint.</summary>
+    /// <summary>
+    /// They apply as in minimal APIs, but none opens an endpoint that itself has <c>RequireAuthorization()</c>.
+    /// </summary>
     Override,
 
     /// <summary>They do not apply, not even <c>[Authorize]</c>, because the application checks them itself.</summary>

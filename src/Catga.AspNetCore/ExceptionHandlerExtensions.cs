@@ -3,6 +3,7 @@ using System.Text.Json;
 using Catga.AspNetCore.Binding;
 using Catga.Settings;
 using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using KestrelServerOptions = Microsoft.AspNetCore.Server.Kestrel.Core.KestrelServerOptions;
 
 namespace Catga.AspNetCore;
@@ -21,6 +22,7 @@ public static class ExceptionHandlerExtensions
         SettingsSection.AddTo<CatgaHttpOptions>(services, "Http");
         services.AddProblemDetails();
         services.AddExceptionHandler<CatgaExceptionHandler>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, UserStartupFilter>());
 
         // Without this option, ASP.NET Core answers an unreadable request itself, without a reason.
         services.Configure<RouteHandlerOptions>(static options => options.ThrowOnBadRequest = true);

@@ -11,6 +11,7 @@ namespace Catga.AspNetCore;
 /// The header <c>Idempotency-Key</c>, with which a client marks a repeated request. Use it as a parameter of an
 /// endpoint, and give its <see cref="Id"/> to a message with <c>[HandledOnce]</c>.
 /// </summary>
+/// <remarks>The inbox keeps the replies to this id apart for each user.</remarks>
 /// <param name="Id">The id for the message. The same key always has the same id.</param>
 /// <param name="IsGiven">Whether the client has sent the header. Otherwise, the id is new.</param>
 [StructLayout(LayoutKind.Auto)]
@@ -54,9 +55,15 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
         }
 
         if (!Guid.TryParseExact(key, "D", out Guid id))
-            return new IdempotencyKey(HashOf(key), IsGiven: true);
-        return id == Guid.Empty ? Refuse(header, "must not be the empty GUID") : new IdempotencyKey(id, IsGiven: true);
+            id = HashOf(key);
+        if (id == Guid.Empty)
+            return Refuse(header, "must not be the empty GUID");
+
+        RequestKeyOwner.Enter(request.HttpContext).Take(id, request.HttpContext);
+        return new IdempotencyKey(id, IsGiven: true);
     }
+
+    internal static bool IsIn(HttpContext context) => context.Request.Headers.ContainsKey(HeaderFor(context));
 
     // A context that a test has created has no services.
     private static string HeaderFor(HttpContext context) =>

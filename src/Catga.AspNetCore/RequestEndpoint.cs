@@ -20,6 +20,7 @@ internal sealed class RequestEndpoint<TRequest>
     // ASP.NET Core and its filters read the parameters of the endpoint from this function. It must belong to a class of
     // the compiler, because the OpenAPI document groups endpoints by the class of their functions.
     private readonly Func<TRequest, HttpContext, Task<IResult>> _send;
+    private CommandIdentity? _identity;
 
     internal RequestEndpoint(
         IEndpointRouteBuilder endpoints, string method, RoutePattern pattern,
@@ -39,30 +40,38 @@ internal sealed class RequestEndpoint<TRequest>
     /// <summary>The attributes of the request and of its handler.</summary>
     internal required AttributeSelection Attributes { get; init; }
 
+    /// <summary>Whether the request is a command that gets its id from the idempotency key.</summary>
+    internal required bool TakesKey { get; init; }
+
     /// <summary>Adds the endpoint to the application or to a group.</summary>
     /// <exception cref="InvalidOperationException">A member of the request has no source.</exception>
     internal IEndpointConventionBuilder Map()
     {
+        IServiceProvider services = _endpoints.ServiceProvider;
         BindingPlan plan = new(
-            _send.Method.GetParameters()[0], _endpoints.ServiceProvider, isCompletedLater: _prepare is not null)
+            _send.Method.GetParameters()[0], services, isCompletedLater: _prepare is not null, TakesKey)
         {
             Method = _method,
             HasOwnParameters = _pattern.Parameters.Count > 0,
         };
 
         // The groups around the endpoint are not known yet. What they cannot change is checked now.
-        plan.WarnOfIgnoredMembers(plan.CreateBinder(pattern: null));
+        RequestBinder binder = plan.CreateBinder(pattern: null);
+        plan.WarnOfIgnoredMembers(binder);
+        plan.RefuseUnreadClaims(binder);
+        if (TakesKey)
+            _identity = new(typeof(TRequest), plan.Shape, services.GetRequiredService<ILogger<CommandIdentity>>());
 
         IEndpointConventionBuilder builder = _endpoints.MapMethods(
             _pattern.RawText ?? "", [_method], static context =>
                 context.GetEndpoint()!.Metadata.GetRequiredMetadata<RequestPipeline>().InvokeAsync(context));
-        return new RouteHandlerBuilder([new DeferredConventions(builder, _send.Method, (endpoint, filters) =>
-            Complete(endpoint, plan, filters))]);
+        return new RouteHandlerBuilder([new DeferredConventions(builder, _send.Method, (endpoint, own, filters) =>
+            Complete(endpoint, own, plan, filters))]);
     }
 
     /// <summary>Plans the binding for the whole pattern, and puts the filters around the handler.</summary>
     private IEnumerable<object> Complete(
-        RouteEndpointBuilder endpoint, BindingPlan plan,
+        RouteEndpointBuilder endpoint, object[] own, BindingPlan plan,
         IReadOnlyList<Func<EndpointFilterFactoryContext, EndpointFilterDelegate, EndpointFilterDelegate>> filters)
     {
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
@@ -78,7 +87,10 @@ internal sealed class RequestEndpoint<TRequest>
             send = filter(context, send);
 
         object[] protection = [.. ProtectionOf(endpoint, binder)];
-        EndpointDemands demands = new([.. endpoint.Metadata, .. protection], _endpoints.ServiceProvider);
+        EndpointDemands demands = new([.. endpoint.Metadata, .. protection], _endpoints.ServiceProvider)
+        {
+            HasOwnAuthorization = Array.Exists(own, EndpointDemands.IsAuthorization),
+        };
         CatgaHttpOptions http = OptionsOf<CatgaHttpOptions>();
         return
         [
@@ -90,7 +102,8 @@ internal sealed class RequestEndpoint<TRequest>
             .. protection,
             .. EndpointDescription.OfInput(
                 typeof(TRequest), binder, endpoint.RoutePattern, OptionsOf<JsonOptions>().SerializerOptions),
-            .. EndpointDescription.OfHeader(binder, typeof(IdempotencyKey), http.IdempotencyHeader),
+            .. EndpointDescription.OfHeader(
+                typeof(TRequest), binder, http.IdempotencyHeader, _identity is { TakesKey: true }),
             Answer.Description,
             .. EndpointDescription.OfErrors(http.CommonStatuses),
             .. Attributes.For(demands, received => ReadAsync(binder, received)),
@@ -111,6 +124,7 @@ internal sealed class RequestEndpoint<TRequest>
 
     private async Task<IResult> SendAsync(TRequest request, HttpContext context)
     {
+        Guid? bound = _identity is null ? null : (request as IIdentified)?.MessageId;
         TRequest prepared;
         try
         {
@@ -125,6 +139,9 @@ internal sealed class RequestEndpoint<TRequest>
             throw BadRequest.Of(error);
         if (!await RequestAsResource.StillAcceptsAsync(context, prepared).ConfigureAwait(false))
             return TypedResults.StatusCode(StatusCodes.Status403Forbidden);
+
+        if (_identity is not null)
+            prepared = (TRequest)_identity.Complete(prepared, bound, context);
 
         ISender sender = context.RequestServices.GetRequiredService<ISender>();
         return await Answer.SendAsync(sender, prepared, context.RequestAborted).ConfigureAwait(false);

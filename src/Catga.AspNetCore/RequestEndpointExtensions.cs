@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
+using Catga.Starting;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore;
@@ -94,6 +95,8 @@ public static class RequestEndpointExtensions
         RequestEndpoint<TRequest> endpoint = new(endpoints, method, RoutePatternFactory.Parse(pattern), prepare)
         {
             Answer = EndpointAnswer.For<TRequest>(route.HandlerService),
+            TakesKey = route.IsCommand && method != HttpMethods.Get
+                && endpoints.ServiceProvider.GetService<ChosenDefaults>() is { AreNew: true },
             Attributes = new(
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),

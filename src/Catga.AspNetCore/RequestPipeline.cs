@@ -11,6 +11,7 @@ internal sealed class RequestPipeline(
 {
     internal async Task InvokeAsync(HttpContext context)
     {
+        RequestKeyOwner.EnterIfGiven(context);
         try
         {
             BoundRequest bound = await binder.BindAsync(context).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using Catga.AspNetCore;
 using Catga.Behaviors;
+using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Health;
 using Catga.Dispatch;
@@ -49,6 +50,10 @@ internal static class CommonSetup
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<MessageSerializerOptions>>(
             new ConfigureOptions<MessageSerializerOptions>(static each => each.RefusesIncompleteMessages = true)));
 
+        // Without a cluster, nothing else reads this section.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<RaftClusterConfiguration>>(static provider =>
+            new ConfigureOptions<RaftClusterConfiguration>(node => node.MapHealth =
+                !bool.TryParse(provider.GetService<IConfiguration>()?["Cluster:MapHealth"], out bool maps) || maps)));
         services.AddHealthChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, HealthStartupFilter>());
         services.AddCatgaExceptionHandler();

@@ -62,7 +62,7 @@ public sealed class OpenApiTests(OpenApiTests.Endpoints endpoints) : IClassFixtu
     {
         OpenApiOperation add = await endpoints.Server.DescriptionOfAsync("post", "/{tenant}/items");
 
-        Assert.Equal(["path tenant"], add.Parameters);
+        Assert.Equal(["path tenant", "header Idempotency-Key"], add.Parameters);
         Assert.Equal(["name"], add.BodyMembers);
     }
 

@@ -108,10 +108,10 @@ public sealed class SchedulerTests : IAsyncDisposable
     {
         await Start();
         DateTimeOffset due = _clock.GetUtcNow().AddSeconds(10);
-        await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled);
+        _ = await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled);
         Advance(TimeSpan.FromSeconds(9.9));
         await Until(async () => (await History("")).Single().State == JobRunState.Running);
-        await Jobs.SendAtAsync(new Remind("Alan"), _clock.GetUtcNow(), cancellationToken: Cancelled);
+        _ = await Jobs.SendAtAsync(new Remind("Alan"), _clock.GetUtcNow(), cancellationToken: Cancelled);
         await Until(() => Journal.Count("remind Alan") == 1);
         Assert.Equal(0, Journal.Count("remind Grace"));
         await Until(() =>
@@ -143,7 +143,7 @@ public sealed class SchedulerTests : IAsyncDisposable
         await Start();
         DateTimeOffset due = _clock.GetUtcNow().AddSeconds(3);
         Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled)).Value;
-        await Jobs.SendAtAsync(new Remind("Alan"), due, cancellationToken: Cancelled);
+        _ = await Jobs.SendAtAsync(new Remind("Alan"), due, cancellationToken: Cancelled);
 
         // This node gets no signal, and has probably read the run already.
         IJobStore store = _host!.Services.GetRequiredService<IJobStore>();

@@ -40,6 +40,14 @@ public sealed class Stage : IAsyncDisposable
         return builder;
     }
 
+    /// <summary>Begins an application that knows its port before it starts, as a node of a cluster must.</summary>
+    public static WebApplicationBuilder CreateNodeBuilder(params string[] settings)
+    {
+        WebApplicationBuilder builder = CreateBuilder(["Cluster:Secret=a secret that only these programs know", .. settings]);
+        builder.WebHost.UseUrls($"http://127.0.0.1:{FreePorts.Choose(1)[0]}");
+        return builder;
+    }
+
     /// <summary>Starts an application, which stops when the program ends.</summary>
     public static async Task<WebApplication> StartAsync(WebApplication application)
     {

@@ -20,13 +20,16 @@ internal sealed class BindingPlan
     /// <param name="isCompletedLater">
     /// Whether the application sets members after the binding. Until then, a missing one or a null is not a mistake.
     /// </param>
-    internal BindingPlan(ParameterInfo request, IServiceProvider services, bool isCompletedLater)
+    /// <param name="takesKey">Whether the endpoint gives an id to a request that has none.</param>
+    internal BindingPlan(ParameterInfo request, IServiceProvider services, bool isCompletedLater, bool takesKey)
     {
         IsCompletedLater = isCompletedLater;
         _request = request;
         _services = services;
         _json = new JsonContract(
             services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions, !isCompletedLater);
+        if (takesKey)
+            _json.MakeIdentityOptional(request.ParameterType);
         _shape = new RequestShape(request.ParameterType, _json.Options);
     }
 
@@ -37,6 +40,8 @@ internal sealed class BindingPlan
     /// query, and they refuse a body in which a required number is missing.
     /// </summary>
     internal required bool HasOwnParameters { get; init; }
+
+    internal RequestShape Shape => _shape;
 
     private bool IsCompletedLater { get; }
 
@@ -82,6 +87,25 @@ internal sealed class BindingPlan
                 && !_shape.Members.Any(member => member.IsExtensionData),
             Unnamed = UnnamedOf(sources!),
         };
+    }
+
+    /// <summary>Refuses a member that looks as if it came from the user, but that the binder does not set.</summary>
+    internal void RefuseUnreadClaims(RequestBinder binder)
+    {
+        Type request = _request.ParameterType;
+        IEnumerable<MemberSource> sources = (binder as MemberBinder)?.Sources ?? (binder as BodyBinder)?.Sources ?? [];
+        string? unread = UserSource.MarkedIn(request)
+            .Except(sources.OfType<UserSource>().Select(source => source.Member.Name), StringComparer.OrdinalIgnoreCase)
+            .FirstOrDefault() ?? UserSource.FindInside(binder is BodyBinder
+                ? [request]
+                : sources.Where(source => source.Place != ValuePlace.Server).Select(source => source.Member.Type));
+        if (unread is not null)
+        {
+            throw new InvalidOperationException(
+                $"[FromUserClaim] has no effect on {unread}. Put it on a parameter of the constructor of "
+                + $"{request.Name} itself, or on its property with a public setter. The request must not have a method "
+                + "BindAsync.");
+        }
     }
 
     /// <summary>Names the members that look as if clients could send them, but that never get a value.</summary>

@@ -59,4 +59,9 @@ internal static partial class BindingLog
             + "CatgaHttpOptions.RefusesAmbiguousValues (Catga:Http:RefusesAmbiguousValues) to true to refuse all "
             + "ambiguous values, or to false to accept them")]
     internal static partial void Ambiguous(ILogger logger, string what, string member, string request, string outcome);
+
+    [LoggerMessage(EventId = 1904, Level = LogLevel.Warning,
+        Message = "A client has sent an idempotency key for {Command}, but a repeat runs the handler again. Let the "
+            + "command implement IIdentified")]
+    internal static partial void KeyIgnored(ILogger logger, string command);
 }

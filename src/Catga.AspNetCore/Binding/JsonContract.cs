@@ -62,6 +62,17 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
         && _options.TryGetTypeInfo(member.Type, out JsonTypeInfo? type)
         && type is { Kind: JsonTypeInfoKind.Object, CreateObject: null, PolymorphismOptions: null };
 
+    /// <summary>Lets clients omit the id of a request, even if it is <c>required</c>.</summary>
+    internal void MakeIdentityOptional(Type request) =>
+        _options.TypeInfoResolver = _options.TypeInfoResolver?.WithAddedModifier(contract =>
+        {
+            foreach (JsonPropertyInfo property in contract.Type == request ? contract.Properties : [])
+            {
+                if (property.AttributeProvider is MemberInfo member && RequestMember.IsOfIdentity(request, member.Name))
+                    property.IsRequired = false;
+            }
+        });
+
     private static JsonConverter? ConverterOf(JsonConverterAttribute attribute, Type type) =>
         attribute.ConverterType is { } converter
             ? (JsonConverter?)Activator.CreateInstance(converter)

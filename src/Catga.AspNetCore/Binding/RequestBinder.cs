@@ -21,16 +21,33 @@ internal sealed class BodyBinder(Type request, RequestShape shape, JsonContract 
     internal IEnumerable<MemberSource> Sources => shape.Members.Select(member =>
         new BodySource(member, json, query: null, needsValueTypes: false));
 
+    /// <summary>Whether the request has no member that a client would send.</summary>
+    internal bool IsEmpty => shape.Ignored.Count == 0
+        && shape.Members.All(member => member.IsJsonIgnored || RequestMember.IsOfIdentity(request, member.Name))
+        && json.Options.TryGetTypeInfo(request, out JsonTypeInfo? type)
+        && type is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
+
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context)
     {
-        object bound = await RequestBody.ReadAsync(context, _type.Value).ConfigureAwait(false)
-            ?? throw BadRequest.Of(CatgaError.Invalid(BadRequest.NoBody));
+        object bound = await RequestBody.ReadAsync(context, _type.Value).ConfigureAwait(false) ?? CreateEmpty(context);
 
         // System.Text.Json sets a missing parameter of the constructor to null, whatever its type says.
         return new(bound, [.. shape.Members
             .Where(member => member is { IsRequiredReference: true, Parameter: not null, CanBeRead: true }
                 && member.ReadFrom(bound) is null)
             .Select(member => new MissingMember(member, member.JsonName))]);
+    }
+
+    private object CreateEmpty(HttpContext context)
+    {
+        if (!IsEmpty)
+            throw BadRequest.Of(CatgaError.Invalid(BadRequest.NoBody));
+
+        // A page of another origin can post nothing with the user's cookies. Only for JSON, the browser asks first.
+        HttpRequest sent = context.Request;
+        return sent.Headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] && !sent.HasJsonContentType()
+            ? throw BadRequest.Of(CatgaError.Invalid("A page of another origin must send JSON, such as {}."))
+            : shape.Create(new MemberValue[shape.Members.Count]);
     }
 }
 

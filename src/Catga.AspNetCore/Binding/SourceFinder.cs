@@ -30,6 +30,9 @@ internal sealed class SourceFinder(
 
     private MemberSource? ByAttribute(RequestMember member)
     {
+        if (member.Attributes.OfType<FromUserClaimAttribute>().FirstOrDefault() is { } claim)
+            return new UserSource(member, claim.ClaimType);
+
         foreach (Attribute attribute in member.Attributes)
         {
             switch (attribute)

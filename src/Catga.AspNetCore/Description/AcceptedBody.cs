@@ -13,5 +13,5 @@ internal sealed class AcceptedBody(Func<Type?> type, params string[] contentType
 
     public Type? RequestType => _type.Value;
 
-    public bool IsOptional => false;
+    public bool IsOptional { get; init; }
 }

@@ -24,7 +24,10 @@ internal static class EndpointDescription
         IEnumerable<object> body = binder switch
         {
             BodyBinder whole =>
-                [new AcceptedBody(() => TypeOf(request, whole, application), Json), new NoCookieRedirect()],
+            [
+                new AcceptedBody(() => TypeOf(request, whole, application), Json) { IsOptional = whole.IsEmpty },
+                new NoCookieRedirect(),
+            ],
             MemberBinder parts => BodyOf(request, parts, application),
             _ => [],
         };
@@ -39,16 +42,18 @@ internal static class EndpointDescription
         ];
     }
 
-    /// <summary>Describes the header from which members of a type get their values.</summary>
-    internal static IEnumerable<object> OfHeader(RequestBinder binder, Type type, string header) =>
-        binder is MemberBinder { Sources: var sources }
-            ? sources
-                .Where(source => source.Member.Type == type)
-                .Select(source => new DescribedValue(source.Member.Name, isOptional: true, isFormField: false, () =>
-                    new DescribedParameter(
-                        header, typeof(string), source.Member.Declaration, original: null,
-                        [new FromHeaderAttribute { Name = header }])))
-            : [];
+    /// <summary>Describes the header with the idempotency key, if the endpoint or a member reads it.</summary>
+    internal static IEnumerable<object> OfHeader(Type request, RequestBinder binder, string header, bool takesKey)
+    {
+        IReadOnlyList<MemberSource> sources = (binder as MemberBinder)?.Sources ?? [];
+        bool isRead = takesKey || sources.Any(source => source.Member.Type.IsAssignableTo(typeof(IHttpValue)));
+        if (isRead && !sources.Any(source => source.Place == ValuePlace.Header && Describe(source) is not null
+            && source.Name.Equals(header, StringComparison.OrdinalIgnoreCase)))
+        {
+            yield return new DescribedValue("$key", isOptional: true, isFormField: false, () => new DescribedParameter(
+                header, typeof(string), request, original: null, [new FromHeaderAttribute { Name = header }]));
+        }
+    }
 
     internal static object OfResponse(Type response) => response == typeof(Unit)
         ? new ProducesResponseTypeAttribute(StatusCodes.Status204NoContent)

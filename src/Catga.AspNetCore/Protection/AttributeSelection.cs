@@ -26,13 +26,13 @@ internal sealed class AttributeSelection(
     internal IReadOnlyList<object> For(EndpointDemands demands, Func<HttpContext, Task<object>> read)
     {
         if (Mode is EndpointAttributeMode.Ignore or EndpointAttributeMode.Override)
-            return Mode == EndpointAttributeMode.Ignore ? [] : attributes;
+            return Mode == EndpointAttributeMode.Ignore ? [] : Override(demands);
 
         bool overrides = Mode == EndpointAttributeMode.Default && services.GetService<ServiceSetup>() is not null
             && services.GetService<ChosenDefaults>() is not { AreNew: true };
         ReportConflicts(demands, overrides);
         if (overrides)
-            return attributes;
+            return Override(demands);
 
         List<object> selected = [.. attributes.Where(attribute => !demands.AreLiftedBy(attribute))];
         if (attributes.OfType<IAllowAnonymous>().Any())
@@ -42,12 +42,23 @@ internal sealed class AttributeSelection(
         return selected;
     }
 
+    private object[] Override(EndpointDemands demands) =>
+        demands.HasOwnAuthorization && attributes.OfType<IAllowAnonymous>().Any()
+            ? Array.FindAll(attributes, each => each is not IAllowAnonymous && !EndpointDemands.IsAuthorization(each))
+            : attributes;
+
     private void ReportConflicts(EndpointDemands demands, bool overrides)
     {
         foreach (object attribute in attributes)
         {
             string name = $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
-            if (demands.AreLiftedBy(attribute))
+            if (attribute is IAllowAnonymous && demands is { HasOwnAuthorization: true, NeedsAuthorization: true })
+            {
+                Report(LogLevel.Warning,
+                    $"{name} of {request} does not apply, because its endpoint has RequireAuthorization(). If the "
+                    + $"endpoint is for everybody, remove that call. Otherwise, set {Setting} to Restrict");
+            }
+            else if (demands.AreLiftedBy(attribute))
             {
                 Report(LogLevel.Warning, overrides
                     ? $"{name} of {request} lifts a protection of its endpoint. Set {Setting} to Override if you "

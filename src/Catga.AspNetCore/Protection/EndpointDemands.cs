@@ -19,6 +19,9 @@ internal sealed class EndpointDemands(IReadOnlyList<object> metadata, IServicePr
         : IfKnown(services.GetService<IAuthorizationPolicyProvider>()?.GetFallbackPolicyAsync())
             ?? OptionsOf<AuthorizationOptions>().FallbackPolicy;
 
+    /// <summary>Whether the endpoint itself requires authorization, and not only a group around it.</summary>
+    internal required bool HasOwnAuthorization { get; init; }
+
     internal bool NeedsAuthorization =>
         !Has<IAllowAnonymous>() && (metadata.Any(IsAuthorization) || Fallback is not null);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -5,7 +6,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Catga.Cluster.Health;
 
 /// <summary>
-/// Answers at the health paths that the application has not mapped itself. No authentication is needed.
+/// Answers at the health paths that the application has not mapped itself. No authentication is needed, so
+/// outside of Development, the checks of the application show only their status.
 /// </summary>
 internal sealed class HealthStartupFilter(
     HealthCheckService health, IServiceProvider services, IOptions<RaftClusterConfiguration> cluster) : IStartupFilter
@@ -23,6 +25,8 @@ internal sealed class HealthStartupFilter(
     public const string ReadyTag = "catga-ready";
 
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+
+    private readonly ConcurrentDictionary<string, bool> _isOfCatga = new(StringComparer.Ordinal);
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
@@ -62,26 +66,38 @@ internal sealed class HealthStartupFilter(
             : StatusCodes.Status200OK;
         context.Response.Headers.CacheControl = "no-store, no-cache";
         context.Response.ContentType = "application/json; charset=utf-8";
-        await context.Response.WriteAsync(Describe(report).ToJsonString(Indented), context.RequestAborted)
-            .ConfigureAwait(false);
+        string answer = Describe(report, context.RequestServices).ToJsonString(Indented);
+        await context.Response.WriteAsync(answer, context.RequestAborted).ConfigureAwait(false);
     }
 
-    private static JsonObject Describe(HealthReport report)
+    private JsonObject Describe(HealthReport report, IServiceProvider scope)
     {
         JsonObject results = [];
         foreach ((string name, HealthReportEntry check) in report.Entries)
         {
+            // The description of a check that has thrown an exception is the message of that exception.
+            bool isShown = scope.GetService<IHostEnvironment>()?.IsDevelopment() == true
+                || (_isOfCatga.GetOrAdd(name, IsOfCatga, scope)
+                    && (check.Exception is null || check.Exception.Message != check.Description));
             JsonObject data = [];
-            foreach ((string key, object value) in check.Data)
+            foreach ((string key, object value) in check.Data.Where(_ => isShown))
                 data[key] = Describe(value);
             results[name] = new JsonObject
             {
-                ["status"] = check.Status.ToString(), ["description"] = check.Description, ["data"] = data,
+                ["status"] = check.Status.ToString(),
+                ["description"] = isShown ? check.Description : null,
+                ["data"] = data,
             };
         }
 
         return new JsonObject { ["status"] = report.Status.ToString(), ["results"] = results };
     }
+
+    // The name says nothing: an application can have a check "rabbitmq" of its own.
+    private static bool IsOfCatga(string name, IServiceProvider scope) =>
+        scope.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations
+            .FirstOrDefault(check => check.Name == name)?.Factory(scope).GetType().Assembly.GetName().Name
+            is "Catga" or "Catga.Cluster" or "Catga.RabbitMQ" or "Catga.Service" or "Catga.Store";
 
     // Other checks can add values of any type.
     private static JsonNode? Describe(object value) => value switch

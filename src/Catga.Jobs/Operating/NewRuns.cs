@@ -6,6 +6,7 @@ using Catga.Cluster.Commands;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Catga.Messaging;
+using Catga.Starting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -29,6 +30,7 @@ internal sealed class NewRuns(
     private static readonly TimeSpan ShortestStep = TimeSpan.FromMicroseconds(1);
 
     private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, bool> _checked = new();
     private readonly Lock _lock = new();
     private DateTimeOffset _lastStart;
 
@@ -38,6 +40,9 @@ internal sealed class NewRuns(
     internal (RunRule Rule, string Content) Write(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
+        if (_checked.TryAdd(command.GetType(), true) && HiddenMembers.DescribeLost(command.GetType()) is { } lost)
+            StartLog.Problem(logger, lost);
+
         return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
             ? (rule, Encoding.UTF8.GetString(serializer.Serialize(command)))
             : throw new InvalidOperationException(

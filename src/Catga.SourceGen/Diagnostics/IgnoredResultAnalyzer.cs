@@ -5,14 +5,14 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Catga.SourceGen.Diagnostics;
 
-/// <summary>CATGA006: the result of <c>SendAsync</c> must be used or explicitly discarded.</summary>
+/// <summary>CATGA006: the result of sending, enqueuing or scheduling must be used or explicitly discarded.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class IgnoredResultAnalyzer() : CatgaAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.IgnoredResult,
         "The result of a request is ignored",
-        "The result of SendAsync is ignored, so nobody notices a failure. "
+        "The result of {0} is ignored, so nobody notices a failure. "
             + "Check the result, or write '_ = await …' if it does not matter.",
         Category,
         DiagnosticSeverity.Warning,
@@ -25,25 +25,30 @@ internal sealed class IgnoredResultAnalyzer() : CatgaAnalyzer(Rule)
             operation =>
             {
                 IOperation ignored = ((IExpressionStatementOperation)operation.Operation).Operation;
-                if (IsSend(ignored, symbols) && !IsLambdaThatAwaits(ignored) && !IsInsideMockCall(ignored))
-                    operation.ReportDiagnostic(Diagnostic.Create(Rule, ignored.Syntax.GetLocation()));
+                if (FindSend(ignored, symbols) is { TargetMethod.Name: var name } call
+                    && !IsExpected(call) && !IsLambdaThatAwaits(ignored) && !IsInsideMockCall(ignored))
+                {
+                    operation.ReportDiagnostic(Diagnostic.Create(Rule, ignored.Syntax.GetLocation(), name));
+                }
             },
             OperationKind.ExpressionStatement);
 
     // The call can be inside other calls: await x.SendAsync(…).ConfigureAwait(false), x?.SendAsync(…),
     // x.SendAsync(…).AsTask().Wait().
-    private static bool IsSend(IOperation? operation, KnownSymbols symbols) => operation switch
+    private static IInvocationOperation? FindSend(IOperation? operation, KnownSymbols symbols) => operation switch
     {
-        IAwaitOperation awaiting => IsSend(awaiting.Operation, symbols),
-        IConditionalAccessOperation conditional => IsSend(conditional.WhenNotNull, symbols),
-        IConversionOperation conversion => IsSend(conversion.Operand, symbols),
-        IInvocationOperation { TargetMethod.Name: "SendAsync" } call =>
-            KnownSymbols.IsOrImplements(call.TargetMethod.ContainingType, symbols.Sender) && !IsExpected(call),
+        IAwaitOperation awaiting => FindSend(awaiting.Operation, symbols),
+        IConditionalAccessOperation conditional => FindSend(conditional.WhenNotNull, symbols),
+        IConversionOperation conversion => FindSend(conversion.Operand, symbols),
+        IInvocationOperation { TargetMethod.Name: "SendAsync" } call
+            when KnownSymbols.IsOrImplements(call.TargetMethod.ContainingType, symbols.Sender) => call,
+        IInvocationOperation { TargetMethod.Name: "EnqueueAsync" or "SendAtAsync" } call
+            when KnownSymbols.IsOrImplements(call.TargetMethod.ContainingType, symbols.Scheduler) => call,
         IInvocationOperation
         {
             TargetMethod.Name: "ConfigureAwait" or "AsTask" or "Preserve" or "Wait" or "GetAwaiter" or "GetResult",
-        } wrapper => IsSend(wrapper.Instance, symbols),
-        _ => false,
+        } wrapper => FindSend(wrapper.Instance, symbols),
+        _ => null,
     };
 
     // The type of the delegate decides whether a lambda such as () => await … returns the result or discards it.

@@ -22,6 +22,7 @@ internal sealed class KnownSymbols
         PipelineBehaviorAttribute = Find(Names.PipelineBehaviorAttribute);
         Sender = Find(Names.Sender);
         Publisher = Find(Names.Publisher);
+        Scheduler = Find("Catga.Jobs.IJobScheduler");
         Result = Find("Catga.CatgaResult`1");
 
         INamedTypeSymbol? Find(string metadataName) => compilation.GetTypeByMetadataName(metadataName);
@@ -50,6 +51,8 @@ internal sealed class KnownSymbols
     internal INamedTypeSymbol? Sender { get; }
 
     internal INamedTypeSymbol? Publisher { get; }
+
+    internal INamedTypeSymbol? Scheduler { get; }
 
     internal INamedTypeSymbol? Result { get; }
 

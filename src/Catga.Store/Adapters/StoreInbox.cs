@@ -39,15 +39,9 @@ internal sealed class StoreInbox(
                 return InboxTurn<TResponse>.Repeat(refusal);
             }
 
-            if (ReplyTable.FindHandled(ReplyFormat.KeyOf(key), log.State, log.Time) is not { } reply)
-            {
-                isFirst = true;
-                return InboxTurn<TResponse>.First;
-            }
-
-            return InboxTurn<TResponse>.Repeat(InboxTurns.HaveSameContent(reply.Digest.Span, key.Digest.Span)
-                ? ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer)
-                : ClusterErrors.IdReused(key.MessageName));
+            InboxTurn<TResponse> turn = Find<TResponse>(key, log, serializer);
+            isFirst = turn.IsFirst;
+            return turn;
         }
         finally
         {
@@ -91,17 +85,30 @@ internal sealed class StoreInbox(
         _turns.End(key);
         return ValueTask.CompletedTask;
     }
+
+    internal static InboxTurn<TResponse> Find<TResponse>(InboxKey key, StoreLogClient log, IStoreSerializer serializer)
+    {
+        if (ReplyTable.FindHandled(ReplyFormat.KeyOf(key), log.State, log.Time) is not { } reply)
+            return InboxTurn<TResponse>.First;
+
+        return InboxTurn<TResponse>.Repeat(InboxTurns.HaveSameContent(reply.Digest.Span, key.Digest.Span)
+            ? ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer)
+            : ClusterErrors.IdReused(key.MessageName));
+    }
 }
 
 /// <summary>Adds the caller and a digest of the content to the key of a message.</summary>
-internal sealed class StoreInboxKeys(IStoreSerializer serializer, CommandCaller caller)
-    : IInboxKeys, IKnowsDelivery
+internal sealed class StoreInboxKeys(IStoreSerializer serializer, CommandCaller caller, StoreLogClient log)
+    : IInboxKeys, IKnowsDelivery, IFindsReplies
 {
     public bool IsDelivery => caller.IsDelivery;
 
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request) => key with
     {
-        Caller = caller.Name,
+        Caller = caller.NameFor(key.MessageId),
         Digest = SHA256.HashData(serializer.Serialize(request)),
     };
+
+    public ValueTask<InboxTurn<TResponse>> FindAsync<TResponse>(InboxKey key, CancellationToken cancellationToken) =>
+        new(StoreInbox.Find<TResponse>(key, log, serializer));
 }

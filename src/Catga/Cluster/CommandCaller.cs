@@ -5,10 +5,21 @@ namespace Catga.Cluster;
 /// <summary>Finds the caller of the current command.</summary>
 /// <param name="commands">The current command.</param>
 /// <param name="own">The application's own information about its callers, if it has any.</param>
-internal sealed class CommandCaller(CommandScope commands, IInboxCaller? own = null)
+internal sealed class CommandCaller(CommandScope commands, IInboxCaller? own = null) : IKeyOwners
 {
     // For a forwarded command, the application on this node would see the other node and not the real caller.
-    internal string? Name => commands.Running is { } running ? running.Context.Caller : own?.Name;
+    internal string? Name => commands.Running is { } running
+        ? running.Context.Caller
+        : own is null ? commands.Context.KeyOwner?.Name : own.Name;
 
     internal bool IsDelivery => commands.Context.IsDelivery;
+
+    /// <summary>Returns the caller of a message. The owner of a key is not the caller of another id.</summary>
+    internal string? NameFor(Guid messageId) =>
+        Name is var name && (!KeyOwner.IsOwner(name) || KeyOwner.Owns(name, messageId)) ? name : null;
+
+    public string? OwnerOf(Guid messageId) => Name is var name
+        && (KeyOwner.Owns(name, messageId) || KeyOwner.Owns(commands.Context.KeyOwner?.Name, messageId))
+            ? name
+            : null;
 }

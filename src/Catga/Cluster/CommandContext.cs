@@ -17,7 +17,7 @@ public sealed record CommandContext
 
     /// <summary>
     /// The name that <see cref="Catga.Inbox.IInboxCaller"/> returned on the node where the command was sent. Clients
-    /// cannot set it.
+    /// cannot set it. Without that service, it stands for the user who has sent an <c>Idempotency-Key</c>.
     /// </summary>
     /// <value>Null when the caller is not known. A custom forwarder has to send this value to the leader.</value>
     public string? Caller { get; init; }
@@ -48,6 +48,6 @@ public sealed record CommandContext
             ? id
             : Guid.CreateVersion7(clock.GetUtcNow()),
         Timeout = timeout,
-        Caller = caller.Name,
+        Caller = request is IIdentified identified ? caller.NameFor(identified.MessageId) : caller.Name,
     };
 }

@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.Inbox;
 using Catga.Settings;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,6 +20,7 @@ public static class InboxRegistrationExtensions
     public static IServiceCollection AddInMemoryInbox(this IServiceCollection services)
     {
         services.AddMessaging();
+        services.TryAddSingleton<IKeyOwners, CommandCaller>();
         services.TryAddSingleton<IInboxStore, InMemoryInboxStore>();
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<InMemoryInboxOptions>, InMemoryInboxOptionsValidator>());

@@ -25,6 +25,9 @@ internal sealed class HandlerCheck(
             CheckMessagesFromBus(report);
             CheckIds(report);
             CheckAnnotations(report);
+            CheckUnusedIds(report);
+            CheckValidators(report);
+            CheckUsers(report);
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {
@@ -126,6 +129,72 @@ internal sealed class HandlerCheck(
                 + "[Validated] on their handlers, or [NotValidated] if something else checks them.");
         }
     }
+
+    private void CheckUnusedIds(StartReport report)
+    {
+        if (!IsRegistered("Catga.Inbox.IInboxStore"))
+            return;
+
+        string[] commands = [.. FindWithout<NotHandledOnceAttribute>("Inbox", "Idempot")
+            .Where(route => route.IsCommand && !route.MessageType.IsAssignableTo(typeof(IIdentified)))
+            .Where(route => Array.Exists(
+                HiddenMembers.PropertiesOf(route.MessageType),
+                member => member.Name == nameof(IIdentified.MessageId) && member.PropertyType == typeof(Guid)))
+            .Select(route => route.MessageType.Name)];
+        if (commands.Length > 0)
+        {
+            report.Warn("These commands have a MessageId, but a repeat runs their handler again: "
+                + $"{StartReport.List(commands)}. Let them implement IIdentified, or put [NotHandledOnce] on their "
+                + "handlers if the id means something else.");
+        }
+    }
+
+    private void CheckValidators(StartReport report)
+    {
+        HashSet<Type> validated = [.. catalog.Services.Select(service => service.ServiceType).Where(IsValidator)
+            .SelectMany(validator => validator.GenericTypeArguments)];
+        if (validated.Count == 0)
+            return;
+
+        string[] requests = [.. FindWithout<NotValidatedAttribute>()
+            .Where(route => validated.Contains(route.MessageType)
+                && !catalog.HandlersOf(route).Concat(catalog.BehaviorsOf(route)).Any(MayRunValidators))
+            .Select(route => route.MessageType.Name)];
+        if (requests.Length > 0)
+        {
+            report.Warn("No behavior runs the FluentValidation validators of these requests: "
+                + $"{StartReport.List(requests)}. Add [assembly: FluentValidated] of the package "
+                + "Catga.FluentValidation, or put [NotValidated] on their handlers if something else checks them.");
+        }
+    }
+
+    private static bool IsValidator(Type type) => type is { Namespace: "FluentValidation", Name: "IValidator`1" };
+
+    private static bool MayRunValidators(ChainPart part) =>
+        part.Needs.SelectMany(need => need.GenericTypeArguments.Append(need)).Any(IsValidator)
+        || (part is BehaviorPart { Type.Namespace: not "Catga.Behaviors" }
+            && part.Type.Name.Contains("Valid", StringComparison.Ordinal));
+
+    private void CheckUsers(StartReport report)
+    {
+        bool comparesContents = IsRegistered("Catga.Inbox.IInboxKeys");
+        foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>().Where(route => !route.IsInternal))
+        {
+            string[] behaviors = [.. catalog.BehaviorsOf(route).Select(part => part.Type.Name)];
+            bool travels = behaviors.Contains("ForwardToLeaderBehavior`2") || catalog.HandlersOf(route).First().Type
+                .CustomAttributes.Any(each => each.AttributeType.FullName == "Catga.Jobs.BackgroundAttribute");
+            if (travels && HiddenMembers.DescribeLost(route.MessageType) is { } lost)
+                report.Warn(lost);
+            if ((travels || (comparesContents && behaviors.Contains("InboxBehavior`2")))
+                && HiddenMembers.DescribeUnwritable(route.MessageType) is { } unwritable)
+            {
+                report.Warn(unwritable);
+            }
+        }
+    }
+
+    // The inbox uses this folder, which therefore knows only the names of its types.
+    private bool IsRegistered(string service) => catalog.Services.Any(each => each.ServiceType.FullName == service);
 
     /// <summary>Lists the requests that have no behavior of a kind, although their handler does not opt out.</summary>
     /// <param name="names">Parts of the behavior's name. Nothing else gives one of the application away.</param>

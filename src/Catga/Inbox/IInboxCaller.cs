@@ -6,7 +6,8 @@ namespace Catga.Inbox;
 /// <remarks>
 /// With it, two callers can use the same message id without getting each other's replies. Register the implementation
 /// as a singleton, because it is also called outside a request. In a cluster, it is called on the node where a command
-/// was sent, and the name is sent with the command.
+/// was sent, and the name is sent with the command. Without it, only an id from the header <c>Idempotency-Key</c>
+/// has a caller, which is the authenticated user.
 /// </remarks>
 public interface IInboxCaller
 {

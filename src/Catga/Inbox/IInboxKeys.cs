@@ -17,3 +17,10 @@ internal interface IKnowsDelivery
     /// <summary>Whether a message of the outbox or of a bus has caused the request.</summary>
     bool IsDelivery { get; }
 }
+
+/// <summary>Lets the inbox read a reply without the right to handle its message.</summary>
+internal interface IFindsReplies
+{
+    /// <summary>Returns the recorded reply, or the first turn if there is none. That turn needs no end.</summary>
+    ValueTask<InboxTurn<TResponse>> FindAsync<TResponse>(InboxKey key, CancellationToken cancellationToken);
+}

@@ -16,7 +16,10 @@ namespace Catga.Inbox;
 /// type that the JSON options do not contain is stored as an object.
 /// </remarks>
 internal sealed class InMemoryInboxStore(
-    IOptions<InMemoryInboxOptions> options, IOptions<MessageSerializerOptions> messages, TimeProvider clock)
+    IOptions<InMemoryInboxOptions> options,
+    IOptions<MessageSerializerOptions> messages,
+    TimeProvider clock,
+    IKeyOwners? owners = null)
     : IInboxStore
 {
     private readonly Lock _lock = new();
@@ -66,6 +69,8 @@ internal sealed class InMemoryInboxStore(
         _turns.End(key);
         return ValueTask.CompletedTask;
     }
+
+    internal InboxKey AddOwner(InboxKey key) => key with { Caller = owners?.OwnerOf(key.MessageId) };
 
     private object Write<TResponse>(CatgaResult<TResponse> reply)
     {

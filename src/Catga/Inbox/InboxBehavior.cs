@@ -48,7 +48,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
         InboxKey key = new(_messageName, request.MessageId);
-        key = keys?.Complete(key, request) ?? key;
+        key = keys?.Complete(key, request) ?? (store as InMemoryInboxStore)?.AddOwner(key) ?? key;
         InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
         if (turn.IsFirst)
             return await HandleFirstAsync(key, request, next, cancellationToken).ConfigureAwait(false);
@@ -65,6 +65,14 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         bool isRecorded = false;
         try
         {
+            // Earlier releases have recorded the replies to idempotency keys without a caller.
+            if (KeyOwner.IsOwner(key.Caller) && keys is IFindsReplies replies
+                && await replies.FindAsync<TResponse>(key with { Caller = null }, cancellationToken)
+                    .ConfigureAwait(false) is { IsFirst: false } earlier)
+            {
+                return earlier.Reply;
+            }
+
             CatgaResult<TResponse> reply = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
             if (reply.IsSuccess
                 || (FinalReplies.Contains(reply.Error) && keys is not IKnowsDelivery { IsDelivery: true }))

@@ -20,7 +20,7 @@ public sealed class OperatingTheMailroom(Browser browser)
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
         using Activity request = new Activity("Close the month").Start();
         foreach (string customer in Customers(1000))
-            await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, Cancelled);
+            _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, Cancelled);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         IPage page = window.Page;
 
@@ -52,7 +52,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
         foreach (string customer in (string[])["Ann Lee", "Bob Lee", "Cem Kaya"])
-            await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, Cancelled);
+            _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, Cancelled);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs");
         await Expect(window.Items()).ToHaveCountAsync(3);
         await window.TakePicturesAsync("failed-runs");
@@ -75,7 +75,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
         await mailroom.JoinAsync(["Ann"]);
-        await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
+        _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         await Expect(window.Page.Locator("#attention li").Filter(new() { HasText = "refused the e-mail" }))
             .ToContainTextAsync(["1 message is being retried", "1 run is being retried"]);
@@ -103,7 +103,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     public async Task An_operator_sees_the_progress_of_a_long_run_and_stops_it()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
-        await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, Cancelled);
+        _ = await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, Cancelled);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
         await window.Page.Locator("#queues [data-label=Running]").GetByText("1").ClickAsync();
@@ -140,7 +140,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     public async Task The_page_names_a_queue_whose_command_was_renamed()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
-        await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
+        _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         await Expect(window.Page).ToHaveTitleAsync("1 run is being retried");
 

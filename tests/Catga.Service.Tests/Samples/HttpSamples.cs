@@ -44,6 +44,10 @@ internal static class HttpSamples
     [Authorize(Roles = "admin")]
     internal sealed record DeleteItem(int Id) : ICommand;
 
+    internal sealed record BuyTicket(
+        Guid MessageId, string Seat, [FromUserClaim] string User, [FromUserClaim("tenant")] Guid Tenant)
+        : ICommand<Guid>, IIdentified;
+
     internal sealed record WatchPrices(string Item) : IStreamRequest<Price>;
 
     internal sealed record FindItems(string Word, int Page = 1) : IQuery<Item[]>;

@@ -24,7 +24,7 @@ internal sealed class PlaceOrderHandler(ShopContext shop, IOutbox outbox, IJobSc
         Order order = shop.Orders.Add(new() { Item = request.Item }).Entity;
         outbox.Enqueue(new OrderPlaced(order.Id));
         CatgaResult<Guid> reminder =
-            await jobs.SendAtAsync(new Remind(order.Id), DateTimeOffset.UnixEpoch, cancellationToken: cancellationToken);
+            _ = await jobs.SendAtAsync(new Remind(order.Id), DateTimeOffset.UnixEpoch, cancellationToken: cancellationToken);
         return request.Item == "sold out" ? CatgaError.Conflict("The item is sold out.") : reminder.Error ?? (CatgaResult<Guid>)order.Id;
     }
 }

@@ -32,6 +32,24 @@ public sealed class IgnoredResultTests
                 + "Check the result, or write '_ = await …' if it does not matter.", 4)]);
 
     [Fact]
+    public Task An_ignored_result_of_the_scheduler_is_reported() =>
+        AnalyzerTest<IgnoredResultAnalyzer>.ExpectAsync("""
+            public sealed class Orders(Catga.Jobs.IJobScheduler jobs)
+            {
+                public async Task Pay()
+                {
+                    [|await jobs.EnqueueAsync(new PayOrder())|];
+                    [|await jobs.SendAtAsync(new PayOrder(), DateTimeOffset.UnixEpoch).ConfigureAwait(false)|];
+                    (await jobs.EnqueueAsync(new PayOrder())).GetValueOrThrow();
+                    _ = await jobs.EnqueueAsync(new PayOrder());
+                    await EnqueueAsync();
+                }
+
+                private static Task<int> EnqueueAsync() => Task.FromResult(1);
+            }
+            """ + Messages);
+
+    [Fact]
     public Task A_call_that_nobody_awaits_is_reported() =>
         AnalyzerTest<IgnoredResultAnalyzer>.ExpectAsync("""
             public sealed class Orders(IMediator mediator, ISender? sender)

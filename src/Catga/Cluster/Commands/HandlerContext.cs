@@ -26,6 +26,9 @@ internal sealed record HandlerContext
     /// <summary>The headers that travel on; null if there are none.</summary>
     internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 
+    /// <summary>Knows who has sent the idempotency key of the HTTP request.</summary>
+    internal Inbox.KeyOwner? KeyOwner { get; init; }
+
     /// <summary>The key that the handler has for itself, even if it has ended.</summary>
     internal KeyTurn? Turn { get; init; }
 

@@ -1,0 +1,43 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Security.Claims;
+using System.Text.Json.Serialization;
+
+namespace Catga.Starting;
+
+/// <summary>Finds the members in which a request keeps its user, and that its JSON cannot carry.</summary>
+internal static class HiddenMembers
+{
+    private const string Remedy = "For the user, take a member with only [FromUserClaim].";
+
+    /// <summary>Names a member that is hidden from clients, and so from the leader and from queues too.</summary>
+    internal static string? DescribeLost(Type request) =>
+        Array.Find(PropertiesOf(request), member => IsIgnored(member) && IsSetByServer(member)) is { } lost
+            ? $"{request.Name}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is forwarded, "
+                + $"enqueued or scheduled. {Remedy} For another value, remove [JsonIgnore], and always set it where "
+                + "you map the request."
+            : null;
+
+    /// <summary>Names a member with which the request cannot be written.</summary>
+    internal static string? DescribeUnwritable(Type request) => Array.Find(
+        PropertiesOf(request),
+        member => member.PropertyType == typeof(ClaimsPrincipal) && !IsIgnored(member)
+            && !member.IsDefined(typeof(JsonConverterAttribute))) is { } user
+        ? $"{request.Name}.{user.Name} is a ClaimsPrincipal, so the request fails when it is written as JSON for the "
+            + $"inbox, the leader or a queue. {Remedy} If the request stays in its process, [JsonIgnore] is enough."
+        : null;
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed member only gets no warning.")]
+    internal static PropertyInfo[] PropertiesOf(Type request) =>
+        request.GetProperties(BindingFlags.Public | BindingFlags.Instance);
+
+    private static bool IsIgnored(PropertyInfo member) =>
+        Attributes.Find<JsonIgnoreAttribute>(member) is { Condition: JsonIgnoreCondition.Always };
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member only gets no warning.")]
+    private static bool IsSetByServer(PropertyInfo member) => member.PropertyType == typeof(ClaimsPrincipal)
+        || member.DeclaringType!.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => parameter.Name == member.Name).SelectMany(parameter => parameter.CustomAttributes)
+            .Concat(member.CustomAttributes)
+            .Any(attribute => attribute.AttributeType.Name is "BindNeverAttribute" or nameof(FromUserClaimAttribute));
+}
