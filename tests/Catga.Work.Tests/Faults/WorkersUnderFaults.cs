@@ -41,6 +41,9 @@ public sealed class WorkersUnderFaults(TestServers servers)
     private static readonly int Commands = Rounds.Of(brief: 5_000, extended: 5_000, soak: 20_000);
     private static readonly int Keys = Commands / 100;
 
+    // On a slow machine, workers that are killed again and again do little else than start.
+    private static readonly int MostFaults = Rounds.Of(brief: 16, extended: 16, soak: int.MaxValue);
+
     private readonly string _name = $"faults_{Guid.NewGuid():N}";
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -135,6 +138,9 @@ public sealed class WorkersUnderFaults(TestServers servers)
             {
                 Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromMinutes(30), "The work does not end.");
                 await Poll.LastAsync(TimeSpan.FromSeconds(2));
+                if (fault >= MostFaults)
+                    continue;
+
                 int victim =
                     Enumerable.Range(fault, 3).Select(each => each % 3).First(each => paused[each].IsCompleted);
                 if (fault % 4 == 3)
