@@ -12,14 +12,19 @@ foreach (string way in (string[])["context", "second context", "factory", "Dappe
 {
     // The first command pays for the compilation.
     Assert.True((await sender.SendAsync(new Book(Guid.NewGuid(), way))).IsSuccess);
-    CatgaResult<int>[] results = await Task.WhenAll(Enumerable.Range(0, 300).Select(_ => sender.SendAsync(new Book(Guid.NewGuid(), way)).AsTask()));
+    TaskCompletionSource allAreSent = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    BookHandler.Start = allAreSent.Task;
+    Task<CatgaResult<int>[]> burst = Task.WhenAll(Enumerable.Range(0, 300).Select(_ => sender.SendAsync(new Book(Guid.NewGuid(), way)).AsTask()));
+    allAreSent.SetResult();
+    CatgaResult<int>[] results = await burst;
 
     Assert.All(results, result => Assert.Equal(1, result.Value));
     Assert.Equal(301, await InScopeAsync(app, (Ledger ledger) => ledger.Notes.CountAsync(note => note.Text == way)));
+
+    // A retry would hide a timeout of the pool.
+    Assert.Equal(301, Interlocked.Exchange(ref BookHandler.Calls, 0));
 }
 
-// A retry would hide a timeout of the pool.
-Assert.Equal(5 * 301, BookHandler.Calls);
 NpgsqlConnection.ClearAllPools();
 
 record Book(Guid MessageId, string Way) : ICommand<int>, IIdentified;
@@ -32,10 +37,12 @@ class Second(DbContextOptions<Second> options) : DbContext(options)
 class BookHandler(Ledger ledger, Second second, IDbContextFactory<Ledger> factory) : IRequestHandler<Book, int>
 {
     public static int Calls;
+    public static Task Start = Task.CompletedTask;
 
     public async ValueTask<CatgaResult<int>> HandleAsync(Book book, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref Calls);
+        await Start;
         const string Insert = """INSERT INTO "Notes" ("Text") VALUES (@Way)""";
         await using Ledger created = factory.CreateDbContext();
         await using NpgsqlConnection own = new(ledger.Database.GetConnectionString());
