@@ -3,12 +3,13 @@ using System.Reflection.Emit;
 
 namespace Catga.EntityFrameworkCore.Starting;
 
-/// <summary>Finds the methods of other assemblies that a class calls, also in lambdas and async methods.</summary>
+/// <summary>Finds the methods that a class calls, also in lambdas and async methods.</summary>
 /// <remarks>
 /// An analyzer cannot warn of such a call, because the project of a handler does not know how the service is set up.
 /// </remarks>
 internal static class CalledMethods
 {
+    private const byte MethodDefinitions = 0x06;
     private const byte MemberReferences = 0x0A;
     private const int CallLength = 5;
 
@@ -17,31 +18,32 @@ internal static class CalledMethods
 
     /// <summary>Returns their names.</summary>
     internal static IEnumerable<string> Of(Type type) =>
-        type.GetMethods(Declared).SelectMany(Of).Concat(type.GetNestedTypes(Declared).SelectMany(Of));
+        type.GetMethods(Declared).SelectMany(Of).Concat(Try(() => type.GetNestedTypes(Declared))?.SelectMany(Of) ?? []);
 
-    private static List<string> Of(MethodInfo method)
+    private static IEnumerable<string> Of(MethodInfo method)
     {
-        List<string> names = [];
+        byte[] code = Try(() => method.GetMethodBody()?.GetILAsByteArray()) ?? [];
+        return
+            from at in Enumerable.Range(0, int.Max(0, code.Length - CallLength))
+            where code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value
+            where code[at + CallLength - 1] is MethodDefinitions or MemberReferences
+            select Try(() => method.Module.ResolveMethod(
+                BitConverter.ToInt32(code, at + 1),
+                method.DeclaringType!.GetGenericArguments(),
+                method.GetGenericArguments())?.Name) ?? "";
+    }
+
+    private static T? Try<T>(Func<T?> read)
+        where T : class
+    {
         try
         {
-            byte[] code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-            for (int at = 0; at + CallLength <= code.Length; at++)
-            {
-                if ((code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value)
-                    && code[at + CallLength - 1] == MemberReferences)
-                {
-                    names.Add(method.Module.ResolveMethod(
-                        BitConverter.ToInt32(code, at + 1),
-                        method.DeclaringType!.GetGenericArguments(),
-                        method.GetGenericArguments())!.Name);
-                }
-            }
+            return read();
         }
         catch (SystemException)
         {
-            // The bytes only looked like a call, or the program lacks an assembly that this method would need.
+            // The bytes only looked like a call, or the program lacks an assembly that the method would need.
+            return null;
         }
-
-        return names;
     }
 }

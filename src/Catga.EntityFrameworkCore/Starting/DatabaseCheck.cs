@@ -110,10 +110,9 @@ internal sealed class DatabaseCheck(
     /// <summary>Names the replacements for a database that tests often use. Returns whether there are tables.</summary>
     private bool CheckReplacement(DbContext context, StartReport report)
     {
-        const string Remedy = "Give each test a SQLite file of its own, with UseSqlite(\"Data Source=…\").";
-        if (!context.Database.IsRelational())
+        if (context.WhyUnusable() is { } reason)
         {
-            report.Object($"Catga needs transactions and SQL, which {context.Database.ProviderName} lacks. {Remedy}");
+            report.Object(reason);
             return false;
         }
 
@@ -122,7 +121,7 @@ internal sealed class DatabaseCheck(
         {
             Action<string> reject = defaults.AreNew ? report.Object : report.Warn;
             reject($"All instances of {database.ContextType.Name} share one connection, so requests fail whenever "
-                + $"Catga uses it in the background at the same time. {Remedy}");
+                + $"Catga uses it in the background at the same time. {DatabaseProviders.RemedyForTests}");
         }
 
         return true;

@@ -35,9 +35,13 @@ internal sealed class OwnershipCheck(
 
     private static void Warn(StartReport report, IEnumerable<Part> parts, string problem, string remedy)
     {
-        if (StartReport.List(parts.Select(part => Failures.ShortName(part.Type))) is { Length: > 0 } names)
+        if (StartReport.List(parts.Select(part => NameOf(part.Type))) is { Length: > 0 } names)
             report.Warn($"{problem}: {names}. {remedy}");
     }
+
+    // Many applications nest a class with the name Handler in each feature.
+    private static string NameOf(Type type) =>
+        type.DeclaringType is { } outer ? $"{NameOf(outer)}.{Failures.ShortName(type)}" : Failures.ShortName(type);
 
     private IEnumerable<Type> FindTransactional() => catalog.Routes.SelectMany(route => route switch
     {
@@ -59,7 +63,8 @@ internal sealed class OwnershipCheck(
         Warn(
             report,
             parts.Where(part => CallsOf(part).Any(name => name is "AccessFailedAsync"
-                || (name.EndsWith("SignInAsync", StringComparison.Ordinal) && name is not "SignInAsync"))),
+                || (name.EndsWith("SignInAsync", StringComparison.Ordinal)
+                    && name is not ("SignInAsync" or "RefreshSignInAsync")))),
             "These handlers can count failed logins, but their refusal rolls the count back, so nobody is locked out",
             $"Give those that check passwords [NotTransactional]. {Silence}");
         Warn(

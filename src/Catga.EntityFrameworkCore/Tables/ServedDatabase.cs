@@ -38,6 +38,10 @@ internal sealed class ServedDatabase(
         if (!HasRelay && !_hasJobs)
             return false;
 
+        // A test without a host has no check at the start. With the individual calls, it may ignore transactions.
+        if (context.WhyUnusable() is { } reason)
+            return defaults.AreStrict ? throw new InvalidOperationException(reason) : false;
+
         (string?, IModel) place = PlaceOf(context);
         if (_known.TryGetValue(place, out bool isElsewhere))
             return isElsewhere;

@@ -66,8 +66,8 @@ internal sealed class HandlerAttempt<TResponse>(
         catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
         {
             throw new InvalidOperationException(
-                $"{failure.Message} {Failures.HasTransaction(_request)} Remove your own one, or give the handler "
-                + "[NotTransactional], and no [Transactional].",
+                $"{failure.Message} {Failures.HasTransaction(_request)} Remove your own one from the handler of "
+                + $"{_request} and from its behaviors, or give the handler [NotTransactional], and no [Transactional].",
                 failure);
         }
         finally

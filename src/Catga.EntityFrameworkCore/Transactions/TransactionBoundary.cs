@@ -104,7 +104,8 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
         }
     }
 
-    private bool IsConnected => _context.Database.GetDbConnection().State == ConnectionState.Open;
+    private bool IsConnected =>
+        _context.Database.IsRelational() && _context.Database.GetDbConnection().State == ConnectionState.Open;
 
     private async Task<Savepoint> CreateSavepointAsync(CancellationToken cancellationToken)
     {

@@ -29,8 +29,11 @@ internal sealed class TransactionSlots
     /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>
     internal async ValueTask<SemaphoreSlim?> TakeAsync(DbContext context, CancellationToken cancellationToken)
     {
-        if (context.Database.GetDbConnection().State == ConnectionState.Open || Find(context) is not { } pool)
+        if (!context.Database.IsRelational() || context.Database.GetDbConnection().State == ConnectionState.Open
+            || Find(context) is not { } pool)
+        {
             return null;
+        }
 
         // If no slot comes free, long handlers have them all. The spare connections then serve the other commands.
         for (long seen = -1; seen != pool.Taken;)

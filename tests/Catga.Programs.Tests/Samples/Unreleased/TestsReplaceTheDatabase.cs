@@ -17,6 +17,12 @@ Assert.Equal(0, Logged("by hand"));
 Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseInMemoryDatabase("test"))))?.Message);
 Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseSqlite(open), "Catga:Defaults=2")))?.Message);
 
+// Without a host, the first command names it.
+await using ServiceProvider alone = new ServiceCollection().AddLogging()
+    .AddDbContext<Ledger>(options => options.UseInMemoryDatabase("test")).AddCatga().UseDatabase<Ledger>().BuildServiceProvider();
+Do command = new(() => Task.CompletedTask, Refuses: false);
+Assert.Contains(Remedy, (await Record.ExceptionAsync(() => alone.GetRequiredService<ISender>().SendAsync(command).AsTask()))?.Message);
+
 static Task<WebApplication> StartWithAsync(Action<DbContextOptionsBuilder> replacement, params string[] settings)
 {
     WebApplicationBuilder builder = CreateBuilder(settings);
