@@ -37,10 +37,11 @@ public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
         return RunAsync(program, program.Compile(Libraries.Today), Libraries.Today);
     }
 
-    // This is the one case that runs without --all.
-    [Fact]
-    public Task A_released_program_with_an_outbox_passes() =>
-        A_program_passes_when_it_is_compiled_again("19c72f5/HandlersShareAScopedService");
+    // These cases also run without --all.
+    [Theory]
+    [InlineData("19c72f5/HandlersShareAScopedService")]
+    [InlineData("Unreleased/OwningAGraphOfEntities")]
+    public Task A_typical_program_passes(string name) => A_program_passes_when_it_is_compiled_again(name);
 
     private async Task RunAsync(SampleProgram program, byte[] assembly, Libraries libraries)
     {

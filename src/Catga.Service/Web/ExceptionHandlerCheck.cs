@@ -10,7 +10,7 @@ internal sealed class ExceptionHandlerCheck(RouteCatalog catalog, ServiceSetup s
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
-        static bool IsOfCatga(Type handler) => handler.Assembly == typeof(ExceptionHandlerExtensions).Assembly;
+        static bool IsOfCatga(Type handler) => handler.Assembly == typeof(CatgaHttpOptions).Assembly;
 
         Type[] handlers =
         [

@@ -2,6 +2,7 @@ using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
 using Catga.Delivering;
 using Catga.Dispatch;
+using Catga.Inbox;
 using Catga.Messaging;
 using Catga.Messaging.Foreign;
 using Catga.Settings;
@@ -50,6 +51,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddScoped<IHandlerTurns, HandlerSteps>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, DeliveryCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, EventOptionsCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, KeyOwnerCheck>());
         SettingsSection.AddTo<EventOptions>(services, "Events");
     }
 }

@@ -1,16 +1,25 @@
 // A behavior begins a transaction through a method of its context, and an exception handler comes after that of Catga.
+// The application has logins, so older replicas would not find the replies to its keys.
 // Uses: Ledger
 using Microsoft.AspNetCore.Diagnostics;
 
 string database = NewSqlite();
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddDbContext<Ledger>(options => options.UseSqlite(database)).AddCatga().UseDatabase<Ledger>();
-builder.Services.AddPipelineBehavior(typeof(Pipeline.Transaction<,>)).AddExceptionHandler<Apology>();
+builder.Services.AddPipelineBehavior(typeof(Pipeline.Transaction<,>)).AddExceptionHandler<Apology>().AddAuthentication().AddCookie();
 
 await StartAsync<Ledger>(builder.Build());
 
 Assert.Equal(1, Logged("Warning", "can begin a transaction", "Pipeline.Transaction"));
 Assert.Equal(1, Logged("Warning", "Apology", "before UseDatabase"));
+Assert.Equal(1, Logged("Warning", "Idempotency-Key", "stop them first"));
+
+record Pay(Guid MessageId) : ICommand, IIdentified;
+
+class PayHandler : IRequestHandler<Pay>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Pay pay, CancellationToken cancellationToken) => new(Unit.Value);
+}
 
 partial class Ledger
 {
