@@ -34,7 +34,8 @@ public sealed class ReleasedAddresses : IAsyncLifetime
     {
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            // The file can belong to another user. The lock needs only the right to read it.
+            return new FileStream(path, File.Exists(path) ? FileMode.Open : FileMode.OpenOrCreate, FileAccess.Read, FileShare.None);
         }
         catch (IOException)
         {

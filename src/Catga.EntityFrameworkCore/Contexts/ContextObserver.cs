@@ -4,8 +4,11 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Takes the place of a context's registration, and tells the scope of each context that it creates.</summary>
-internal sealed class ContextObserver(Func<IServiceProvider, object> create) : Messaging.IObserved
+internal sealed class ContextObserver(Type type, Func<IServiceProvider, object> create) : Messaging.IObserved
 {
+    public bool HasOtherState => type.GetFields().Any(each => !each.IsInitOnly && !each.IsStatic)
+        || type.GetProperties().Any(each => each.CanWrite && !each.PropertyType.IsAssignableTo(typeof(IQueryable)));
+
     /// <summary>Lets each scope learn of its contexts. It applies to those that are registered so far.</summary>
     internal static void AddTo(IServiceCollection services)
     {
@@ -25,7 +28,8 @@ internal sealed class ContextObserver(Func<IServiceProvider, object> create) : M
         ];
         foreach ((int place, ServiceDescriptor context) in contexts)
         {
-            ContextObserver observer = new(context.ImplementationFactory ?? AddHidden(services, context));
+            ContextObserver observer =
+                new(context.ServiceType, context.ImplementationFactory ?? AddHidden(services, context));
             services[place] = new(context.ServiceType, observer.Create, context.Lifetime);
         }
     }

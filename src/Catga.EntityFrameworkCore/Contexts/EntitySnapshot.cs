@@ -31,8 +31,7 @@ internal sealed class EntitySnapshot
             tracked.HasTemporaryValue(property),
             tracked.IsModified(property),
             IsInTracker: property.IsShadowProperty() && !tracked.IsUnknown(property)))];
-        _loaded =
-            [.. _type.GetNavigations().Concat<INavigationBase>(_type.GetSkipNavigations()).Where(tracked.IsLoaded)];
+        _loaded = [.. Navigations.Where(tracked.IsLoaded)];
         _modifiedCollections = [.. entry.ComplexCollections.Where(one => one.IsModified).Select(one => one.Metadata)];
     }
 
@@ -43,6 +42,9 @@ internal sealed class EntitySnapshot
     internal int TrackingOrder => _state == EntityState.Deleted ? 0
         : _type.GetForeignKeys().Any(key => key.GetReferencingSkipNavigations().Any()) ? 1
         : 2;
+
+    private IEnumerable<INavigationBase> Navigations =>
+        _type.GetNavigations().Concat<INavigationBase>(_type.GetSkipNavigations());
 
     internal void RestoreObject() => _object.Restore();
 
@@ -77,8 +79,14 @@ internal sealed class EntitySnapshot
 
         foreach (IComplexProperty collection in _modifiedCollections)
             tracked.ToEntityEntry().ComplexCollection(collection).IsModified = true;
-        foreach (INavigationBase navigation in _loaded)
-            tracked.SetIsLoaded(navigation);
+
+        // A lazy loader remembers what the handler has loaded, and would not load it again.
+        foreach (INavigationBase navigation in Navigations)
+        {
+            bool wasLoaded = _loaded.Contains(navigation);
+            if (wasLoaded || navigation.IsCollection || tracked[navigation] is null)
+                tracked.SetIsLoaded(navigation, wasLoaded);
+        }
     }
 
     private readonly record struct Value(

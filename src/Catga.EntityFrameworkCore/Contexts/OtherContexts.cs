@@ -82,11 +82,17 @@ internal sealed class OtherContexts : IDisposable
     }
 
     /// <summary>Lets the handler see the rows as they are now, also those that its caller has loaded before.</summary>
-    internal async Task ReloadAsync(CancellationToken cancellationToken)
+    /// <param name="keepsVersioned">Whether entities with a concurrency token stay, so that a conflict shows.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    internal async Task ReloadAsync(bool keepsVersioned, CancellationToken cancellationToken)
     {
         foreach (DbContext context in Members.ToArray())
         {
-            EntityEntry[] entries = [.. context.ChangeTracker.Entries().Where(each => each.State != EntityState.Added)];
+            EntityEntry[] entries =
+            [
+                .. context.ChangeTracker.Entries().Where(each => each.State != EntityState.Added
+                    && !(keepsVersioned && each.Metadata.GetProperties().Any(column => column.IsConcurrencyToken))),
+            ];
             IEnumerable<IEntityType> types = entries.Select(entry => entry.Metadata).Distinct();
             foreach (IEntityType type in types.Where(FreshRows.StaysPartlyStale))
                 _rules.WarnOfStaleParts(_request, type.ClrType);

@@ -29,7 +29,8 @@ internal sealed class UnsavedChanges(
     /// <summary>The last event that was published directly, outside of a transaction.</summary>
     internal Type? Published { get; set; }
 
-    public bool Exist => Find(scope.All) is not null;
+    public bool Exist => Find(scope.All) is not null
+        || scope.All.Any(context => ScopeContexts.IsAlive(context) && context.Database.CurrentTransaction is not null);
 
     // An older program can change an entity on purpose without saving it, for example to calculate a price.
     private LogLevel Level => defaults.AreStrict ? LogLevel.Error : LogLevel.Warning;

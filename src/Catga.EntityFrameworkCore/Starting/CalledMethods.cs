@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Transactions;
 
 namespace Catga.EntityFrameworkCore.Starting;
 
@@ -16,7 +17,7 @@ internal static class CalledMethods
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>Returns their names.</summary>
+    /// <summary>Returns their names. A method of <see cref="TransactionScope"/> has the name of its class.</summary>
     internal static IEnumerable<string> Of(Type type) =>
         type.GetMethods(Declared).SelectMany(Of).Concat(Try(() => type.GetNestedTypes(Declared))?.SelectMany(Of) ?? []);
 
@@ -30,7 +31,9 @@ internal static class CalledMethods
             select Try(() => method.Module.ResolveMethod(
                 BitConverter.ToInt32(code, at + 1),
                 method.DeclaringType!.GetGenericArguments(),
-                method.GetGenericArguments())?.Name) ?? "";
+                method.GetGenericArguments())) into called
+            where called is not null
+            select called.DeclaringType == typeof(TransactionScope) ? nameof(TransactionScope) : called.Name;
     }
 
     private static T? Try<T>(Func<T?> read)

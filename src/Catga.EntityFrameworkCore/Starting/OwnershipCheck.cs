@@ -69,7 +69,8 @@ internal sealed class OwnershipCheck(
             $"Give those that check passwords [NotTransactional]. {Silence}");
         Warn(
             report,
-            parts.Where(part => CallsOf(part).Any(name => name is "BeginTransaction" or "BeginTransactionAsync")),
+            parts.Where(part => CallsOf(part)
+                .Any(name => name is "BeginTransaction" or "BeginTransactionAsync" or "TransactionScope")),
             "These handlers or behaviors can begin a transaction, which fails inside of the one that Catga has begun",
             $"Remove that call and its commit, or give the handlers [NotTransactional]. {Silence}");
     }

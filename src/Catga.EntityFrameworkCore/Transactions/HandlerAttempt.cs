@@ -82,9 +82,18 @@ internal sealed class HandlerAttempt<TResponse>(
         return await StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Throws an exception if another attempt would repeat changes that no rollback has undone.</summary>
+    /// <summary>Throws an exception if another attempt would meet effects that no rollback has undone.</summary>
     internal void RequireRepeatable()
     {
+        if (parts.Defaults.AreNew
+            && _request.GetProperties().Any(member => member.PropertyType.IsAssignableTo(typeof(Stream))))
+        {
+            throw new InvalidOperationException(
+                $"{_request.Name} has met a transient error, and is not repeated, because its handler may have read "
+                + "its stream. Nothing is saved. To allow retries, give the command the bytes or an IFormFile.",
+                _failure);
+        }
+
         // An older handler that also uses the transaction has always been repeated, and may be written for that.
         if (transaction.WrittenOutside is { } other && (parts.Defaults.AreNew || parts.Reach.BeginsLate(_request)))
         {
@@ -107,12 +116,12 @@ internal sealed class HandlerAttempt<TResponse>(
     {
         try
         {
-            if (transaction.IsOfCaller || !caller.IsEmpty || !parts.Reach.BeginsLate(_request))
+            if (transaction.IsOfCaller || (IsRepeat && !caller.IsEmpty) || !parts.Reach.BeginsLate(_request))
                 await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
 
             // The attempt before can have failed because another transaction has changed a row of the caller.
             if (IsRepeat)
-                await transaction.Others.ReloadAsync(cancellationToken).ConfigureAwait(false);
+                await transaction.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
             CatgaResult<TResponse> result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
             if (!result.IsSuccess || HasNothingToStore)

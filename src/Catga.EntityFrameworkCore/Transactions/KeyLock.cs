@@ -27,6 +27,6 @@ internal static class KeyLock
         await transaction.WriteAsync(
             context => FenceTable.EnterAsync(context, $"catga/key/{row}", new FencingToken(1), cancellationToken),
             cancellationToken).ConfigureAwait(false);
-        await transaction.Others.ReloadAsync(cancellationToken).ConfigureAwait(false);
+        await transaction.Others.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
     }
 }

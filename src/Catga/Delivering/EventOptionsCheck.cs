@@ -51,6 +51,18 @@ internal sealed class EventOptionsCheck(
                 + $"have succeeded: {StartReport.List(coupled)}. If they are independent, set "
                 + "Catga:Events:RetriesAllHandlers to false. Either value turns this warning off.");
         }
+
+        string[] apart =
+        [
+            .. targets.Where(target => !target.IsSeparate).CountBy(target => target.Type)
+                .Where(handlers => handlers.Value > 1).Select(handlers => handlers.Key.Name),
+        ];
+        if (apart.Length > 0 && options.Value.RetriesAllHandlers is null)
+        {
+            report.Warn("A retry of these events leaves out the handlers that have succeeded: "
+                + $"{StartReport.List(apart)}. If one handler reads what another one writes, set "
+                + "Catga:Events:RetriesAllHandlers to true. Either value turns this warning off.");
+        }
     }
 
     private void CheckAttributes(StartReport report, EventTarget[] targets)

@@ -9,13 +9,13 @@ namespace Catga.Delivering;
 /// <summary>Finds out whether one handler of an event can leave something in memory for the next one.</summary>
 /// <remarks>
 /// A retry that skips the first handler would lose that. So the answer is yes in each case of doubt. A context of
-/// Entity Framework does not count, because <see cref="SharedScope"/> sees its unsaved changes.
+/// Entity Framework counts only if it has values of its own, because <see cref="SharedScope"/> sees its changes.
 /// </remarks>
 internal sealed class HandlerCoupling(IServiceCollection services)
 {
     private readonly ServiceGraph _graph = new(services, static service =>
         service.ServiceType == typeof(ReceivedMessage)
-        || service is { IsKeyedService: false, ImplementationFactory.Target: IObserved });
+        || service is { IsKeyedService: false, ImplementationFactory.Target: IObserved { HasOtherState: false } });
 
     internal bool Exists(Type eventType, IReadOnlyList<NotificationSubscription> handlers)
     {

@@ -3,7 +3,7 @@ namespace Catga.Messaging;
 /// <summary>Knows whether the handlers of a scope have changed entities without saving them.</summary>
 internal interface IUnsavedChanges
 {
-    /// <summary>Whether there are such changes.</summary>
+    /// <summary>Whether there are such changes, or a transaction that is not committed.</summary>
     bool Exist { get; }
 
     /// <summary>Reports the changes that the handlers of an event have left, because its scope ends now.</summary>
@@ -12,4 +12,8 @@ internal interface IUnsavedChanges
 }
 
 /// <summary>Creates a service whose changes <see cref="IUnsavedChanges"/> sees.</summary>
-internal interface IObserved;
+internal interface IObserved
+{
+    /// <summary>Whether the service can also keep other values, such as a tenant.</summary>
+    bool HasOtherState { get; }
+}

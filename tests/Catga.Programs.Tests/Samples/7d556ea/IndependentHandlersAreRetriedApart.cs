@@ -1,4 +1,4 @@
-// A handler that has saved its row does not run again when its neighbour fails, and the start has nothing to say.
+// A handler that has saved its row does not run again when its neighbour fails.
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddShop(NewSqlite());
@@ -7,7 +7,6 @@ WebApplication app = await StartAsync<Shop>(builder.Build());
 await app.DeliverAsync(new Placed());
 
 Assert.Equal([1, 2], (await app.TotalsAsync()).ToList());
-Assert.Equal(0, Logged("RetriesAllHandlers"));
 
 record Placed : INotification;
 

@@ -10,7 +10,7 @@ builder.Services.AddPipelineBehavior(typeof(Pipeline.Transaction<,>)).AddExcepti
 
 await StartAsync<Ledger>(builder.Build());
 
-Assert.Equal(1, Logged("Warning", "can begin a transaction", "Pipeline.Transaction"));
+Assert.Equal(1, Logged("Warning", "can begin a transaction", "Pipeline.Transaction", "PayHandler"));
 Assert.Equal(1, Logged("Warning", "Apology", "before UseDatabase"));
 Assert.Equal(1, Logged("Warning", "Idempotency-Key", "stop them first"));
 
@@ -18,7 +18,12 @@ record Pay(Guid MessageId) : ICommand, IIdentified;
 
 class PayHandler : IRequestHandler<Pay>
 {
-    public ValueTask<CatgaResult<Unit>> HandleAsync(Pay pay, CancellationToken cancellationToken) => new(Unit.Value);
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Pay pay, CancellationToken cancellationToken)
+    {
+        using System.Transactions.TransactionScope scope = new();
+        scope.Complete();
+        return new(Unit.Value);
+    }
 }
 
 partial class Ledger
