@@ -8,6 +8,9 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PatienceWithHandlers = TimeSpan.FromMinutes(30);
 
+    // The first survey can be quicker than the loops of this process, which are about to take the overdue runs.
+    private readonly DateTimeOffset _startedAt = clock.GetUtcNow();
+
     internal async Task<IReadOnlyList<QueueStatus>> ReadAsync(CancellationToken cancellationToken)
     {
         DateTimeOffset now = clock.GetUtcNow();
@@ -54,7 +57,7 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
         }
 
         TimeSpan patience = queue.Running == 0 ? Patience : PatienceWithHandlers;
-        return now - queue.OldestDue < patience
+        return now - queue.OldestDue < patience || now - _startedAt < Patience
             || await HasMovedAsync(queue.Name, now - patience, cancellationToken).ConfigureAwait(false)
             ? queue
             : queue with
