@@ -107,13 +107,13 @@ public sealed class PackageContentTests(PackedCatga package)
     [InlineData("Catga.EntityFrameworkCore")]
     [InlineData("Catga.Jobs")]
     [InlineData("Catga.RabbitMQ")]
-    public void A_service_without_a_cluster_needs_no_package_for_clusters(string packageId)
+    public void A_service_without_a_cluster_gets_only_the_forwarded_types_of_the_cluster(string packageId)
     {
         IEnumerable<string> own = Dependencies(packageId)
             .Select(element => (string)element.Attribute("id")!)
             .Where(id => id.StartsWith("Catga", StringComparison.Ordinal));
 
-        Assert.Equal(["Catga"], own);
+        Assert.Equal(["Catga", "Catga.Cluster.Abstractions"], own.Order(StringComparer.Ordinal).ToArray());
     }
 
     private IEnumerable<XElement> Dependencies(string packageId = "Catga") =>

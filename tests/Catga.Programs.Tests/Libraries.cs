@@ -69,10 +69,11 @@ internal sealed class Libraries(string root, string configuration = "Release")
         internal MetadataReference[] References { get; } =
             [.. files.Values.Select(file => MetadataReference.CreateFromFile(file))];
 
-        // A missing library must not fall back to the copy in the folder of the tests.
+        // A missing library must not fall back to the copy in the folder of the tests. Other packages come from
+        // there, also if a release has asked for a higher version.
         protected override Assembly? Load(AssemblyName assemblyName) => IsOfCatga(assemblyName.Name!)
             ? LoadFromAssemblyPath(files.GetValueOrDefault(assemblyName.Name!)
                 ?? throw new FileNotFoundException($"The packages of the program do not bring {assemblyName.Name}."))
-            : null;
+            : Default.LoadFromAssemblyName(new() { Name = assemblyName.Name, CultureName = assemblyName.CultureName });
     }
 }
