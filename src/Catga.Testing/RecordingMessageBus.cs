@@ -38,7 +38,7 @@ public sealed class RecordingMessageBus : IMessageBus
     /// <value>Default: calls the notification handlers, or does nothing if you have created the bus yourself.</value>
     public Func<MessageEnvelope, CancellationToken, ValueTask> Publishing { get; set; } = static (_, _) => default;
 
-    /// <summary>The messages that were published, in order.</summary>
+    /// <summary>The messages that were published, in the order in which their successful attempts began.</summary>
     public IReadOnlyList<MessageEnvelope> Published => _history.Published;
 
     /// <summary>Reads the published messages of one type, in order.</summary>
@@ -70,7 +70,7 @@ public sealed class RecordingMessageBus : IMessageBus
     public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(envelope);
-        _history.Begin();
+        int position = _history.Begin();
         Exception? thrown = null;
         try
         {
@@ -83,7 +83,7 @@ public sealed class RecordingMessageBus : IMessageBus
         }
         finally
         {
-            _history.End(envelope, thrown);
+            _history.End(position, envelope, thrown);
         }
     }
 

@@ -22,6 +22,20 @@ public sealed class RecordingMessageBusTests
     }
 
     [Fact]
+    public async Task A_message_is_listed_before_a_later_one_that_ends_first()
+    {
+        TaskCompletionSource slow = new();
+        RecordingMessageBus bus = new() { Publishing = (message, _) => message.Name == "cause" ? new(slow.Task) : default };
+
+        Task cause = bus.PublishAsync(new() { Id = Guid.NewGuid(), Name = "cause", Payload = default }, Cancelled).AsTask();
+        await bus.PublishAsync(new() { Id = Guid.NewGuid(), Name = "effect", Payload = default }, Cancelled);
+        slow.SetResult();
+        await cause;
+
+        Assert.Equal(["cause", "effect"], bus.Published.Select(message => message.Name).ToArray());
+    }
+
+    [Fact]
     public async Task The_wait_includes_the_next_attempt_after_a_failure()
     {
         using IHost host = await StartAsync();

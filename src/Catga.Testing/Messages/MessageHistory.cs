@@ -6,7 +6,7 @@ namespace Catga.Testing.Messages;
 internal sealed class MessageHistory
 {
     private readonly Lock _lock = new();
-    private readonly List<MessageEnvelope> _published = [];
+    private readonly SortedList<int, MessageEnvelope> _published = [];
     private readonly Dictionary<Guid, FailedMessage> _failed = [];
     private int _publishing;
     private int _version;
@@ -16,7 +16,7 @@ internal sealed class MessageHistory
         get
         {
             lock (_lock)
-                return [.. _published];
+                return [.. _published.Values];
         }
     }
 
@@ -30,16 +30,17 @@ internal sealed class MessageHistory
         }
     }
 
-    public void Begin()
+    /// <summary>Returns the position of an attempt. A message that its handler causes can end before it.</summary>
+    public int Begin()
     {
         lock (_lock)
         {
-            _version++;
             _publishing++;
+            return ++_version;
         }
     }
 
-    public void End(MessageEnvelope envelope, Exception? failure)
+    public void End(int position, MessageEnvelope envelope, Exception? failure)
     {
         lock (_lock)
         {
@@ -52,7 +53,7 @@ internal sealed class MessageHistory
             }
 
             _failed.Remove(envelope.Id);
-            _published.Add(envelope);
+            _published.Add(position, envelope);
         }
     }
 }
