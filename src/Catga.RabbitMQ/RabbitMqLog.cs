@@ -50,4 +50,22 @@ internal static partial class RabbitMqLog
         Message = "The broker has refused a second connection, so one connection sends and receives. Allow two for "
             + "each process, or receiving stops while the broker is short of memory or disk space. {Reason}")]
     internal static partial void OneConnection(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 4610, Level = LogLevel.Information,
+        Message = "The service has the queue {Queue}, and sends its messages as {Sender}")]
+    internal static partial void Named(ILogger logger, string queue, string sender);
+
+    [LoggerMessage(EventId = 4611, Level = LogLevel.Warning,
+        Message = "The application {Application} has the same tables as this one, but gets {Handler} from another "
+            + "queue, '{Queue}', so each message arrives twice. Give both the same Catga:RabbitMq:Queue, let the "
+            + "unused queue run empty, and delete it. If that application no longer exists, delete its rows 'bus/…' "
+            + "from CatgaFences, as docs/guides/service.md describes")]
+    internal static partial void TwoQueues(ILogger logger, string application, string handler, string queue);
+
+    [LoggerMessage(EventId = 4612, Level = LogLevel.Warning,
+        Message = "The application {Application} has the same tables as this one, but handles {Name} with another "
+            + "class, {Class}. Each message takes effect in only one of them. If they are two services, give each "
+            + "its own tables with AddCatgaModel(prefix: …), or its own schema or database. If that application no "
+            + "longer exists, delete its rows 'bus/…' from CatgaFences, as docs/guides/service.md describes")]
+    internal static partial void TwoServices(ILogger logger, string application, string name, string @class);
 }

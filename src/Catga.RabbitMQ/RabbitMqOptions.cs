@@ -81,7 +81,9 @@ public sealed class RabbitMqOptions
     public int MaxMessageBytes { get; set; } = 16 * 1024 * 1024;
 
     /// <summary>The queue of this service. All its replicas share it.</summary>
-    /// <value>Default: null, which means the name of the application.</value>
+    /// <value>
+    /// Default: null, which means the name of the application, or of the first one of those that share its tables.
+    /// </value>
     public string? Queue { get; set; }
 
     /// <summary>How many messages are handled at the same time, of all queues without a limit of their own.</summary>

@@ -62,6 +62,8 @@ public static class RabbitMqRegistrationExtensions
                 : ActivatorUtilities.CreateInstance<PlainFormat>(provider));
         services.AddSingleton<QueueTopology>();
         services.AddSingleton<Lanes>();
+        services.AddSingleton<OtherApplications>();
+        services.AddSingleton<ServiceNaming>();
         services.AddSingleton<IStartCheck, LaneCheck>();
         services.AddSingleton<IStartCheck, ExchangeNameCheck>();
         services.AddSingleton<MessageAttempts>();
@@ -93,7 +95,9 @@ public static class RabbitMqRegistrationExtensions
     {
         QueueTopology topology = services.GetRequiredService<QueueTopology>();
         string[] queues = [.. services.GetRequiredService<IMessageReceiver>().Messages.Select(topology.QueueOf)];
+        string read = StartReport.List(queues)
+            + (services.GetRequiredService<ServiceNaming>().MayShareQueue ? ", unless its tables name a queue" : "");
         return $"RabbitMQ at {services.GetRequiredService<IOptions<RabbitMqOptions>>().Value.Broker.Authority}; "
-            + (queues.Length == 0 ? "this process only sends" : $"this process reads {StartReport.List(queues)}");
+            + (queues.Length == 0 ? "this process only sends" : $"this process reads {read}");
     }
 }

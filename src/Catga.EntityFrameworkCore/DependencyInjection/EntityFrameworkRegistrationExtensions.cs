@@ -72,7 +72,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddHostedService<RelayCheck>();
         services.AddHostedService<OutboxGauges>();
         services.AddSingleton(new SharedDatabase(ElectsLeader: false));
-        services.AddSingleton<IStartCheck, DatabaseCheck>();
+        DatabaseCheck.AddTo(services);
         services.AddSingleton<IStartCheck, OwnershipCheck>();
         ProcessPart.AddTo(services, PartKind.Store, DatabaseCheck.Describe);
         AddOptions(services, configure);

@@ -16,6 +16,7 @@ namespace Catga.EntityFrameworkCore.Starting;
 internal sealed class DatabaseCheck(
     ApplicationDatabase database,
     RouteCatalog catalog,
+    ServiceRecords records,
     IOptions<EntityFrameworkOptions> options,
     ChosenDefaults defaults,
     TimeProvider clock,
@@ -27,6 +28,11 @@ internal sealed class DatabaseCheck(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private string ServiceName => NameOf(database, options.Value);
+
+    internal static void AddTo(IServiceCollection services) => services
+        .AddSingleton<IStartCheck, DatabaseCheck>()
+        .AddSingleton<ServiceRecords>()
+        .AddSingleton<IServiceRecords>(static provider => provider.GetRequiredService<ServiceRecords>());
 
     /// <summary>Says which database the process uses, without its password.</summary>
     internal static string Describe(IServiceProvider services)
@@ -77,7 +83,7 @@ internal sealed class DatabaseCheck(
         }
     }
 
-    private static string NameOf(ApplicationDatabase database, EntityFrameworkOptions options)
+    internal static string NameOf(ApplicationDatabase database, EntityFrameworkOptions options)
     {
         string name = options.ServiceName
             ?? $"{database.ContextType.Assembly.GetName().Name}/{database.ContextType.Name}";
@@ -189,6 +195,7 @@ internal sealed class DatabaseCheck(
     {
         ServiceClaims claims = new(context, ServiceName);
         string? owner = await claims.ClaimTablesAsync(cancellationToken).ConfigureAwait(false);
+        records.AreChecked = owner is null;
         if (owner is not null)
         {
             report.Object($"The tables of Catga in this database belong to the service '{owner}', and this one is "

@@ -25,6 +25,12 @@ internal interface IMessageFormat
     /// <summary>Removes what connects a queue to a message, if there is something.</summary>
     Task UnbindAsync(IChannel channel, string queue, IncomingMessage message, CancellationToken cancellationToken);
 
+    /// <summary>Lists the names under which a type of message arrives.</summary>
+    IEnumerable<string> NamesOf(IncomingMessage message);
+
+    /// <summary>Lists the names that a readable message has on the bus.</summary>
+    IEnumerable<string> NamesOf(BasicDeliverEventArgs delivery);
+
     /// <summary>Writes a message.</summary>
     Publication Write(MessageEnvelope envelope);
 

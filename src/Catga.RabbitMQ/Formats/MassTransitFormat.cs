@@ -60,6 +60,10 @@ internal sealed class MassTransitFormat(
         }
     }
 
+    public IEnumerable<string> NamesOf(IncomingMessage message) => [NameOf(message.Type)];
+
+    public IEnumerable<string> NamesOf(BasicDeliverEventArgs delivery) => MassTransitEnvelope.Read(delivery.Body).Names;
+
     public Publication Write(MessageEnvelope envelope)
     {
         if (!registry.TryGetType(envelope.Name, out Type? type))

@@ -1,6 +1,5 @@
 using System.Text;
 using Catga.Messaging;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
@@ -10,8 +9,8 @@ namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Sends the JSON as it is, and everything else in the properties of AMQP.</summary>
 internal sealed class PlainFormat(
-    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, IHostEnvironment application,
-    ILogger<PlainFormat> logger) : IMessageFormat
+    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, ILogger<PlainFormat> logger)
+    : IMessageFormat
 {
     private const int LongestProperty = 255;
 
@@ -93,6 +92,14 @@ internal sealed class PlainFormat(
             messages.FirstOrDefault(message => NameOf(message.Type, message.Name) == name);
     }
 
+    public IEnumerable<string> NamesOf(IncomingMessage message) => [NameOf(message.Type, message.Name)];
+
+    public IEnumerable<string> NamesOf(BasicDeliverEventArgs delivery)
+    {
+        string routingKey = delivery.BasicProperties.FindRoutingKey(delivery.RoutingKey, delivery.Exchange);
+        return delivery.BasicProperties.Type is { } type && type != routingKey ? [type, routingKey] : [routingKey];
+    }
+
     public Publication Write(MessageEnvelope envelope)
     {
         string name = registry.TryGetType(envelope.Name, out Type? type) ? NameOf(type, envelope.Name) : envelope.Name;
@@ -102,7 +109,6 @@ internal sealed class PlainFormat(
             MessageId = envelope.Id.ToString(),
             CorrelationId = Encoding.UTF8.GetByteCount(correlation ?? "") <= LongestProperty ? correlation : null,
             Type = name,
-            AppId = application.ApplicationName,
             ContentType = envelope.ContentType,
             DeliveryMode = DeliveryModes.Persistent,
             Headers = WriteHeaders(envelope),

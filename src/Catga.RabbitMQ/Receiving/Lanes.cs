@@ -5,14 +5,31 @@ using Microsoft.Extensions.Options;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>The queues that this process reads.</summary>
-internal sealed class Lanes : IDisposable
+internal sealed class Lanes(IMessageReceiver receiver, QueueTopology queues, IOptions<RabbitMqOptions> options)
+    : IDisposable
 {
-    private readonly SemaphoreSlim _sharedPlaces;
-    private readonly Dictionary<string, Lane> _byQueue = new(StringComparer.Ordinal);
+    private readonly SemaphoreSlim _sharedPlaces = new(options.Value.MaxParallelMessages);
+    private Dictionary<string, Lane>? _byQueue;
 
-    public Lanes(IMessageReceiver receiver, QueueTopology queues, IOptions<RabbitMqOptions> options)
+    internal IEnumerable<Lane> All => ByQueue.Values;
+
+    private Dictionary<string, Lane> ByQueue => _byQueue ?? LazyInitializer.EnsureInitialized(ref _byQueue, Create);
+
+    internal Lane? Find(string queue) => ByQueue.GetValueOrDefault(queue);
+
+    /// <summary>Applies a new name of the service's queue. No message may have arrived yet.</summary>
+    internal void Arrange() => _byQueue = Create();
+
+    public void Dispose()
     {
-        _sharedPlaces = new(options.Value.MaxParallelMessages);
+        foreach ((_, Lane lane) in _byQueue ?? [])
+            lane.Dispose();
+        _sharedPlaces.Dispose();
+    }
+
+    private Dictionary<string, Lane> Create()
+    {
+        Dictionary<string, Lane> lanes = new(StringComparer.Ordinal);
         KeyOrder sharedOrder = new();
         foreach (string queue in queues.FindQueues(receiver.Messages))
         {
@@ -21,22 +38,13 @@ internal sealed class Lanes : IDisposable
             // A slow handler in a queue of its own must not hold up the key for the other handlers of its event.
             bool isApart = options.Value.Queues.ContainsKey(queue)
                 || messages[true].Any(message => messages[false].Any(other => other.Name == message.Name));
-            _byQueue[queue] = new(queue, options.Value, _sharedPlaces)
+            lanes[queue] = new(queue, options.Value, _sharedPlaces)
             {
                 Messages = [.. messages[true]], Order = isApart ? new() : sharedOrder,
             };
         }
-    }
 
-    internal IEnumerable<Lane> All => _byQueue.Values;
-
-    internal Lane? Find(string queue) => _byQueue.GetValueOrDefault(queue);
-
-    public void Dispose()
-    {
-        foreach (Lane lane in All)
-            lane.Dispose();
-        _sharedPlaces.Dispose();
+        return lanes;
     }
 }
 

@@ -10,6 +10,8 @@ internal sealed class MessageAttempts(
     IMessageReceiver receiver,
     IMessageFormat format,
     Lanes lanes,
+    QueueTopology queues,
+    OtherApplications others,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock)
 {
@@ -67,7 +69,14 @@ internal sealed class MessageAttempts(
             try
             {
                 RequireQueue(arrival, envelope);
-                if ((await receiver.ReceiveAsync(envelope, delivery, cancellationToken).ConfigureAwait(false)).Error
+                MessageEnvelope named = envelope;
+                if (entry is null
+                    && await FindOfOthersAsync(arrival, envelope, cancellationToken).ConfigureAwait(false) is { } other)
+                {
+                    (named, delivery) = (envelope with { Name = other.Name }, delivery with { Entry = other });
+                }
+
+                if ((await receiver.ReceiveAsync(named, delivery, cancellationToken).ConfigureAwait(false)).Error
                     is { } error)
                 {
                     failures.Add(new(envelope, new CatgaException(error), WasThrown: false));
@@ -85,6 +94,16 @@ internal sealed class MessageAttempts(
     private static bool IsDerived(IncomingMessage message, IncomingMessage from) =>
         message.Type != from.Type && message.Type.IsAssignableTo(from.Type)
         && from.Type.IsAssignableTo(typeof(INotification));
+
+    // The message can be here for another application. Handlers of this one then get it from their own queues.
+    private async Task<IncomingMessage?> FindOfOthersAsync(
+        Arrival arrival, MessageEnvelope envelope, CancellationToken cancellationToken)
+    {
+        string? name = await others.FindMessageAsync(arrival.Queue, format.NamesOf(arrival.Delivery), cancellationToken)
+            .ConfigureAwait(false);
+        Type type = receiver.Messages.FirstOrDefault(message => message.Name == envelope.Name)?.Type ?? typeof(object);
+        return name is null ? null : new(name, type) { Queue = arrival.Queue == queues.Queue ? null : arrival.Queue };
+    }
 
     // An operator who sends the message again means the handlers that exist now.
     private void RequireQueue(Arrival arrival, MessageEnvelope envelope)

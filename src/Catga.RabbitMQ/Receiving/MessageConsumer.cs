@@ -17,6 +17,7 @@ internal sealed class MessageConsumer(
     MessageMoves moves,
     QueueTopology queues,
     Lanes lanes,
+    ServiceNaming naming,
     TimeProvider clock,
     ILogger<MessageConsumer> logger) : ISessionPart
 {
@@ -34,6 +35,7 @@ internal sealed class MessageConsumer(
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
     {
+        await naming.AgreeAsync(session, cancellationToken).ConfigureAwait(false);
         if (receiver.Messages.Count == 0)
             return;
 

@@ -15,6 +15,7 @@ internal sealed class MessageHandling(
     IMessageFormat format,
     QueueTopology queues,
     Lanes lanes,
+    OtherApplications others,
     RetriedMessages retried,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock,
@@ -31,8 +32,11 @@ internal sealed class MessageHandling(
             return new(MessageCopy.CreateFresh(delivery.BasicProperties, delivery.RoutingKey, delivery.Body, queues));
 
         // All retries return to the queue of the service. There, they must not take the places of its own messages.
-        if (arrival.Queue != arrival.Lane.Queue && lanes.Find(arrival.Queue) is not null)
+        if (arrival.Queue != arrival.Lane.Queue && (lanes.Find(arrival.Queue) is not null
+            || await others.ReadsAsync(arrival.Queue, cancellationToken).ConfigureAwait(false)))
+        {
             return new(MessageCopy.CreateForOwnQueue(arrival));
+        }
 
         Reading[] readings;
         try

@@ -14,14 +14,15 @@ namespace Catga.RabbitMQ.Receiving;
 /// delay, which returns it when its time is up, also after a restart of the broker.
 /// </remarks>
 internal sealed class QueueTopology(
-    IOptions<RabbitMqOptions> options, IMessageFormat format, IHostEnvironment application)
+    IOptions<RabbitMqOptions> options, IMessageFormat format, OtherApplications others, IHostEnvironment application)
 {
     // A message that ends the process each time would otherwise return for ever.
     private const int MaxDeliveries = 20;
 
     private readonly RabbitMqOptions _options = options.Value;
 
-    internal string Queue { get; } = options.Value.Queue ?? application.ApplicationName;
+    /// <summary>The queue of the service. The name is final once there is a connection.</summary>
+    internal string Queue { get; set; } = options.Value.Queue ?? application.ApplicationName;
 
     internal string FailedQueue => $"{Queue}{format.FailedQueueSuffix}";
 
@@ -100,8 +101,12 @@ internal sealed class QueueTopology(
         foreach (IncomingMessage message in moved)
         {
             // Several types can share a binding if the application chooses their exchanges or their keys.
-            if (_options.FindWay(message.Type) is not ({ Exchange: not null } or { BindingKeys: not null }))
+            if (_options.FindWay(message.Type) is not ({ Exchange: not null } or { BindingKeys: not null })
+                && await others.FindMessageAsync(Queue, format.NamesOf(message), cancellationToken)
+                    .ConfigureAwait(false) is null)
+            {
                 await format.UnbindAsync(channel, Queue, message, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 

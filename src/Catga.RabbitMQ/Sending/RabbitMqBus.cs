@@ -2,6 +2,7 @@ using Catga.Messaging;
 using Catga.Outbox;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
+using Catga.RabbitMQ.Receiving;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client.Exceptions;
 
@@ -9,8 +10,11 @@ namespace Catga.RabbitMQ.Sending;
 
 /// <summary>Publishes messages to the broker. A message counts as published when the broker has confirmed it.</summary>
 internal sealed class RabbitMqBus(
-    BrokerConnection connection, IMessageFormat format, IMessageRegistry registry, IOptions<RabbitMqOptions> options)
-    : IMessageBus
+    BrokerConnection connection,
+    IMessageFormat format,
+    IMessageRegistry registry,
+    ServiceNaming naming,
+    IOptions<RabbitMqOptions> options) : IMessageBus
 {
     private readonly RabbitMqOptions _options = options.Value;
     private volatile int _maxMessageBytes = options.Value.MaxMessageBytes;
@@ -25,6 +29,8 @@ internal sealed class RabbitMqBus(
         _ = registry.TryGetType(envelope.Name, out Type? type);
         bool requiresQueue = _options.FindWay(type)?.RequiresQueue ?? _options.RequiresQueue;
         BrokerSession session = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
+        if (!_options.UsesMassTransit)
+            publication.Properties.AppId = naming.Sender;
         try
         {
             await session.PublishAsync(publication, requiresQueue, cancellationToken).ConfigureAwait(false);
