@@ -59,6 +59,7 @@ internal static class CommonSetup
         services.AddCatgaExceptionHandler();
         services.AddSingleton<IStartupFilter, ErrorStartupFilter>();
         services.AddSingleton<IDeveloperPageExceptionFilter, DeveloperPageFilter>();
+        services.AddSingleton<MatcherPolicy, BadRequestWatch>();
         services.AddSingleton<IStartCheck, ExceptionHandlerCheck>();
 
         new SettingsSection("Catga:Retry", typeof(RetryStrategyOptions<CatgaError?>))

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Catga.Starting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -27,13 +28,44 @@ internal sealed class HealthStartupFilter(
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     private readonly ConcurrentDictionary<string, bool> _isOfCatga = new(StringComparer.Ordinal);
+    private Func<HttpContext, bool>[] _branches = [];
+    private bool _hasWarned;
+
+    private ILogger Logger => services.GetRequiredService<ILogger<HealthStartupFilter>>();
+
+    private IEnumerable<RouteEndpoint> Endpoints =>
+        services.GetService<EndpointDataSource>()?.Endpoints.OfType<RouteEndpoint>() ?? [];
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
         if (cluster.Value.MapHealth)
-            application.Use(following => context => AnswerAsync(context, following));
+            application.Use(Precede);
         next(application);
+        WarnOfLivenessProbes();
     };
+
+    private RequestDelegate Precede(RequestDelegate following)
+    {
+        _branches = ApplicationHealth.FindBranches(following);
+        return context => AnswerAsync(context, following);
+    }
+
+    // An orchestrator would restart all replicas while the database is down.
+    private void WarnOfLivenessProbes()
+    {
+        if (services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations
+            .FirstOrDefault(each => each.Tags.Contains(ReadyTag)) is not { } check)
+        {
+            return;
+        }
+
+        foreach (RouteEndpoint endpoint in Endpoints.Where(ApplicationHealth.RunsAllChecks))
+        {
+            string path = $"/{endpoint.RoutePattern.RawText?.Trim('/')}";
+            if (path != Whole && !path.Contains("read", StringComparison.OrdinalIgnoreCase))
+                HealthLog.IncludesCheck(Logger, path, check.Name);
+        }
+    }
 
     private Task AnswerAsync(HttpContext context, RequestDelegate following)
     {
@@ -46,7 +78,23 @@ internal sealed class HealthStartupFilter(
             _ => null,
         };
         bool isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
-        return checks is null || !isRead || IsMapped(path) ? following(context) : ReportAsync(context, checks);
+        return checks is null || !isRead || IsMapped(path) || IsLeftToApplication(context, path)
+            ? following(context)
+            : ReportAsync(context, checks);
+    }
+
+    private bool IsLeftToApplication(HttpContext context, string path)
+    {
+        if (!_branches.Any(takes => takes(context))
+            && !Endpoints.Any(endpoint => ApplicationHealth.Matches(endpoint, context.Request)))
+        {
+            return false;
+        }
+
+        bool isLeft = services.GetService<ChosenDefaults>() is { AreNew: true };
+        if (!isLeft && !Interlocked.Exchange(ref _hasWarned, true))
+            HealthLog.AnswersFirst(Logger, path);
+        return isLeft;
     }
 
     private async Task ReportAsync(HttpContext context, Func<HealthCheckRegistration, bool> checks)
@@ -111,7 +159,6 @@ internal sealed class HealthStartupFilter(
 
     // A fallback page of the application matches every path, so only an endpoint with this exact path counts.
     private bool IsMapped(string path) =>
-        services.GetService<EndpointDataSource>() is { } endpoints
-        && endpoints.Endpoints.OfType<RouteEndpoint>().Any(endpoint => string.Equals(
+        Endpoints.Any(endpoint => string.Equals(
             endpoint.RoutePattern.RawText?.Trim('/'), path.Trim('/'), StringComparison.OrdinalIgnoreCase));
 }

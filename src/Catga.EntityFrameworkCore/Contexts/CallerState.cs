@@ -1,40 +1,56 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>What the contexts have tracked before a command began. That belongs to the caller of the command.</summary>
 /// <param name="isKept">False if the application wants its contexts to forget all entities after a rollback.</param>
-internal sealed class CallerState(bool isKept)
+/// <param name="requestType">The type of the command.</param>
+/// <param name="scope">The contexts of the scope.</param>
+/// <param name="rules">What the application has chosen.</param>
+internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts scope, ContextRules rules) : IDisposable
 {
-    private readonly List<(DbContext Context, EntitySnapshot[] Entities)> _contexts = [];
+    private readonly List<ContextSnapshot> _contexts = [];
 
-    internal bool IsEmpty => _contexts.TrueForAll(each => each.Entities.Length == 0);
+    /// <summary>The command; null if it is never retried.</summary>
+    internal object? Request { get; set; }
+
+    internal bool IsEmpty => _contexts.TrueForAll(each => each.IsEmpty);
+
+    private DroppedEntities Dropped => scope.Dropped ??= new(rules);
 
     /// <summary>Remembers the entities of a context, unless an earlier attempt has done that.</summary>
     internal void Keep(DbContext context)
     {
         if (!_contexts.Exists(each => ReferenceEquals(each.Context, context)))
-            _contexts.Add((context, [.. context.ChangeTracker.Entries().Select(entry => new EntitySnapshot(entry))]));
+            _contexts.Add(new(context, Request));
     }
 
     /// <summary>Undoes in memory what the database has rolled back, so that no later save repeats it.</summary>
-    internal void Restore()
+    /// <param name="failure">What the caller gets. Its entries keep the values that the database has refused.</param>
+    /// <param name="isRetry">Whether the handler runs again.</param>
+    internal void Restore(Exception? failure = null, bool isRetry = false)
     {
-        foreach ((DbContext context, EntitySnapshot[] entities) in _contexts)
+        IReadOnlyList<EntityEntry> refused =
+            (failure as DbUpdateException ?? failure?.InnerException as DbUpdateException)?.Entries ?? [];
+        HashSet<object> listed = new(refused.Select(entry => entry.Entity), ReferenceEqualityComparer.Instance);
+        foreach (ContextSnapshot snapshot in _contexts.Where(each => ScopeContexts.IsAlive(each.Context)))
         {
-            if (!ScopeContexts.IsAlive(context))
-                continue;
-
-            context.ChangeTracker.Clear();
+            List<(EntityEntry, EntryOrigin)> dropped =
+                snapshot.Clear(isRetry, entity => (isRetry || rules.ResetsDetached) && !listed.Contains(entity));
             if (!isKept)
                 continue;
 
-            Array.ForEach(entities, static entity => entity.RestoreObject());
-            foreach (EntitySnapshot entity in entities.OrderBy(static entity => entity.TrackingOrder))
-                entity.Track(context);
-
-            // Tracking has put deleted entities back into the collections from which the caller has removed them.
-            Array.ForEach(entities, static entity => entity.RestoreCollections());
+            snapshot.Restore();
+            foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
+                Dropped.Watch(entry, requestType, origin);
+            foreach (EntityEntry entry in failure is DbUpdateConcurrencyException ? refused : [])
+            {
+                if (ReferenceEquals(entry.Context, snapshot.Context))
+                    Dropped.Watch(entry, requestType, EntryOrigin.Conflict);
+            }
         }
     }
+
+    public void Dispose() => _contexts.ForEach(static each => each.Dispose());
 }

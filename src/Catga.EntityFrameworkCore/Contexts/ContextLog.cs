@@ -42,4 +42,18 @@ internal static partial class ContextLog
         Message = "The caller of {Request} tracks a {Entity}, whose JSON columns and optional complex values cannot be "
             + "reloaded, so the handler may see old values there. Let the caller read it with AsNoTracking()")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
+
+    [LoggerMessage(EventId = 4807, Level = LogLevel.Warning, Message = "{Problem}")]
+    internal static partial void ChangedDetached(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 4808, Level = LogLevel.Warning,
+        Message = "The handler of {Request} has left changes of a {Entity} after a save that failed or did not accept "
+            + "them, so Catga saves them again. Detach the entity after the error, or call AcceptAllChanges")]
+    internal static partial void SavesAgain(ILogger logger, string request, string entity);
+
+    [LoggerMessage(EventId = 4809, Level = LogLevel.Warning,
+        Message = "A TransactionScope around {Request} was rolled back. The command keeps a connection open in it, so "
+            + "a second connection needs a distributed transaction, and EnableRetryOnFailure needs the scope inside of "
+            + "an execution strategy. If one of these was the cause, give the handler [NotTransactional]")]
+    internal static partial void ScopeAborted(ILogger logger, string request);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Transactions;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,12 @@ internal sealed class ContextRules(
     internal EntityFrameworkOptions Options => options.Value;
 
     internal bool WatchesUnsavedChanges => Options.UnsavedChangesChoice != false;
+
+    /// <summary>Whether the entities that a failed command has loaded lose its changes, as in a retry.</summary>
+    internal bool ResetsDetached => defaults.AreNew;
+
+    /// <summary>Whether a handler can succeed without the changes whose error it has caught.</summary>
+    internal bool SkipsFailedSave => defaults.AreNew;
 
     private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.AreStrict || Options.SharesTransaction);
 
@@ -56,6 +63,33 @@ internal sealed class ContextRules(
         if (IsFirst(nameof(WarnOfStaleParts), request, entity))
             ContextLog.StaysStale(logger, request.Name, entity.Name);
     }
+
+    /// <summary>Reports a change of an entity that a rollback has detached.</summary>
+    internal void ReportDetached(Type request, Type entity, bool isCertain)
+    {
+        string problem = $"A change of a {entity.Name} is not saved, because the rollback of {request.Name} has "
+            + "detached its entry. Load an entity that a service keeps before the send, or load it again. Resolve a "
+            + "conflict in the handler, or send the command again.";
+        if (isCertain && defaults.AreNew && WatchesUnsavedChanges)
+            throw new InvalidOperationException(problem);
+        ContextLog.ChangedDetached(logger, problem);
+    }
+
+    internal void WarnOfRepeatedSave(Type request, Type entity)
+    {
+        if (IsFirst(nameof(WarnOfRepeatedSave), request, entity))
+            ContextLog.SavesAgain(logger, request.Name, entity.Name);
+    }
+
+    /// <summary>Explains the errors of a caller's scope. Some come only at its end, after the command.</summary>
+    internal void WatchScope(Type request) => Transaction.Current?.TransactionCompleted += (_, ended) =>
+    {
+        if (ended.Transaction?.TransactionInformation.Status == TransactionStatus.Aborted
+            && IsFirst(nameof(WatchScope), request, request))
+        {
+            ContextLog.ScopeAborted(logger, request.Name);
+        }
+    };
 
     /// <summary>Whether a context can take part in the transaction of another one.</summary>
     internal bool CanShare(DbContext borrower, DbContext lender) =>

@@ -67,7 +67,7 @@ internal sealed class ObjectSnapshot
         static each => each.IsGenericType && each.GetGenericTypeDefinition() == typeof(ICollection<>));
 
     // Events and lazy loaders belong to the change tracker, and the fields of a dictionary to the runtime.
-    private static FieldInfo[] FieldsOf(Type? type) => type is null || type.Assembly == typeof(object).Assembly
+    internal static FieldInfo[] FieldsOf(Type? type) => type is null || type.Assembly == typeof(object).Assembly
         ? []
         :
         [

@@ -40,11 +40,14 @@ internal sealed class OtherContexts : IDisposable
     /// <summary>All contexts that take part, with the one that has begun the transaction.</summary>
     internal IEnumerable<DbContext> Members => Inside.Prepend(_own);
 
+    internal EarlierSaves Saves => field ??= new(_rules, _request);
+
     private IEnumerable<DbContext> Inside => _inside.Select(other => other.Context).Where(ScopeContexts.IsAlive);
 
     /// <summary>Takes the contexts that exist, and those that are created before the end of the transaction.</summary>
     internal void Begin()
     {
+        Saves.Watch(_own);
         foreach (DbContext context in _scope.All)
             Add(context);
 
@@ -58,11 +61,11 @@ internal sealed class OtherContexts : IDisposable
     {
         for (int round = 0; round < MostSaves; round++)
         {
-            await _own.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            await Saves.SaveAsync(_own, cancellationToken).ConfigureAwait(false);
             foreach (DbContext other in Inside.ToArray())
-                await other.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+                await Saves.SaveAsync(other, cancellationToken).ConfigureAwait(false);
 
-            if (!_own.ChangeTracker.HasChanges() && !Inside.Any(ScopeContexts.HasChanges))
+            if (Members.Where(ScopeContexts.HasChanges).All(Saves.IsGivenUp))
                 return;
         }
 
@@ -103,6 +106,7 @@ internal sealed class OtherContexts : IDisposable
     public void Dispose()
     {
         _scope.Created = null;
+        Saves.Dispose();
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Dispose());
     }
@@ -115,6 +119,7 @@ internal sealed class OtherContexts : IDisposable
         if (_rules.CanShare(context, _own))
         {
             Joined?.Invoke(context);
+            Saves.Watch(context);
             _inside.Add(new(context, _own));
         }
         else if (!context.ChangeTracker.HasChanges()) // Earlier changes belong to the sender of the request.

@@ -17,6 +17,9 @@ internal sealed class ScopeContexts
     /// <summary>Is called for each further context.</summary>
     internal Action<DbContext>? Created { get; set; }
 
+    /// <summary>The entities that rollbacks have detached; null before the first one.</summary>
+    internal DroppedEntities? Dropped { get; set; }
+
     /// <summary>Whether the application has not disposed a context.</summary>
     internal static bool IsAlive(DbContext context)
     {

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Transactions;
@@ -12,6 +13,7 @@ internal static class CalledMethods
 {
     private const byte MethodDefinitions = 0x06;
     private const byte MemberReferences = 0x0A;
+    private const byte GenericMethods = 0x2B;
     private const int CallLength = 5;
 
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
@@ -27,14 +29,21 @@ internal static class CalledMethods
         return
             from at in Enumerable.Range(0, int.Max(0, code.Length - CallLength))
             where code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value
-            where code[at + CallLength - 1] is MethodDefinitions or MemberReferences
+            where code[at + CallLength - 1] is MethodDefinitions or MemberReferences or GenericMethods
             select Try(() => method.Module.ResolveMethod(
                 BitConverter.ToInt32(code, at + 1),
                 method.DeclaringType!.GetGenericArguments(),
                 method.GetGenericArguments())) into called
             where called is not null
-            select called.DeclaringType == typeof(TransactionScope) ? nameof(TransactionScope) : called.Name;
+            select called.DeclaringType == typeof(TransactionScope) ? nameof(TransactionScope)
+                : typeof(IDbConnection).IsAssignableFrom(called.DeclaringType) && IsAboutState(called.Name)
+                    ? $"Connection.{called.Name}"
+                : called.Name;
     }
+
+    // Many other classes have methods with these names.
+    private static bool IsAboutState(string name) =>
+        name is "Open" or "OpenAsync" or "Close" or "CloseAsync" or "get_State";
 
     private static T? Try<T>(Func<T?> read)
         where T : class

@@ -3,6 +3,7 @@ using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
+using Catga.Inbox;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -15,6 +16,8 @@ internal sealed class OwnershipCheck(
     RouteCatalog catalog, EventTargets events, HandlerReach reach, ApplicationDatabase database, ContextRules rules)
     : IStartCheck
 {
+    private const string Silence = "[Transactional] on a handler turns this warning off.";
+
     private readonly Dictionary<Type, HashSet<string>> _calls = [];
 
     public async ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
@@ -28,9 +31,14 @@ internal sealed class OwnershipCheck(
                 CheckOtherContexts(report, parts, scope.ServiceProvider, own);
         }
 
+        if (!report.IsStrict)
+            return;
+
         // The attribute shows that the author of a handler has thought of the transaction.
-        if (report.IsStrict)
-            CheckHandlers(report, [.. parts.Where(part => Attributes.Find<TransactionalAttribute>(part.Type) is null)]);
+        Part[] unmarked = [.. parts.Where(part => Attributes.Find<TransactionalAttribute>(part.Type) is null)];
+        CheckHandlers(report, unmarked);
+        CheckConnections(report, unmarked);
+        CheckCookies(report);
     }
 
     private static void Warn(StartReport report, IEnumerable<Part> parts, string problem, string remedy)
@@ -54,7 +62,6 @@ internal sealed class OwnershipCheck(
 
     private void CheckHandlers(StartReport report, Part[] parts)
     {
-        const string Silence = "[Transactional] on a handler turns this warning off.";
         Warn(
             report,
             parts.Where(part => part.Reached.Any(HandlerReach.IsOtherWay)),
@@ -75,9 +82,48 @@ internal sealed class OwnershipCheck(
             $"Remove that call and its commit, or give the handlers [NotTransactional]. {Silence}");
     }
 
+    private void CheckConnections(StartReport report, Part[] parts)
+    {
+        Warn(
+            report,
+            parts.Where(part => Calls(part, "CreateScope", "CreateAsyncScope")),
+            "These handlers can create a scope, whose context is outside of their transaction and misses their changes",
+            $"Let them use the services of their own scope, or give them [NotTransactional]. {Silence}");
+        Warn(
+            report,
+            parts.Where(part => Calls(part, "GetDbConnection") && !Calls(part, "Connection.get_State")
+                && Calls(part, "Connection.Open", "Connection.OpenAsync", "Connection.Close", "Connection.CloseAsync")),
+            "These handlers can open or close the connection of a context, which their transaction keeps open",
+            $"Call Database.OpenConnectionAsync and CloseConnectionAsync instead. {Silence}");
+        Warn(
+            report,
+            parts.Where(part => rules.Options.SharesTransaction
+                && part.Reached.Where(service => service.IsSubclassOf(typeof(DbContext))).Skip(1).Any()
+                && Calls(part, "WhenAll", "AsAsyncEnumerable")),
+            "These handlers can use two contexts at the same time, which fails if these share a transaction",
+            $"Let one query end before the next begins, or give the handlers [NotTransactional]. {Silence}");
+    }
+
+    private void CheckCookies(StartReport report) => Warn(
+        report,
+        from route in catalog.Routes.OfType<HandlerRoute>()
+        where route.MessageType.IsAssignableTo(typeof(IIdentified)) && catalog.Has(route, typeof(InboxBehavior<,>))
+        let handler = catalog.HandlersOf(route).First().Type
+        where Attributes.Find<HandledOnceAttribute>(handler) is null
+        select new Part(handler, reach.Graph.Reach(handler)) into part
+        where CallsOf(part).Any(name => name is not ("CanSignInAsync" or "CheckPasswordSignInAsync")
+            && name.EndsWith("SignInAsync", StringComparison.Ordinal))
+        select part,
+        "These handlers can sign a user in, but a repeated command gets their recorded reply without the cookie",
+        "Give them [NotHandledOnce]. [HandledOnce] on a handler turns this warning off.");
+
+    private bool Calls(Part part, params string[] names) =>
+        CallsOf(part).Intersect(names, StringComparer.Ordinal).Any();
+
     private IEnumerable<string> CallsOf(Part part) => part.Reached.SelectMany(reach.Graph.ClassesOf).Append(part.Type)
         .Where(type => type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
-            && type.Assembly != typeof(OwnershipCheck).Assembly && type.Assembly != typeof(IMediator).Assembly)
+            && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
+                or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ"))
         .Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type)
         .SelectMany(type => _calls.GetValueOrDefault(type) ?? (_calls[type] = [.. CalledMethods.Of(type)]));
 

@@ -19,7 +19,8 @@ internal sealed class ConnectionGuard(CurrentTransaction current) : DbConnection
             && transaction.Contains(eventData.Context)
                 ? throw new TimeoutException(
                     "The connection to the database was lost during a transaction, so nothing of it is saved. This "
-                    + "also happens if the handler disposes the transaction itself.")
+                    + "also happens if the handler disposes the transaction itself, or closes or disposes the "
+                    + $"connection of its context. The handler of {transaction.Request.Name} must leave both open.")
                 : result;
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Contexts;
@@ -5,6 +6,7 @@ using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -25,17 +27,26 @@ internal sealed class HandlerRun<TState, TResponse>(
     Type requestType,
     RunningCommand? command,
     Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
-    TState state)
+    TState state) : IDisposable
 {
     private const int MaxRepeats = 2;
 
-    private readonly CallerState _caller = new(parts.Options.KeepsEntitiesOfCaller);
+    private readonly CallerState _caller = new(
+        parts.Options.KeepsEntitiesOfCaller, requestType, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
+
     private HandlerAttempt<TResponse>? _attempt;
+
+    public void Dispose() => _caller.Dispose();
 
     internal async Task<CatgaResult<TResponse>> RunAsync(CancellationToken cancellationToken)
     {
         bool isOfCaller = CallerTransactions.ExistsIn(context);
         command?.Reach(isOfCaller ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
+        if (isOfCaller)
+            parts.Contexts.WatchScope(requestType);
+        else if (context.Database.CreateExecutionStrategy().RetriesOnFailure)
+            _caller.Request = FindRequest();
+
         _caller.Keep(context);
         CatgaResult<TResponse> result;
         try
@@ -47,7 +58,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         }
         catch (Exception failure)
         {
-            _caller.Restore();
+            _caller.Restore(failure);
             await ReloadConflictsAsync(failure, cancellationToken).ConfigureAwait(false);
             throw;
         }
@@ -58,6 +69,11 @@ internal sealed class HandlerRun<TState, TResponse>(
             command?.Reach(CommandProgress.MayHaveChangedData);
         return result;
     }
+
+    // The behavior passes the request together with the next step.
+    private object? FindRequest() => state is ITuple items
+        ? Enumerable.Range(0, items.Length).Select(index => items[index]).FirstOrDefault(requestType.IsInstanceOfType)
+        : null;
 
     private async Task<CatgaResult<TResponse>> ExecuteAsync(CancellationToken cancellationToken)
     {
@@ -103,7 +119,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         bool isRepeat = _attempt is not null;
         _attempt?.RequireRepeatable();
         if (isRepeat)
-            _caller.Restore();
+            _caller.Restore(isRetry: true);
 
         HandlerTransaction transaction = new(context, parts, services)
         {

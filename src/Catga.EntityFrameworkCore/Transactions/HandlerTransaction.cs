@@ -79,6 +79,10 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
 
     public void Enqueued(Guid messageId) => Messages.Note(messageId);
 
+    /// <summary>Prepares for the rollback of a command that the handler sends.</summary>
+    internal CallerState CreateSenderState(Type request) =>
+        new(isKept: true, request, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
+
     /// <summary>Whether a context takes part in the transaction.</summary>
     internal bool Contains(DbContext? other) => ReferenceEquals(context, other) || Others.Contains(other);
 
@@ -187,10 +191,11 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     private async Task SaveChangesAsync(CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
+        Others.Saves.HasEvents = Messages.Count > 0 || EventRounds > 0;
         OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
         try
         {
-            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            await Others.Saves.SaveAsync(context, cancellationToken).ConfigureAwait(false);
             if (Others.AreInside)
                 await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
         }

@@ -5,9 +5,10 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>A command that a handler has sent. Unless it is completed, its disposal undoes it alone.</summary>
 /// <param name="transaction">The transaction of the handler.</param>
-internal sealed class NestedCommand(HandlerTransaction transaction) : IAsyncDisposable
+/// <param name="request">The type of the command.</param>
+internal sealed class NestedCommand(HandlerTransaction transaction, Type request) : IAsyncDisposable
 {
-    private readonly CallerState _sender = new(isKept: true);
+    private readonly CallerState _sender = transaction.CreateSenderState(request);
     private readonly Type _outerRequest = transaction.Request;
     private readonly int _messages = transaction.Messages.Count;
     private Savepoint? _savepoint;
@@ -15,7 +16,7 @@ internal sealed class NestedCommand(HandlerTransaction transaction) : IAsyncDisp
     /// <summary>What the command has thrown.</summary>
     internal Exception? Failure { get; set; }
 
-    internal async Task BeginAsync(Type request, CancellationToken cancellationToken)
+    internal async Task BeginAsync(CancellationToken cancellationToken)
     {
         await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
         foreach (DbContext context in transaction.Others.Members)
@@ -38,6 +39,7 @@ internal sealed class NestedCommand(HandlerTransaction transaction) : IAsyncDisp
 
     public async ValueTask DisposeAsync()
     {
+        _sender.Dispose();
         transaction.Others.Joined -= _sender.Keep;
         transaction.Request = _outerRequest;
         if (_savepoint is null)
@@ -46,7 +48,7 @@ internal sealed class NestedCommand(HandlerTransaction transaction) : IAsyncDisp
         try
         {
             transaction.Messages.DiscardAfter(_messages);
-            _sender.Restore();
+            _sender.Restore(Failure);
             await _savepoint.RollBackAsync().ConfigureAwait(false);
         }
         catch (Exception failure)

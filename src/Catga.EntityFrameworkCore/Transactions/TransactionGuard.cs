@@ -87,6 +87,7 @@ internal sealed class TransactionGuard(CurrentTransaction current, CallerTransac
 
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
+        Find(eventData)?.Others.Saves.Forget();
         if (Find(eventData) is { } own && own.Messages.MayLoseSome && rules.DiscardsAtSavepoint(own.Request))
             own.Messages.RollBack();
     }

@@ -37,7 +37,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
 
             RunningCommand? command =
                 parts.Commands.FindOwn(requestType, isNested: parts.Current.Transaction is not null);
-            HandlerRun<TState, TResponse> run = new(context, parts, services, requestType, command, handler, state);
+            using HandlerRun<TState, TResponse> run =
+                new(context, parts, services, requestType, command, handler, state);
             return await run.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -79,10 +80,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         CancellationToken cancellationToken)
     {
         CatgaResult<TResponse> result;
-        NestedCommand nested = new(outer);
+        NestedCommand nested = new(outer, requestType);
         await using (nested.ConfigureAwait(false))
         {
-            await nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false);
+            await nested.BeginAsync(cancellationToken).ConfigureAwait(false);
             try
             {
                 await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);

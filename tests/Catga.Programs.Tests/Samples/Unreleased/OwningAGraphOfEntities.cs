@@ -45,6 +45,28 @@ Assert.Equal([1, 1], basket.Lines.Select(line => line.Count));
 Assert.Equal(("Bern", 8), (basket.Address.City, basket.Price.Cents));
 Assert.Equal(1, Logged("Warning", "Basket", "AsNoTracking"));
 
+// A retry loads the graph anew, and nothing of the first attempt is taken for a lost change.
+ledger.ChangeTracker.Clear();
+List<Basket> attempts = [];
+Assert.True(await request.SendAsync(async () =>
+{
+    attempts.Add(basket = await LoadAsync());
+    basket.Lines.RemoveAt(0);
+    basket.Lines[0].BasketId = 2;
+    basket.Tags.Add(new());
+    basket.Wishes.Add(new());
+    basket.Wishes[0].Text += "!";
+    basket.Codes.Add(3);
+    basket.Address = new() { City = "Rome" };
+    basket.Price.Cents++;
+    await ledger.SaveChangesAsync();
+    if (attempts.Count == 1)
+        throw new TimeoutException();
+}));
+basket = await LoadAsync();
+Assert.Equal((0, 4, "wrap!", 1, 9), (basket.Lines.Count, basket.Tags.Count, basket.Wishes[0].Text, basket.Codes.Count, basket.Price.Cents));
+Assert.Equal((2, 0), (attempts.Count, Logged("has detached")));
+
 Task<Basket> LoadAsync()
 {
     ledger.ChangeTracker.Clear();

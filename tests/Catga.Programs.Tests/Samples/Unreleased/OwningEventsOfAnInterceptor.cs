@@ -14,6 +14,11 @@ Assert.True(await request.SendAsync(async () =>
 Assert.Equal(["note", "run"], await request.ReadHeardAsync());
 Assert.IsType<Note>(Assert.Single(Announcer.Seen));
 
+// Outside of a command, the save fails with the remedy, so no row is stored without its event.
+request.Write("outside");
+Assert.Contains("must send a command", (await Record.ExceptionAsync(() => request.Ledger.SaveChangesAsync()))?.Message);
+Assert.Equal(["note"], await request.ReadNotesAsync());
+
 class Announcer(IServiceProvider scope) : SaveChangesInterceptor
 {
     public static readonly ConcurrentBag<object> Seen = [];

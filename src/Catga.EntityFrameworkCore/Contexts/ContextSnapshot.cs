@@ -1,0 +1,92 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>The entities of one context before a command, and those that have come since.</summary>
+internal sealed class ContextSnapshot : IDisposable
+{
+    private readonly ChangeTracker _tracker;
+    private readonly EntitySnapshot[] _entities;
+    private readonly Dictionary<object, ObjectSnapshot> _carried = new(ReferenceEqualityComparer.Instance);
+
+    // A handler that works in batches clears its context, and expects the memory back.
+    private readonly ConditionalWeakTable<object, Arrival> _arrivals = [];
+
+    internal ContextSnapshot(DbContext context, object? request)
+    {
+        (Context, _tracker) = (context, context.ChangeTracker);
+        _entities = [.. _tracker.Entries().Select(entry => new EntitySnapshot(entry))];
+        foreach (var carried in request is null ? [] : CarriedEntities.Find(request, context.Model))
+            _carried.Add(carried.Entity, new(carried.Entity, carried.Type));
+        _tracker.Tracked += NoteArrival;
+        _tracker.StateChanged += NoteChange;
+    }
+
+    internal DbContext Context { get; }
+
+    internal bool IsEmpty => _entities.Length == 0;
+
+    /// <summary>Empties the context, and returns the entries that have come since the snapshot.</summary>
+    /// <param name="isRetry">Whether the handler runs again, and so needs its command as it was.</param>
+    /// <param name="resets">Selects the entities that get the values with which they were loaded.</param>
+    internal List<(EntityEntry Entry, EntryOrigin Origin)> Clear(bool isRetry, Func<object, bool> resets)
+    {
+        Arrival[] arrivals = [.. _arrivals
+            .Where(each => EntryValues.IsInContext(each.Value.Entry) && !_carried.ContainsKey(each.Key))
+            .Select(each => each.Value)];
+
+        // Otherwise, nobody could see that the same value is assigned again.
+        EntryValues[] loaded =
+        [
+            .. from each in arrivals
+               where each.Origin == EntryOrigin.Query && resets(each.Entry.Entity)
+               select each.BeforeSave ?? new(each.Entry),
+        ];
+        _tracker.Clear();
+        Array.ForEach(loaded, static entity => entity.Reset());
+        _tracker.Clear();
+        _arrivals.Clear();
+        foreach (ObjectSnapshot entity in _carried.Values.Where(_ => isRetry))
+            entity.Restore();
+        return [.. arrivals.Select(each => (each.Entry, each.Origin))];
+    }
+
+    /// <summary>Gives the empty context the entities of the snapshot.</summary>
+    internal void Restore()
+    {
+        Array.ForEach(_entities, static entity => entity.RestoreObject());
+        foreach (EntitySnapshot entity in _entities.OrderBy(static entity => entity.TrackingOrder))
+            entity.Track(Context);
+
+        // Tracking has put deleted entities back into the collections from which the caller has removed them.
+        Array.ForEach(_entities, static entity => entity.RestoreCollections());
+        _arrivals.Clear();
+    }
+
+    public void Dispose()
+    {
+        _tracker.Tracked -= NoteArrival;
+        _tracker.StateChanged -= NoteChange;
+    }
+
+    // The rollback of a nested command tracks an entity again, with a new entry.
+    private void NoteArrival(object? sender, EntityTrackedEventArgs tracked) => _arrivals.AddOrUpdate(
+        tracked.Entry.Entity,
+        _arrivals.TryGetValue(tracked.Entry.Entity, out Arrival? known)
+            ? known with { Entry = tracked.Entry }
+            : new(tracked.Entry, tracked.FromQuery ? EntryOrigin.Query : EntryOrigin.Application));
+
+    private void NoteChange(object? sender, EntityStateChangedEventArgs change)
+    {
+        if (change.NewState == EntityState.Modified && _arrivals.TryGetValue(change.Entry.Entity, out Arrival? known))
+            known.BeforeSave ??= new(change.Entry);
+    }
+
+    private sealed record Arrival(EntityEntry Entry, EntryOrigin Origin)
+    {
+        /// <summary>A save replaces the original values of the entry.</summary>
+        internal EntryValues? BeforeSave { get; set; }
+    }
+}

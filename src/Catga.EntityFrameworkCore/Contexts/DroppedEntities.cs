@@ -1,0 +1,55 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>Reports at each save if the application has changed an entity that a rollback has detached.</summary>
+internal sealed class DroppedEntities(ContextRules rules)
+{
+    // An entity that the application has not kept needs no watching.
+    private readonly ConditionalWeakTable<object, Dropped> _dropped = [];
+
+    /// <summary>Begins to watch an entry.</summary>
+    /// <param name="entry">The entry from before the rollback.</param>
+    /// <param name="request">The type of the request that was rolled back.</param>
+    /// <param name="origin">Where the entry comes from.</param>
+    internal void Watch(EntityEntry entry, Type request, EntryOrigin origin)
+    {
+        _dropped.AddOrUpdate(entry.Entity, new(new(entry), request, origin));
+        entry.Context.SavingChanges -= Check;
+        entry.Context.SavingChanges += Check;
+    }
+
+    private void Check(object? context, SavingChangesEventArgs saving)
+    {
+        foreach ((object entity, (EntryValues entry, Type request, EntryOrigin origin)) in _dropped)
+        {
+            if (!ReferenceEquals(entry.Context, context))
+                continue;
+
+            bool isLost = origin == EntryOrigin.Conflict
+                ? entry.IsResolved
+                : !entry.IsTracked && (entry.HasOtherValues || entry.HasOtherRelations);
+            if (isLost || entry.IsTracked)
+                _dropped.Remove(entity);
+            if (isLost)
+                rules.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);
+        }
+    }
+
+    private sealed record Dropped(EntryValues Entry, Type Request, EntryOrigin Origin);
+}
+
+/// <summary>Where an entry comes from that a rollback has detached.</summary>
+internal enum EntryOrigin
+{
+    /// <summary>The handler has loaded it, so the application takes it for tracked.</summary>
+    Query,
+
+    /// <summary>The handler has added or attached it, and may do so again.</summary>
+    Application,
+
+    /// <summary>An exception lists it. The caller may send the command again.</summary>
+    Conflict,
+}

@@ -1,0 +1,77 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>Keeps Catga from repeating a save of the handler that has left its changes in the context.</summary>
+internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposable
+{
+    private readonly List<DbContext> _watched = [];
+    private readonly Dictionary<DbContext, (EntryValues[] Entries, bool HasFailed)> _left = [];
+
+    /// <summary>Whether the transaction has events. They can announce the changes of a failed save.</summary>
+    internal bool HasEvents { get; set; }
+
+    internal void Watch(DbContext context)
+    {
+        _watched.Add(context);
+        context.SavedChanges += NoteSuccess;
+        context.SaveChangesFailed += NoteFailure;
+    }
+
+    /// <summary>Follows a rollback to a savepoint, which can have undone a save.</summary>
+    internal void Forget() => _left.Clear();
+
+    /// <summary>Whether the context has just those changes whose error the handler has caught.</summary>
+    internal bool IsGivenUp(DbContext context) =>
+        rules.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
+        && context.ChangeTracker.HasChanges()
+        && EntryValues.OfUnsaved(context).Length == left.Entries.Length
+        && left.Entries.All(entry => entry.IsSame);
+
+    internal Task SaveAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        if (IsGivenUp(context))
+            return Task.CompletedTask;
+
+        if (_left.Remove(context, out var left))
+        {
+            context.ChangeTracker.DetectChanges();
+            EntryValues[] saved = left.HasFailed ? [] : [.. left.Entries.Where(entry => entry.IsSame)];
+            Array.ForEach(saved, static entry => entry.Accept());
+            bool isCorrected = left.HasFailed && !left.Entries.All(entry => entry.IsSame);
+            if (!isCorrected && left.Entries.FirstOrDefault(entry => entry.IsPending) is { } repeated)
+                rules.WarnOfRepeatedSave(request, repeated.Type.ClrType);
+        }
+
+        return context.SaveChangesAsync(cancellationToken);
+    }
+
+    public void Dispose()
+    {
+        foreach (DbContext context in _watched)
+        {
+            context.SavedChanges -= NoteSuccess;
+            context.SaveChangesFailed -= NoteFailure;
+        }
+    }
+
+    private void NoteSuccess(object? sender, SavedChangesEventArgs saved)
+    {
+        var context = (DbContext)sender!;
+        if (saved.AcceptAllChangesOnSuccess)
+            _left.Remove(context);
+        else
+            _left[context] = (EntryValues.OfUnsaved(context), HasFailed: false);
+    }
+
+    // Without a savepoint, a part of the failed save can still be in the transaction, and must not be committed.
+    private void NoteFailure(object? sender, SaveChangesFailedEventArgs failed)
+    {
+        var context = (DbContext)sender!;
+        if (failed.Exception is DbUpdateException
+            && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })
+        {
+            _left[context] = (EntryValues.OfUnsaved(context), HasFailed: true);
+        }
+    }
+}

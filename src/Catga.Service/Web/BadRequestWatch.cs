@@ -1,0 +1,65 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Routing.Matching;
+
+namespace Catga.Service.Web;
+
+/// <summary>Warns when a middleware answers an unreadable request as a server error. Event ids 1980 to 1989.</summary>
+/// <remarks>Only routing lets a library stand between the application's middleware and its endpoints.</remarks>
+internal sealed partial class BadRequestWatch(IOptions<RouteHandlerOptions> options, ILogger<BadRequestWatch> logger)
+    : MatcherPolicy, IEndpointSelectorPolicy
+{
+    private readonly ConditionalWeakTable<Endpoint, Endpoint> _watched = [];
+    private bool _hasWarned;
+
+    public override int Order => int.MaxValue;
+
+    public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) =>
+        options.Value.ThrowOnBadRequest && endpoints.Any(BindsParameters);
+
+    public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
+    {
+        for (int index = 0; index < candidates.Count; index++)
+        {
+            CandidateState candidate = candidates[index];
+            if (candidates.IsValidCandidate(index) && BindsParameters(candidate.Endpoint))
+                candidates.ReplaceEndpoint(index, _watched.GetValue(candidate.Endpoint, Wrap), candidate.Values);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private static bool BindsParameters(Endpoint endpoint) =>
+        endpoint is RouteEndpoint { RequestDelegate: not null } && endpoint.Metadata.GetMetadata<MethodInfo>() is { };
+
+    [LoggerMessage(EventId = 1980, Level = LogLevel.Warning,
+        Message = "A middleware has answered an unreadable request to '{Endpoint}' with {Status}. Catga turns "
+            + "RouteHandlerOptions.ThrowOnBadRequest on to explain such requests. Let BadHttpRequestException pass "
+            + "through your middleware, or set that option to false with PostConfigure")]
+    private static partial void LogServerError(ILogger logger, string? endpoint, int status);
+
+    private RouteEndpoint Wrap(Endpoint endpoint)
+    {
+        var route = (RouteEndpoint)endpoint;
+        return new(each => RunAsync(route, each), route.RoutePattern, route.Order, route.Metadata, route.DisplayName);
+    }
+
+    private async Task RunAsync(Endpoint endpoint, HttpContext context)
+    {
+        try
+        {
+            await endpoint.RequestDelegate!(context).ConfigureAwait(false);
+        }
+        catch (BadHttpRequestException) when (!context.Response.HasStarted)
+        {
+            context.Response.OnStarting(() =>
+            {
+                int status = context.Response.StatusCode;
+                if (status >= StatusCodes.Status500InternalServerError && !Interlocked.Exchange(ref _hasWarned, true))
+                    LogServerError(logger, endpoint.DisplayName, status);
+                return Task.CompletedTask;
+            });
+            throw;
+        }
+    }
+}
