@@ -21,7 +21,7 @@ public sealed class BackgroundAttribute : Attribute
     /// <value>1 to 50 small letters, digits, hyphens, underscores or dots. Default: <c>default</c>.</value>
     public string Queue { get; set; } = DefaultQueue;
 
-    /// <summary>How often a failed run is attempted in total. A job has the number of its schedule.</summary>
+    /// <summary>How often a failed run is attempted in total. The schedule of a job can replace it.</summary>
     /// <value>At least 1. Default: 10.</value>
     public int MaxAttempts { get; set; } = 10;
 

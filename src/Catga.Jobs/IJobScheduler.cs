@@ -43,7 +43,7 @@ public interface IJobScheduler
     /// unless it was cancelled in between. Default: a new id.
     /// </param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>The id, with which the command can be cancelled.</returns>
+    /// <returns>The id, with which the command can be cancelled; or an error of <see cref="EnqueueAsync"/>.</returns>
     ValueTask<CatgaResult<Guid>> SendAtAsync<TResponse>(
         IRequest<TResponse> command,
         DateTimeOffset time,
@@ -75,7 +75,7 @@ public interface IJobScheduler
         JobSchedule schedule,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Removes a job and its history.</summary>
+    /// <summary>Removes a job and its history. A run that has begun goes on, and is not repeated.</summary>
     /// <param name="name">The name of the job.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>
@@ -162,7 +162,7 @@ public interface IJobScheduler
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>
     /// A success; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if the run has
-    /// ended. A run that has begun can still succeed, unless it is in a queue and has a transaction.
+    /// ended. A run that has begun can still succeed, unless it has a transaction.
     /// </returns>
     ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();

@@ -55,7 +55,7 @@ internal static partial class JobLog
 
     [LoggerMessage(EventId = 4512, Level = LogLevel.Warning,
         Message = "The delayed command {Message} will run without the headers of its caller, such as the tenant. "
-            + "To keep them, give its handler [Background]")]
+            + "To keep them, use the defaults and the tables of version 2, or give its handler [Background]")]
     internal static partial void LosesHeaders(ILogger logger, string message);
 
     [LoggerMessage(EventId = 4513, Level = LogLevel.Warning,

@@ -31,15 +31,15 @@ public sealed class JobOptions
     /// <value>At least 1. Default: 262,144 (256 KiB).</value>
     public int MaxCommandBytes { get; set; } = 256 * 1024;
 
-    /// <summary>How long a queue keeps a run whose id the caller has chosen, after its end.</summary>
+    /// <summary>How long a run whose id the caller has chosen is kept after its end.</summary>
     /// <value>Zero to 365 days. Default: 1 day.</value>
     public TimeSpan IdWindow { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>How long running handlers can go on when the process stops. After that, they are cancelled.</summary>
-    /// <value>Zero to 1 day. Default: 5 s.</value>
-    public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(5);
+    /// <value>Zero to 1 day. Default: 5 s; with the defaults of version 2, two thirds of the host's time.</value>
+    public TimeSpan StopTimeout { get => ChosenStop ?? TimeSpan.FromSeconds(5); set => ChosenStop = value; }
 
-    /// <summary>Whether a delayed command takes the place of a cancelled one that has its id.</summary>
+    /// <summary>Whether a delayed or enqueued command takes the place of a cancelled one that has its id.</summary>
     /// <value>Default: null, which means true. With false, a repeated call does not undo a cancellation.</value>
     public bool? ReplacesCancelled { get; set; }
 
@@ -51,6 +51,11 @@ public sealed class JobOptions
     /// 2. In other programs, it fails only if the new member is a parameter that is not optional.
     /// </value>
     public bool? RefusesRenamedMembers { get; set; }
+
+    internal TimeSpan? ChosenStop { get; private set; }
+
+    /// <summary>How long the host waits for its stop. Only a service that one call has set up can read that.</summary>
+    internal TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Sets the limits of a queue. A handler chooses its queue with <see cref="BackgroundAttribute"/>.

@@ -108,6 +108,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<JobHistory>()
         .AddSingleton<JobWriter>()
         .AddSingleton<RunEnds>()
+        .AddSingleton<JobOverlap>()
         .AddSingleton<DueRuns>()
         .AddSingleton<Scheduler>()
         .AddSingleton<StoreAccess>()
@@ -170,7 +171,7 @@ public static class JobRegistrationExtensions
             : "in this process";
         RunRules rules = provider.GetRequiredService<RunRules>();
         return $"{place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
-            + (rules.All.Any(rule => rule.IsMarked) ? $"; queues for work: {StartReport.List(rules.Queues)}" : "");
+            + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartReport.List(rules.Queues)}" : "");
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)

@@ -8,6 +8,8 @@ namespace Catga.Jobs;
 /// </param>
 public sealed record JobSchedule(string Text)
 {
+    internal const int DefaultAttempts = 3;
+
     /// <summary>The time zone of the cron expression, by its IANA name.</summary>
     /// <value>Default: <c>UTC</c>. The time zone of the server has no effect.</value>
     public string TimeZone { get; init; } = "UTC";
@@ -21,8 +23,10 @@ public sealed record JobSchedule(string Text)
     public bool RunsAllMissed { get; init; }
 
     /// <summary>How often a failed run is attempted in total, as long as the next run is not due.</summary>
-    /// <value>At least 1. Default: 3.</value>
-    public int MaxAttempts { get; init; } = 3;
+    /// <value>At least 1. Default: 3, or with the defaults of version 2 as many as other runs of the handler.</value>
+    public int MaxAttempts { get => ChosenAttempts ?? DefaultAttempts; init => ChosenAttempts = value; }
+
+    internal int? ChosenAttempts { get; init; }
 
     /// <summary>Creates a schedule with a fixed interval.</summary>
     /// <param name="interval">The time from one run to the next; at least 1 second.</param>

@@ -3,7 +3,7 @@ using Catga.Dispatch;
 namespace Catga.Jobs;
 
 /// <summary>
-/// Sends the command of this handler at certain times. Each run takes effect once, on the leader of the cluster.
+/// Sends the command of this handler at certain times. Each run takes effect once, however many replicas run.
 /// </summary>
 /// <remarks>
 /// The command must not need values. To schedule a command with values, or the same command several times, call
@@ -36,6 +36,8 @@ public sealed class ScheduleAttribute(string schedule) : Attribute
     public bool RunsAllMissed { get; set; }
 
     /// <summary>How often a failed run is attempted in total, as long as the next run is not due.</summary>
-    /// <value>At least 1. Default: 3.</value>
-    public int MaxAttempts { get; set; } = 3;
+    /// <value>At least 1. Default: 3, or with the defaults of version 2 as many as other runs of the handler.</value>
+    public int MaxAttempts { get => ChosenAttempts ?? JobSchedule.DefaultAttempts; set => ChosenAttempts = value; }
+
+    internal int? ChosenAttempts { get; private set; }
 }

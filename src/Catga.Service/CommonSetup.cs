@@ -13,6 +13,7 @@ using Catga.Starting;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Polly.Retry;
 using Polly.Timeout;
 
@@ -43,7 +44,8 @@ internal static class CommonSetup
     /// <summary>Adds the jobs, the behaviors of handlers, health, and the answers for errors.</summary>
     internal static void Complete(IServiceCollection services)
     {
-        services.AddJobs();
+        services.AddJobs().AddOptions<JobOptions>().Configure<IOptions<HostOptions>>(
+            static (jobs, host) => jobs.ShutdownTimeout = host.Value.ShutdownTimeout);
         DefaultBehaviors.AddTo(services);
 
         // The options of the application are applied later.

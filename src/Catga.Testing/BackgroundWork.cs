@@ -1,5 +1,9 @@
 using System.Diagnostics;
+using System.Text;
 using Catga.Jobs;
+using Catga.Messaging;
+using Catga.Outbox;
+using Catga.Starting;
 using Catga.Testing.Clusters;
 
 namespace Catga.Testing;
@@ -7,48 +11,94 @@ namespace Catga.Testing;
 /// <summary>Lets a test wait for the work that an application does in the background.</summary>
 public static class BackgroundWork
 {
+    private const int MostListed = 1_000;
+
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Waits until no run is due or running, including those that the runs enqueue themselves. It skips no time, so
-    /// runs for a later time, and pauses between attempts, stay as they are.
+    /// Waits until no run and no event of the outbox is due or running, including those that these cause. It skips no
+    /// time, so work for a later time, and the backoff between attempts, stay as they are. It awaits no broker.
     /// </summary>
     /// <param name="services">
     /// The services of a started application, or of a node of a <see cref="TestCluster"/>.
     /// </param>
     /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
     /// <returns>
-    /// The runs that have failed, or wait for another attempt. The list is empty if all have succeeded.
+    /// The runs that have failed, or wait for another attempt. The list is empty if all have succeeded. With the
+    /// defaults of version 2, such events are in the list too.
     /// </returns>
     /// <exception cref="TimeoutException">Some runs did not end.</exception>
     public static async Task<IReadOnlyList<JobRun>> RunUntilIdleAsync(
         this IServiceProvider services, TimeSpan? timeout = null)
     {
-        IJobScheduler jobs = services.GetService<IJobScheduler>()
-            ?? throw new InvalidOperationException("The application has no jobs. Call AddJobs().");
+        IJobScheduler? jobs = services.GetService<IJobScheduler>();
+        IOutboxStore? outbox = FindOutbox(services);
+        if (jobs is null && outbox is null)
+            throw new InvalidOperationException("The application has no jobs and no outbox. Call AddJobs().");
+
         long start = Stopwatch.GetTimestamp();
         using PeriodicTimer steps = new(RunningClock.Step);
 
-        // The queues and the scheduler are counted one after the other, and a run of one can add a run to the other.
-        for (int idle = 0; idle < 2;)
+        // The outbox, the queues and the scheduler are read one after the other, and work can move between them.
+        for (int idle = 0; idle < 3;)
         {
-            QueueStatus[] busy =
-                [.. (await jobs.ReadQueuesAsync().ConfigureAwait(false)).GetValueOrThrow().Where(IsBusy)];
-            idle = busy.Length == 0 ? idle + 1 : 0;
-            if (busy.Length > 0 && Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
+            List<string> busy = await FindBusyAsync(jobs, outbox).ConfigureAwait(false);
+            idle = busy.Count == 0 ? idle + 1 : 0;
+            if (busy.Count > 0 && Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
                 throw new TimeoutException($"Some runs did not end. Was the host started? {string.Join(' ', busy)}");
+
+            // The clock of the test can have moved just before a loop has set its timer.
+            if (busy.Count > 0)
+                services.GetService<JobSignals>()?.WakeAll();
             await steps.WaitForNextTickAsync().ConfigureAwait(false);
         }
 
+        IOutboxList? events =
+            services.GetRequiredService<ChosenDefaults>().AreNew ? (outbox as IListedOutbox)?.List : null;
         return
         [
-            .. await FindAsync(new() { State = JobRunState.Failed }).ConfigureAwait(false),
-            .. await FindAsync(new() { State = JobRunState.Waiting, IsRetried = true }).ConfigureAwait(false),
+            .. await FindAsync(jobs, new() { State = JobRunState.Failed }).ConfigureAwait(false),
+            .. await FindAsync(jobs, new() { State = JobRunState.Waiting, IsRetried = true }).ConfigureAwait(false),
+            .. await FindAsync(events, MessageState.Failed).ConfigureAwait(false),
+            .. await FindAsync(events, MessageState.Retried).ConfigureAwait(false),
         ];
-
-        async Task<IReadOnlyList<JobRun>> FindAsync(RunSearch search) =>
-            (await jobs.FindRunsAsync(search with { Max = int.MaxValue }).ConfigureAwait(false)).GetValueOrThrow();
     }
+
+    private static IOutboxStore? FindOutbox(IServiceProvider services) =>
+        services.GetServices<ProcessPart>().Any(part => part.Kind == PartKind.Relay)
+        && (services.GetService<ExternalBus>() is null || services.GetService<RecordingMessageBus>() is not null)
+            ? services.GetService<IOutboxStore>()
+            : null;
+
+    private static async Task<List<string>> FindBusyAsync(IJobScheduler? jobs, IOutboxStore? outbox)
+    {
+        IReadOnlyList<OutboxMessage> due = outbox is null ? [] : await outbox.GetPendingAsync(1).ConfigureAwait(false);
+        IReadOnlyList<QueueStatus> queues =
+            jobs is null ? [] : (await jobs.ReadQueuesAsync().ConfigureAwait(false)).GetValueOrThrow();
+        return
+            [.. due.Select(each => $"The event {each.Name} waits."), .. queues.Where(IsBusy).Select(each => $"{each}")];
+    }
+
+    private static async Task<IReadOnlyList<JobRun>> FindAsync(IJobScheduler? jobs, RunSearch search) => jobs is null
+        ? []
+        : (await jobs.FindRunsAsync(search with { Max = MostListed }).ConfigureAwait(false)).GetValueOrThrow();
+
+    private static async Task<IEnumerable<JobRun>> FindAsync(IOutboxList? events, MessageState state) => events is null
+        ? []
+        : (await events.ReadAsync(state, after: 0, MostListed, CancellationToken.None).ConfigureAwait(false))
+            .Select(listed => listed.Message).Select(message => new JobRun
+            {
+                Id = message.Id,
+                Job = "",
+                Message = message.Name,
+                Content = Encoding.UTF8.GetString(message.Payload.Span),
+                DueAt = message.CreatedAt,
+                StartAt = message.DueAt ?? message.CreatedAt,
+                State = state == MessageState.Failed ? JobRunState.Failed : JobRunState.Waiting,
+                Starts = message.Attempts,
+                Failures = message.Attempts,
+                Error = message.LastError,
+            });
 
     // Unless a run keeps its key during a pause, a blocked one is about to get it.
     private static bool IsBusy(QueueStatus queue) =>

@@ -1,3 +1,4 @@
+using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Microsoft.Extensions.Options;
@@ -33,7 +34,7 @@ public sealed class JobHistoryTests
 
     private static JobRun Create(string job, int hour, JobRunState state) => new()
     {
-        Id = Guid.NewGuid(),
+        Id = RunIds.Generate(Noon),
         Job = job,
         Message = "shop.remind",
         Content = "{}",

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Tests;
@@ -25,7 +26,7 @@ public sealed class JobPlannerTests
             Id = Guid.NewGuid(), Job = "", Message = "close", Content = "{}", DueAt = now, StartAt = now, Failures = 40,
         };
 
-        JobRun failed = JobPlanner.Fail(run, "No.", job: null, now);
+        JobRun failed = Fail(run, "No.", job: null, now);
 
         Assert.Equal((JobRunState.Failed, 41), (failed.State, failed.Failures));
     }
@@ -122,16 +123,16 @@ public sealed class JobPlannerTests
     {
         JobRun run = Plan(Nightly, Three)!.Runs[0] with { State = JobRunState.Running, Starts = 1 };
 
-        JobRun second = JobPlanner.Fail(run, "no", Nightly with { NextRun = Three.AddDays(1) }, Three);
-        JobRun third = JobPlanner.Fail(second, "no", Nightly with { NextRun = Three.AddDays(1) }, Three);
-        JobRun last = JobPlanner.Fail(third, "no", Nightly with { NextRun = Three.AddDays(1) }, Three);
+        JobRun second = Fail(run, "no", Nightly with { NextRun = Three.AddDays(1) }, Three);
+        JobRun third = Fail(second, "no", Nightly with { NextRun = Three.AddDays(1) }, Three);
+        JobRun last = Fail(third, "no", Nightly with { NextRun = Three.AddDays(1) }, Three);
 
         Assert.Equal(
             [(JobRunState.Waiting, Three.AddSeconds(10)), (JobRunState.Waiting, Three.AddSeconds(60))],
             new[] { second, third }.Select(attempt => (attempt.State, attempt.StartAt)));
         Assert.Equal((JobRunState.Failed, "no"), (last.State, last.Error));
         Assert.Equal(
-            JobRunState.Failed, JobPlanner.Fail(run, "no", Nightly with { NextRun = Three.AddSeconds(9) }, Three).State);
+            JobRunState.Failed, Fail(run, "no", Nightly with { NextRun = Three.AddSeconds(9) }, Three).State);
     }
 
     [Fact]
@@ -140,7 +141,7 @@ public sealed class JobPlannerTests
         JobRun run = Plan(Nightly, Three)!.Runs[0] with { State = JobRunState.Running, Starts = 1 };
 
         Assert.Equal(RunIds.OfCommand(run), RunIds.OfCommand(JobPlanner.Repeat(run, "crash", Three)));
-        Assert.NotEqual(RunIds.OfCommand(run), RunIds.OfCommand(JobPlanner.Fail(run, "no", null, Three)));
+        Assert.NotEqual(RunIds.OfCommand(run), RunIds.OfCommand(Fail(run, "no", null, Three)));
     }
 
     [Fact]
@@ -168,4 +169,7 @@ public sealed class JobPlannerTests
         Assert.True(JobTiming.TryRead(job.Schedule, job.TimeZone, now, out JobTiming? timing, out _));
         return JobPlanner.Plan(job, timing, now, isBusy);
     }
+
+    private static JobRun Fail(JobRun run, string error, JobRecord? job, DateTimeOffset now) =>
+        JobPlanner.End(new(run, AttemptEnd.Failed, error), job, JobPlanner.SchedulerPolicy, now);
 }

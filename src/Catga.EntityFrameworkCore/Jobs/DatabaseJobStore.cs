@@ -26,6 +26,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly RelayNotifications _notifications;
     private readonly CallerTransactions _callers;
     private readonly ChosenDefaults _defaults;
+    private readonly System.Data.IsolationLevel? _isolation;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the tables.</exception>
@@ -45,7 +46,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         _lease = new(database, options, clock, logger) { Resource = FenceRow.Jobs, EndsInSilence = false };
         processes.Leases[_lease.Resource] = _lease;
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
-        (_callers, _defaults) = (callers, defaults);
+        (_callers, _defaults, _isolation) = (callers, defaults, options.Value.IsolationLevel);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
         _insertion = new(database, current, served);
@@ -171,21 +172,37 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             ? _callers.JoinAsync(scope, call, cancellationToken)
             : call();
 
-    public ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
-        run.Queue is null && _current.Transaction?.IsOfCaller != true && Transaction.Current is null
-            ? SaveAsync(new() { Runs = [run] }, cancellationToken)
-            : _insertion.TryAddAsync(run, cancellationToken);
+    // With this level, the updates of different runs would make their handlers conflict.
+    public bool CanEndInTransaction(JobRun run) => _isolation != System.Data.IsolationLevel.Serializable;
+
+    public async ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(
+        string[] jobs, CancellationToken cancellationToken) =>
+    [
+        .. await FindInBothAsync(
+            (_, runs) => runs.Where(run => run.EndedAt == null && jobs.Contains(run.Job)),
+            [(_, runs) => runs.Where(run => run.EndedAt == null && jobs.Contains(run.Job!))],
+            cancellationToken).ConfigureAwait(false),
+    ];
+
+    public async ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken)
+    {
+        bool checksOtherTable = run.HasOwnId && WhyNoQueues is null;
+        if (run.Queue is null && _current.Transaction?.IsOfCaller != true && Transaction.Current is null)
+        {
+            if (!checksOtherTable)
+                return await SaveAsync(new() { Runs = [run] }, cancellationToken).ConfigureAwait(false);
+
+            await PrepareAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return await _insertion.TryAddAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
+    }
 
     public async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(changes);
         HandlerTransaction? transaction = _current.Transaction;
-        await _served.RequireAsync(transaction?.IsElsewhere, "its delayed commands", cancellationToken)
-            .ConfigureAwait(false);
-
-        // An older handler can count on the ids that the database gives to its entities here.
-        if (!_defaults.AreNew && transaction is { IsOfCaller: false } && ScopeContexts.HasChanges(transaction.Context))
-            await transaction.Context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        await PrepareAsync(cancellationToken).ConfigureAwait(false);
 
         try
         {
@@ -208,6 +225,17 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             await JobRows.SaveAsync(context, changes, cancellationToken).ConfigureAwait(false);
             return true;
         }
+    }
+
+    private async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        HandlerTransaction? transaction = _current.Transaction;
+        await _served.RequireAsync(transaction?.IsElsewhere, "its delayed commands", cancellationToken)
+            .ConfigureAwait(false);
+
+        // An older handler can count on the ids that the database gives to its entities here.
+        if (!_defaults.AreNew && transaction is { IsOfCaller: false } && ScopeContexts.HasChanges(transaction.Context))
+            await transaction.Context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<bool> ContainsNewRecordAsync(JobChanges changes, CancellationToken cancellationToken)

@@ -43,20 +43,8 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
     public async ValueTask<bool> TryEndAsync(JobRun ended)
     {
         HandlerTransaction transaction = current.Transaction!;
-        DbCommand update = new TableStatements(transaction.Context, typeof(WorkRow)).Update(
-            [
-                (nameof(WorkRow.State), (int)ended.State),
-                (nameof(WorkRow.Stage), (int)ended.Stage),
-                (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
-                (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
-                (nameof(WorkRow.Version), ended.Version + 1),
-                .. ended.Starts > 1 || ended.Failures > 0
-                    ? [(nameof(WorkRow.Error), null), (nameof(WorkRow.StackTrace), null)]
-                    : ((string, object?)[])[],
-            ],
-            (nameof(WorkRow.Id), ended.Id),
-            (nameof(WorkRow.Version), ended.Version),
-            (nameof(WorkRow.Worker), ended.Worker));
+        DbCommand update =
+            ended.Queue is null ? EndScheduled(transaction.Context, ended) : EndQueued(transaction.Context, ended);
         if (transaction.RowsOfCommit is null)
             return await update.RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
 
@@ -100,6 +88,33 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         Task<DateTime?> FindTimeAsync(IQueryable<WorkRow> rows) =>
             rows.Select(run => (DateTime?)run.StartAt).FirstOrDefaultAsync(cancellationToken);
     }
+
+    private static DbCommand EndScheduled(DbContext context, JobRun ended) =>
+        new TableStatements(context, typeof(JobRunRow)).Update(
+            [
+                (nameof(JobRunRow.State), ended.State),
+                (nameof(JobRunRow.EndedAt), ended.EndedAt?.UtcDateTime),
+                (nameof(JobRunRow.Error), null),
+                (nameof(JobRunRow.Version), ended.Version + 1),
+            ],
+            (nameof(JobRunRow.Id), ended.Id),
+            (nameof(JobRunRow.Version), ended.Version));
+
+    private static DbCommand EndQueued(DbContext context, JobRun ended) =>
+        new TableStatements(context, typeof(WorkRow)).Update(
+            [
+                (nameof(WorkRow.State), (int)ended.State),
+                (nameof(WorkRow.Stage), (int)ended.Stage),
+                (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
+                (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
+                (nameof(WorkRow.Version), ended.Version + 1),
+                .. ended.Starts > 1 || ended.Failures > 0
+                    ? [(nameof(WorkRow.Error), null), (nameof(WorkRow.StackTrace), null)]
+                    : ((string, object?)[])[],
+            ],
+            (nameof(WorkRow.Id), ended.Id),
+            (nameof(WorkRow.Version), ended.Version),
+            (nameof(WorkRow.Worker), ended.Worker));
 
     private static IQueryable<WorkRow> Rows(DbContext context, RunLine line)
     {

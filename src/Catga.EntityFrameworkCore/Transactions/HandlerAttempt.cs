@@ -19,7 +19,7 @@ internal sealed class HandlerAttempt<TResponse>(
     private readonly DbContext _context = transaction.Context;
     private readonly Type _request = transaction.Request;
 
-    // A run of a queue ends in this transaction, unless its row is in another database, or somebody else commits.
+    // A run ends in this transaction, unless its row is in another database, or somebody else commits.
     private readonly Func<ValueTask<bool>>? _endRun =
         transaction.IsElsewhere || transaction.IsOfCaller ? null : command?.EndRun;
 
@@ -52,7 +52,9 @@ internal sealed class HandlerAttempt<TResponse>(
     {
         bool isNested = parts.Current.Transaction is not null;
         parts.Current.Enter(transaction);
-        _key = _endRun is null && command?.Recording is { } recording ? ReplyKey.Of(recording) : null;
+        _key = command?.Recording is { } recording && (_endRun is null || command.KeepsReply)
+            ? ReplyKey.Of(recording)
+            : null;
         CatgaResult<TResponse> result = default;
         try
         {

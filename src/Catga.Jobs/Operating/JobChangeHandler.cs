@@ -62,7 +62,7 @@ internal sealed class JobChangeHandler(IRunStore store, DeclaredJobs declared, R
         if (request.Action == JobAction.RunNow)
         {
             JobRun run = JobPlanner.Create(job, now) with { Id = Guid.CreateVersion7(now) };
-            if (rules.Find(job.Message) is { IsMarked: true } rule)
+            if (rules.Find(job.Message) is { IsQueued: true } rule)
                 run = rule.Enqueue(run, command: null);
             return new JobChanges { Jobs = [job with { LastRunId = run.Id }], Runs = [run] };
         }
@@ -73,14 +73,17 @@ internal sealed class JobChangeHandler(IRunStore store, DeclaredJobs declared, R
         };
     }
 
+    // A running handler needs its run for its commit, and can be the caller. The history removes that run later.
     private async ValueTask<CatgaResult<JobChanges>> RemoveAsync(JobRecord job, CancellationToken cancellationToken) =>
         RefuseDeclared(job.Name) is { } refusal
             ? refusal
             : new JobChanges
             {
                 RemovedJobs = [job],
-                RemovedRuns = await store
-                    .ReadHistoryAsync(job.Name, int.MaxValue, cancellationToken: cancellationToken)
-                    .ConfigureAwait(false),
+                RemovedRuns =
+                [
+                    .. (await store.ReadHistoryAsync(job.Name, int.MaxValue, cancellationToken: cancellationToken)
+                        .ConfigureAwait(false)).Where(run => run.State != JobRunState.Running),
+                ],
             };
 }

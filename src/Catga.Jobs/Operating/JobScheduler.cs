@@ -12,6 +12,7 @@ internal sealed class JobScheduler(
     IRunStore store,
     StoreAccess access,
     NewRuns newRuns,
+    RunRules rules,
     JobChangeHandler jobs,
     RunChangeHandler runs,
     RunReader reader,
@@ -46,7 +47,7 @@ internal sealed class JobScheduler(
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(schedule);
         (RunRule rule, string content) = newRuns.Write(command);
-        JobRecord job = JobRecords.Create(name, rule.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
+        JobRecord job = rules.CreateJob(name, rule.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
         if (JobRecords.FindMistake(job, clock.GetUtcNow()) is { } mistake)
             return new(CatgaError.Invalid($"The job \"{name}\" is wrong. {mistake}"));
         if (jobs.RefuseDeclared(name) is { } refusal)

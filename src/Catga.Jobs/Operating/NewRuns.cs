@@ -67,12 +67,12 @@ internal sealed class NewRuns(
             DueAt = time?.ToUniversalTime() ?? now,
             StartAt = time?.ToUniversalTime() ?? NextStart(now),
         };
-        if (time is not null && !rule.IsMarked)
+        if (time is not null && !rule.IsQueued)
         {
             bool hasHeaders = RunKeys.ContextOf(run with { Headers = commands.Headers }).Length > 0;
             if (hasHeaders && _warned.TryAdd(run.Message, true))
                 JobLog.LosesHeaders(logger, run.Message);
-            return run;
+            return run with { Id = id ?? RunIds.Generate(now), HasOwnId = id is not null };
         }
 
         if (store.WhyNoQueues is { } reason)

@@ -12,6 +12,8 @@ internal sealed class RunChangeHandler(
     JobWriter writer,
     JobHistory history,
     ActiveRuns process,
+    RunRules rules,
+    CurrentRun current,
     IOptions<JobOptions> options,
     ChosenDefaults defaults,
     TimeProvider clock,
@@ -34,13 +36,15 @@ internal sealed class RunChangeHandler(
     {
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
         {
-            JobRun? stored =
-                attempt > 0 || run.HasOwnId ? await FindAsync(run.Id, cancellationToken).ConfigureAwait(false) : null;
+            JobRun? stored = attempt > 0 || run is { HasOwnId: true, Queue: not null }
+                ? await FindAsync(run.Id, cancellationToken).ConfigureAwait(false)
+                : null;
             if (stored is not null && (stored.State != JobRunState.Cancelled || !ReplacesCancelled(run)))
             {
-                return run.Queue is null || (stored.Message, stored.Content) == (run.Message, run.Content)
+                return IsRepeat(stored, run)
                     ? Unit.Value
-                    : CatgaError.Conflict($"The id {run.Id} belongs to another command. Nothing was enqueued.");
+                    : CatgaError.Conflict(
+                        $"The id {run.Id} belongs to another command, a {stored.Message}. Nothing was enqueued.");
             }
 
             bool isAdded = stored is null
@@ -123,10 +127,20 @@ internal sealed class RunChangeHandler(
         return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
     }
 
+    // With the defaults of version 1, an id of the scheduler says that one such command is enough, whatever it
+    // contains. A name that this process lacks can be an earlier name of that command.
+    private bool IsRepeat(JobRun stored, JobRun run)
+    {
+        string? name = rules.Find(stored.Message)?.Target.Name;
+        return run.Queue is null && !defaults.AreNew
+            ? name is null || name == run.Message
+            : (name ?? stored.Message, stored.Content) == (run.Message, run.Content);
+    }
+
     // Before a cancelled id could be used again, a repeated call of SendAtAsync left it cancelled.
     private bool ReplacesCancelled(JobRun run)
     {
-        bool? chosen = run.Queue is null ? options.Value.ReplacesCancelled : true;
+        bool? chosen = options.Value.ReplacesCancelled ?? (run.Queue is null ? null : true);
         if (chosen is null && !defaults.AreStrict && !Interlocked.Exchange(ref _hasWarned, value: true))
             JobLog.ReplacesCancelled(logger, run.Message, run.Id);
         return chosen ?? true;
@@ -169,6 +183,9 @@ internal sealed class RunChangeHandler(
             (RunAction.Cancel, _) => CatgaError.Conflict("The command has already been sent, or is being sent."),
             (RunAction.Stop, JobRunState.Waiting) => To(JobPlanner.Cancel(run, now)),
             (RunAction.Stop, _) when run.IsStopping => new JobChanges(),
+
+            // The stop would refuse the commit that contains it, on every attempt.
+            (RunAction.Stop, _) when store.IsInTransaction && run.Id == current.Id => new JobChanges(),
             (RunAction.Stop, JobRunState.Running) => To(run with { Error = JobRun.StopRequested, StackTrace = null }),
             (RunAction.Stop, _) => CatgaError.Conflict($"The run has already ended: its state is {run.State}."),
             (RunAction.Discard, JobRunState.Failed) => new JobChanges { RemovedRuns = [run] },

@@ -6,11 +6,12 @@ namespace Catga.Jobs.Planning;
 internal static class JobPlanner
 {
     internal const int MostMissedRuns = 100;
-    internal const int MostStartsWithoutAnswer = 3;
 
     internal const string EndedInTheMiddle = "The process ended while the command ran.";
 
-    internal static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
+    /// <summary>The attempts of the runs that are in no queue, with the defaults of version 1.</summary>
+    internal static readonly AttemptPolicy SchedulerPolicy = AttemptPolicy.Exponential(
+        JobSchedule.DefaultAttempts, TimeSpan.FromSeconds(10), TimeSpan.FromDays(365), factor: 6);
 
     /// <summary>Decides what to do with a job whose next run is due.</summary>
     /// <param name="job">The job. It has a next run, and this time has come.</param>
@@ -49,32 +50,37 @@ internal static class JobPlanner
     internal static JobRun Claim(JobRun run, string worker, string node, DateTimeOffset now) =>
         run with { State = JobRunState.Running, Starts = run.Starts + 1, Worker = worker, Node = node, BeganAt = now };
 
-    /// <summary>Decides what to do after an attempt.</summary>
-    /// <param name="outcome">How it has ended, with the run as it is stored.</param>
-    /// <param name="job">The job; null for other runs.</param>
-    /// <param name="settings">The attempts and pauses of a run in a queue; null for other runs.</param>
+    /// <summary>Applies the decision of a policy to a run.</summary>
+    /// <param name="outcome">How the attempt has ended, with the run as it is stored.</param>
+    /// <param name="job">The job, whose next run takes the place of a later retry; null for other runs.</param>
+    /// <param name="policy">The attempts and the backoff.</param>
     /// <param name="now">The current time.</param>
-    internal static JobRun End(
-        AttemptOutcome outcome, JobRecord? job, BackgroundAttribute? settings, DateTimeOffset now)
+    internal static JobRun End(AttemptOutcome outcome, JobRecord? job, AttemptPolicy policy, DateTimeOffset now)
     {
         JobRun run = outcome.Run;
-        JobRun explained =
-            run with { StackTrace = outcome.StackTrace, TraceParent = run.TraceParent ?? outcome.TraceParent };
-        return outcome.End switch
+        (NextStep step, TimeSpan delay) = (job is null ? policy : policy with { MaxAttempts = job.MaxAttempts })
+            .Decide(outcome.End, run.Id, run.Failures, run.Starts - run.Failures);
+        bool isAnswered = outcome.End != AttemptEnd.Unknown;
+        JobRun counted = run with
         {
-            AttemptEnd.Succeeded or AttemptEnd.Committed => Succeed(run, now),
+            Failures = run.Failures + (isAnswered ? 1 : 0),
+            Error = outcome.Error,
+            StackTrace = outcome.StackTrace,
+            TraceParent = run.TraceParent ?? outcome.TraceParent,
+        };
+        return step switch
+        {
+            NextStep.Done => Succeed(run, now),
             _ when run.IsStopping => Cancel(run, now),
-            AttemptEnd.Failed => Fail(explained, outcome.Error!, job, now, settings),
-            AttemptEnd.Refused => Fail(explained, outcome.Error!, job: null, now, new() { MaxAttempts = 1 }),
-            AttemptEnd.Unknown => Repeat(explained, outcome.Error!, now, FirstPause),
-
-            // The attempt does not count, because the command is not the reason.
-            _ => run with
+            NextStep.GiveBack => run with
             {
                 State = JobRunState.Waiting,
                 Starts = run.Starts - 1,
-                StartAt = outcome.End == AttemptEnd.Postponed ? now + FirstPause : run.StartAt,
+                StartAt = delay == TimeSpan.Zero ? run.StartAt : now + delay,
             },
+            NextStep.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
+                counted with { State = JobRunState.Waiting, StartAt = now + delay },
+            _ => counted with { State = JobRunState.Failed, EndedAt = now },
         };
     }
 
@@ -94,47 +100,16 @@ internal static class JobPlanner
     internal static JobRun Cancel(JobRun run, DateTimeOffset now) =>
         run with { State = JobRunState.Cancelled, StartAt = now, EndedAt = now, IsBlocked = false };
 
-    /// <summary>Decides what to do after an attempt that has failed.</summary>
-    /// <param name="run">The run, as it was stored when the attempt began.</param>
-    /// <param name="error">Why the attempt failed.</param>
-    /// <param name="job">The job; null for other runs.</param>
-    /// <param name="now">The current time.</param>
-    /// <param name="settings">The attempts and pauses of a run in a queue; null for other runs.</param>
-    /// <returns>The run, which has failed or waits for its next attempt.</returns>
-    internal static JobRun Fail(
-        JobRun run, string error, JobRecord? job, DateTimeOffset now, BackgroundAttribute? settings = null)
+    /// <summary>Ends the attempt of a process that is gone. The run has waited for long enough.</summary>
+    /// <returns>The run, which has ended, or waits for an attempt with the same id.</returns>
+    internal static JobRun Repeat(JobRun run, string reason, DateTimeOffset now)
     {
-        JobRun failed = run with { Failures = run.Failures + 1, Error = error };
-        DateTimeOffset next = now + (settings is null
-            ? Pauses.After(failed.Failures, FirstPause, TimeSpan.FromDays(365), factor: 6)
-            : Pauses.After(
-                failed.Failures,
-                TimeSpan.FromSeconds(settings.FirstPauseSeconds),
-                TimeSpan.FromSeconds(int.Max(settings.FirstPauseSeconds, settings.LongestPauseSeconds)),
-                factor: 3));
-        return failed.Failures < (job?.MaxAttempts ?? settings?.MaxAttempts ?? 3)
-            && (job?.NextRun is not { } following || next < following)
-            ? failed with { State = JobRunState.Waiting, StartAt = next }
-            : failed with { State = JobRunState.Failed, EndedAt = now };
-    }
-
-    /// <summary>Decides what to do with a run whose attempt has ended without an answer.</summary>
-    /// <param name="run">The run, as it was stored when the attempt began.</param>
-    /// <param name="reason">Why there is no answer.</param>
-    /// <param name="now">The current time.</param>
-    /// <param name="pause">The time until the next attempt.</param>
-    /// <returns>The run, which has failed, or waits for an attempt with the same id.</returns>
-    internal static JobRun Repeat(JobRun run, string reason, DateTimeOffset now, TimeSpan pause = default)
-    {
-        if (run.IsStopping)
-            return Cancel(run, now);
-        if (run.Starts - run.Failures >= MostStartsWithoutAnswer)
-            return run with { State = JobRunState.Failed, EndedAt = now, Error = reason };
+        JobRun next = End(new(run, AttemptEnd.Unknown, reason), job: null, SchedulerPolicy, now);
 
         // A run is stored as running shortly before its time, which may not have come. In a queue, it keeps its place.
-        bool keepsTime = now + pause <= run.StartAt || (run.Queue is not null && pause == TimeSpan.Zero);
-        DateTimeOffset next = keepsTime ? run.StartAt : now + pause;
-        return run with { State = JobRunState.Waiting, StartAt = next, Error = reason };
+        return next.State != JobRunState.Waiting
+            ? next
+            : next with { StartAt = now <= run.StartAt || run.Queue is not null ? run.StartAt : now };
     }
 
     private static JobChanges PlanNextMissed(JobRecord job, JobTiming timing, DateTimeOffset now)

@@ -4,9 +4,18 @@ using Catga.Cluster.Receiving;
 
 namespace Catga.Jobs.Planning;
 
-/// <summary>Calculates ids that are the same on every node.</summary>
+/// <summary>Calculates ids. Those that follow from a job or a run are the same on every node.</summary>
 internal static class RunIds
 {
+    // The table of the scheduler has no column that tells which ids the caller has chosen, so the ids show it.
+    private static ReadOnlySpan<byte> Generated => [0xCA, 0x76, 0xA0];
+
+    /// <summary>Creates the id of a delayed command that is in no queue.</summary>
+    internal static Guid Generate(DateTimeOffset now) =>
+        new([.. Guid.CreateVersion7(now).ToByteArray().AsSpan(..^Generated.Length), .. Generated]);
+
+    internal static bool IsGenerated(Guid id) => id.ToByteArray().AsSpan().EndsWith(Generated);
+
     /// <summary>Returns the id of the run that is due at this time.</summary>
     internal static Guid Of(string job, DateTimeOffset due) =>
         Digest(string.Create(CultureInfo.InvariantCulture, $"{due.UtcTicks} {job}"));

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Microsoft.Extensions.Options;
@@ -10,7 +11,7 @@ internal sealed class QueueDesk(
     RunEnds ends,
     JobWriter writer,
     QueueKeys keys,
-    JobHistory history,
+    JobOverlap overlap,
     IOptions<JobOptions> options,
     TimeProvider clock)
     : IRequestHandler<ExchangeRuns, ExchangedRuns>, IRequestHandler<Beat, IReadOnlyList<RunClaim>>
@@ -68,9 +69,9 @@ internal sealed class QueueDesk(
 
         (IReadOnlyList<JobRun> runs, bool isOvertaken) =
             await TakeAsync(request, now, cancellationToken).ConfigureAwait(false);
-        foreach (JobRun run in runs)
-            history.Note(run);
-        return new(runs, runs.Count > 0 || isOvertaken || hasKeys || request.IsSure ? TimeSpan.Zero : null, hasKeys);
+        bool mayHaveMore = isOvertaken || runs.Count > 0;
+        runs = await overlap.KeepAsync(runs, cancellationToken).ConfigureAwait(false);
+        return new(runs, mayHaveMore || hasKeys || request.IsSure ? TimeSpan.Zero : null, hasKeys);
     }
 
     private async Task<IReadOnlyList<RunClaim>> SaveBeatAsync(Beat beat, CancellationToken cancellationToken)

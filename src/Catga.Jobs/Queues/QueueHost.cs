@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Jobs.Running;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -14,11 +15,13 @@ internal sealed class QueueHost(
     RunRules rules,
     JobAttempt attempt,
     ActiveRuns process,
+    JobHistory history,
     Heartbeat heartbeat,
     RunRescue rescue,
     QueueKeeper keeper,
     IServiceProvider services,
     IOptions<JobOptions> options,
+    ChosenDefaults defaults,
     TimeProvider clock,
     ILogger<QueueHost> logger) : BackgroundService, IHostedLifecycleService
 {
@@ -37,8 +40,21 @@ internal sealed class QueueHost(
     // stand.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        await DrainAsync(options.Value.StopTimeout, cancellationToken).ConfigureAwait(false);
+        // The other services need a part of the host's time too.
+        TimeSpan ofHost = options.Value.ShutdownTimeout is { Ticks: >= 0, TotalDays: < 1 } limit
+            ? limit * 2 / 3
+            : TimeSpan.FromDays(1);
+        TimeSpan undisturbed = options.Value.ChosenStop ?? (defaults.AreNew ? ofHost : options.Value.StopTimeout);
+        await DrainAsync(undisturbed, cancellationToken).ConfigureAwait(false);
         process.Cancel(static _ => true);
+
+        // A handler that goes on can still succeed. Its heartbeat keeps others from repeating it meanwhile.
+        using (TimeLimit rest = new(ofHost - undisturbed, clock.Real(), cancellationToken))
+        {
+            await Task.WhenAll(process.All.Select(active => active.Attempt)).WaitAsync(rest.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         await DrainAsync(TimeToStoreEnds, cancellationToken).ConfigureAwait(false);
     }
 
@@ -60,7 +76,7 @@ internal sealed class QueueHost(
 
     private async Task DrainAsync(TimeSpan longest, CancellationToken cancellationToken)
     {
-        using TimeLimit limit = new(longest, TimeProvider.System, cancellationToken);
+        using TimeLimit limit = new(longest, clock.Real(), cancellationToken);
         await process.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -80,7 +96,7 @@ internal sealed class QueueHost(
         int places = options.Value.QueueLimits.TryGetValue(queue, out int limit) ? limit : defaultPlaces;
         QueueSource source = ActivatorUtilities.CreateInstance<QueueSource>(services, queue, places);
         WorkRunner runner = CreateRunner(JobLog.StoreFailed, source.Progress);
-        RunLoop loop = new(source, attempt, process, clock, logger);
+        RunLoop loop = new(source, attempt, process, history, clock, logger);
         _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
     }
 

@@ -64,9 +64,15 @@ internal sealed class QueueKeeper : IDisposable
         if ((now - _surveyedAt).Duration() < SurveyInterval)
             return false;
 
+        // After a jump of the clock, as in a test or a suspended machine, the workers have had no time yet.
+        IReadOnlyList<QueueStatus>? beforeJump = now - _surveyedAt > SurveyInterval * 3 ? _queues : null;
+        bool IsCertain(QueueStatus queue) =>
+            beforeJump?.Any(old => (old.Name, old.OldestDue) == (queue.Name, queue.OldestDue)) != false;
+
         (_queues, _surveyedAt) = (await _survey.ReadAsync(cancellationToken).ConfigureAwait(false), now);
         string? ofJobs = await _jobs.LookAsync(now, cancellationToken).ConfigureAwait(false);
-        Report(string.Join(' ', _queues.Select(queue => queue.Problem).Append(ofJobs).OfType<string>()));
+        Report(string.Join(' ', _queues.Where(IsCertain).Select(each => each.Problem).Append(ofJobs).OfType<string>()));
+        await _history.RemoveOrphansAsync(cancellationToken).ConfigureAwait(false);
 
         // Ids expire, and a history can have grown in many small steps.
         bool trims = ++_surveys % SurveysBetweenTrims == 0;

@@ -56,7 +56,7 @@ internal sealed class QueueSource(
     public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
     {
         int most = access.IsHere ? MostTakenAtOnce : MostEndsInRequest;
-        foreach (AttemptOutcome[] some in ended.Where(IsUnsaved).Chunk(most))
+        foreach (AttemptOutcome[] some in ended.Where(RunEnds.IsUnsaved).Chunk(most))
             await SendAsync(new(process.Worker, access.Node, queue, some), cancellationToken).ConfigureAwait(false);
     }
 
@@ -93,43 +93,22 @@ internal sealed class QueueSource(
         _doubtsUntil = doubtedUntil;
         _hasKeys |= answer.HasKeys;
         _nextLook = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
-        return new(await ChooseAsync(answer.Runs, running, cancellationToken).ConfigureAwait(false), _nextLook);
+        return new(await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false), _nextLook);
     }
 
-    private static bool IsUnsaved(AttemptOutcome outcome) => outcome.End != AttemptEnd.Committed;
-
-    // If a process has ended twice during some runs, one of them may be the reason. A process then has only one of them
-    // at a time, so that only this one has too many starts.
-    private static bool IsSuspect(JobRun run) => run.Starts - run.Failures > 2;
-
-    /// <summary>Gives back the runs that this process must not begin, and returns the others.</summary>
-    private async Task<List<JobRun>> ChooseAsync(
-        IReadOnlyList<JobRun> taken, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
+    /// <summary>Gives back the runs for which this process has no handler, and returns the others.</summary>
+    private async Task<List<JobRun>> ChooseAsync(IReadOnlyList<JobRun> taken, CancellationToken cancellationToken)
     {
-        (List<JobRun> kept, List<AttemptOutcome> returned) = ([], []);
-        foreach (JobRun run in taken)
+        JobRun[] returned = [.. taken.Where(run => rules.Find(run.Message) is null)];
+        foreach (JobRun run in returned.Where(run => !_unknown.Contains(run.Message)))
         {
-            if (rules.Find(run.Message) is null)
-            {
-                returned.Add(new(run, AttemptEnd.Interrupted));
-                if (_unknown.Contains(run.Message))
-                    continue;
-
-                _unknown.Add(run.Message);
-                JobLog.UnknownCommand(logger, run.Message);
-            }
-            else if (IsSuspect(run) && running.Concat(kept).Any(IsSuspect))
-            {
-                returned.Add(new(run, AttemptEnd.Postponed));
-            }
-            else
-            {
-                kept.Add(run);
-            }
+            _unknown.Add(run.Message);
+            JobLog.UnknownCommand(logger, run.Message);
         }
 
-        await EndAsync(returned, cancellationToken).ConfigureAwait(false);
-        return kept;
+        await EndAsync([.. returned.Select(run => new AttemptOutcome(run, AttemptEnd.Interrupted))], cancellationToken)
+            .ConfigureAwait(false);
+        return [.. taken.Where(run => rules.Find(run.Message) is not null)];
     }
 
     private Task<ExchangedRuns> SendAsync(ExchangeRuns request, CancellationToken cancellationToken) => access.IsHere

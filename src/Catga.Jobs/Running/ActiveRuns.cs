@@ -6,8 +6,10 @@ namespace Catga.Jobs.Running;
 /// <summary>The runs that this process has taken, until their ends are stored.</summary>
 internal sealed class ActiveRuns
 {
-    private readonly ConcurrentDictionary<ActiveRun, bool> _all = new();
+    private readonly ConcurrentDictionary<ActiveRun, long> _all = new();
     private readonly ChangeSignal _removed = new();
+    private ActiveRun? _suspect;
+    private long _added;
     private int _hasUsedQueue;
     private volatile bool _isStopping;
 
@@ -17,11 +19,13 @@ internal sealed class ActiveRuns
     /// <summary>Whether the process stops, and takes no more runs.</summary>
     internal bool IsStopping => _isStopping;
 
-    internal ICollection<ActiveRun> All => _all.Keys;
+    /// <summary>The runs, in the order in which they were taken.</summary>
+    internal ICollection<ActiveRun> All =>
+        _all.IsEmpty ? [] : [.. _all.ToArray().OrderBy(each => each.Value).Select(each => each.Key)];
 
     internal void Add(ActiveRun active)
     {
-        _all[active] = true;
+        _all[active] = Interlocked.Increment(ref _added);
         if (active.Run.Queue is not null)
             Volatile.Write(ref _hasUsedQueue, 1);
     }
@@ -32,6 +36,11 @@ internal sealed class ActiveRuns
         if (_isStopping)
             _removed.Fire();
     }
+
+    /// <summary>Lets a run begin that may kill the process, unless another such one runs, in whichever queue.</summary>
+    internal bool TryIsolate(ActiveRun suspect) => Interlocked.CompareExchange(ref _suspect, suspect, null) is null;
+
+    internal void EndIsolation(ActiveRun suspect) => Interlocked.CompareExchange(ref _suspect, null, suspect);
 
     /// <summary>Returns whether a run of a queue has begun since the last call.</summary>
     internal bool TakeHasUsedQueue() => Interlocked.Exchange(ref _hasUsedQueue, 0) == 1;
@@ -62,12 +71,21 @@ internal sealed class ActiveRun(JobRun run)
 
     internal CancellationToken Cancelled => _cancelled.Token;
 
+    /// <summary>Completes when the handler has ended.</summary>
+    internal Task Attempt { get; set; } = Task.CompletedTask;
+
+    /// <summary>The token of the handler, which includes its time limit; null until it has begun.</summary>
+    internal CancellationToken? OfHandler { get; set; }
+
     internal RunProgress? Progress { get; set; }
 
     /// <summary>
     /// Whether the transaction of the handler has changed the run, so that it looks lost to a heartbeat.
     /// </summary>
     internal bool IsCommitting { get; set; }
+
+    internal void ShowHang() =>
+        Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was cancelled, and has not returned.");
 
     // The callbacks of a handler must not run on the thread of the heartbeat.
     internal void Cancel() => _ = _cancelled.CancelAsync();

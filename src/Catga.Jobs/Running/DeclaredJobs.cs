@@ -19,6 +19,7 @@ internal sealed class DeclaredJobs
 
     public DeclaredJobs(
         CommandTargets commands,
+        RunRules rules,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
@@ -29,7 +30,7 @@ internal sealed class DeclaredJobs
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
-                Add(Create(command, schedule, options.Value.Json));
+                Add(Create(command, schedule, rules, options.Value.Json));
         }
 
         foreach (AddedSchedule schedule in added)
@@ -42,7 +43,7 @@ internal sealed class DeclaredJobs
             }
 
             string content = Encoding.UTF8.GetString(serializer.Serialize(schedule.Command));
-            Add(JobRecords.Create(schedule.Name ?? command.Name, command.Name, content, schedule.Schedule));
+            Add(rules.CreateJob(schedule.Name ?? command.Name, command.Name, content, schedule.Schedule));
         }
     }
 
@@ -74,7 +75,8 @@ internal sealed class DeclaredJobs
         }
     }
 
-    private static JobRecord Create(CommandTarget command, ScheduleAttribute schedule, JsonSerializerOptions json)
+    private static JobRecord Create(
+        CommandTarget command, ScheduleAttribute schedule, RunRules rules, JsonSerializerOptions json)
     {
         if (NeedsValues(json.GetTypeInfo(command.Type)) is { } member)
         {
@@ -83,12 +85,12 @@ internal sealed class DeclaredJobs
                 + "the attribute, and call AddSchedule with the command and its values.");
         }
 
-        return JobRecords.Create(schedule.Name ?? command.Name, command.Name, "{}", new JobSchedule(schedule.Schedule)
+        return rules.CreateJob(schedule.Name ?? command.Name, command.Name, "{}", new JobSchedule(schedule.Schedule)
         {
             TimeZone = schedule.TimeZone,
             CatchUpWithin = TimeSpan.FromMinutes(schedule.CatchUpMinutes),
             RunsAllMissed = schedule.RunsAllMissed,
-            MaxAttempts = schedule.MaxAttempts,
+            ChosenAttempts = schedule.ChosenAttempts,
         });
     }
 

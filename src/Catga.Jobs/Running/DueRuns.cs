@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Jobs.Running;
 
 /// <summary>Finds the jobs and the delayed commands whose time has come, or comes soon.</summary>
-internal sealed class DueRuns(IRunStore store, DeclaredJobs declared, RunRules rules, ILogger<DueRuns> logger)
+internal sealed class DueRuns(
+    IRunStore store, DeclaredJobs declared, RunRules rules, JobOverlap overlap, ILogger<DueRuns> logger)
 {
     /// <summary>How long before its time a run is stored as running, so that its command is sent on time.</summary>
     internal static readonly TimeSpan Lead = TimeSpan.FromMilliseconds(200);
@@ -93,16 +94,18 @@ internal sealed class DueRuns(IRunStore store, DeclaredJobs declared, RunRules r
     {
         int limit = work.Places + MostPlannedAtOnce + _jobsLeftAlone.Count;
         IReadOnlyList<JobRecord> jobs = await store.FindNextJobsAsync(limit, cancellationToken).ConfigureAwait(false);
+        ILookup<string, JobRun> open = await overlap
+            .FindOpenAsync(jobs.Where(job => job.NextRun <= work.Now + Lead).Select(job => job.Name), cancellationToken)
+            .ConfigureAwait(false);
         int before = work.Changes.Count;
         _nextJob = null;
         foreach (JobRecord job in jobs)
         {
-            RunRule? queued = rules.Find(job.Message) is { IsMarked: true } rule ? rule : null;
+            RunRule? queued = rules.Find(job.Message) is { IsQueued: true } rule ? rule : null;
             if (queued is null && !_jobsLeftAlone.Contains(job.Name))
                 _nextJob ??= job.NextRun;
-            bool isBusy = work.BusyJobs.Contains(job.Name) || (queued is not null && job.NextRun <= work.Now + Lead
-                && (await store.ReadHistoryAsync(job.Name, int.MaxValue, cancellationToken: cancellationToken)
-                    .ConfigureAwait(false)).Any(run => run.EndedAt is null));
+            bool isBusy = work.BusyJobs.Contains(job.Name)
+                || open[job.Name].Any(run => queued is not null || run.Queue is not null);
 
             // The previous run of a busy job can still end in time.
             if (job.NextRun > (isBusy ? work.Now : work.Now + Lead))

@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using System.Text;
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Inbox;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Starting;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 
@@ -12,19 +14,26 @@ namespace Catga.Jobs.Running;
 
 /// <summary>Sends the command of a run to its handler.</summary>
 /// <remarks>
-/// The transaction of a handler ends a run of a queue, so that both are committed or neither. For other runs, it
-/// records the answer under an id that is the same for every repetition of the attempt.
+/// The transaction of a handler ends its run, so that both are committed or neither. For a run of the scheduler, it
+/// also records the answer, because that is how earlier releases recognize a repeat.
 /// </remarks>
 internal sealed class JobAttempt(
     RunRules rules,
     StoredCommands commands,
     CommandExecutor executor,
     IRunStore store,
+    ActiveRuns process,
+    HungHandlers hung,
+    ChosenDefaults defaults,
     TimeProvider clock,
     ILogger<JobAttempt> logger)
 {
     private const int LongestError = 2_000;
     private const int LongestStackTrace = 6_000;
+    private const string NotRepeated =
+        "The only attempt was interrupted, and may have done its work. Check that, and retry or discard the run.";
+
+    private static readonly TimeSpan TimeToIsolate = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Makes one attempt, when the time of the run has come. It never throws.</summary>
     /// <param name="active">The run.</param>
@@ -32,23 +41,53 @@ internal sealed class JobAttempt(
     internal async Task<AttemptOutcome> RunAsync(ActiveRun active, Func<JobRun, LeadershipTerm?> findLeadership)
     {
         JobRun run = active.Run;
-        await WaitForTimeAsync(run, active.Cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (active.Cancelled.IsCancellationRequested || rules.Find(run.Message) is not { } rule)
+        if (rules.Find(run.Message) is not { } rule)
             return new(run, AttemptEnd.Interrupted);
 
+        if (rule.BeginsOnce && run.Starts - run.Failures > 1)
+            return new(run, AttemptEnd.Refused, NotRepeated);
+
+        // If a process has ended twice during some runs, one of them may be the reason. A process then has only one of
+        // them at a time, and begins it when the others have been given back, so that only this one fails.
+        bool isSuspect = run.Starts - run.Failures >= AttemptPolicy.MostUnanswered;
+        if (isSuspect && !process.TryIsolate(active))
+            return new(run, AttemptEnd.Postponed);
+
+        try
+        {
+            await Task.Delay(isSuspect ? TimeToIsolate : TimeSpan.Zero, clock.Real(), active.Cancelled)
+                .ConfigureAwait(false);
+            await WaitForTimeAsync(run, active.Cancelled).ConfigureAwait(false);
+            return await MeasureAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            return new(run, AttemptEnd.Interrupted);
+        }
+        finally
+        {
+            process.EndIsolation(active);
+        }
+    }
+
+    private async Task<AttemptOutcome> MeasureAsync(ActiveRun active, RunRule rule, LeadershipTerm? leadership)
+    {
+        JobRun run = active.Run;
         long start = clock.GetTimestamp();
         RunMetrics.NoteStart(run, clock.GetUtcNow());
         using Activity? activity = StartActivity(run);
         AttemptOutcome outcome;
         try
         {
-            outcome = await SendAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
+            outcome = await SendAsync(active, rule, leadership).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             outcome = new(run, AttemptEnd.Interrupted);
         }
 
+        if (rule.BeginsOnce && outcome.End == AttemptEnd.Interrupted && active.OfHandler is not null)
+            outcome = new(run, AttemptEnd.Refused, NotRepeated);
         RunMetrics.NoteEnd(outcome, clock.GetElapsedTime(start));
         if (outcome.Error is not { } error)
             return outcome;
@@ -61,35 +100,26 @@ internal sealed class JobAttempt(
     {
         (JobRun run, CommandTarget target) = (active.Run, rule.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
-        CommandContext context = new()
-        {
-            CommandId = RunIds.OfCommand(run),
-            Timeout = rule.Settings.TimeLimitSeconds > 0
-                ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
-                : Timeout.InfiniteTimeSpan,
-            Origin = run.Job.Length > 0 ? $"job {run.Job}" : run.Queue is null ? "delayed command" : "enqueued command",
-            Caller = run.Caller,
-            Headers = run.Headers is null ? null : ContextHeaders.Join(run.Headers),
-        };
         bool hasSucceeded = false;
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, context, content)
+            new(target, Describe(run, rule), content)
             {
                 Leadership = leadership,
                 RecordedSince = run.CommitIndex,
                 MayHaveRun = run.Starts - run.Failures > 1,
                 Run = active,
-                EndRun = run.Queue is null ? null : () => EndAsync(active),
+                EndRun = run.Queue is not null || store.CanEndInTransaction(run) ? () => EndAsync(active, rule) : null,
+                KeepsReply = run.Queue is null,
             },
             async (services, token) =>
             {
+                active.OfHandler = token;
+                using IDisposable watch = hung.Watch(target.HandlerType, run.Id, active.ShowHang, token);
                 CatgaResult<object?> result =
                     await target.SendAsync(services, commands.Read(run, target, content), token).ConfigureAwait(false);
                 hasSucceeded = result.IsSuccess;
-
-                // A handler can leave its loop when it is cancelled, and return a success for half of its work.
-                if (run.Queue is not null && !active.IsCommitting)
-                    token.ThrowIfCancellationRequested();
+                if (!active.IsCommitting && (run.Queue is not null || !target.IsTransactional))
+                    RequireFinished(rule, token);
                 return result;
             },
             active.Cancelled).ConfigureAwait(false);
@@ -100,13 +130,31 @@ internal sealed class JobAttempt(
         if (outcome.Result.Error is not { } error || (hasSucceeded && outcome.IsCertain))
             return new(run, active.IsCommitting && outcome.IsCertain ? AttemptEnd.Committed : AttemptEnd.Succeeded);
 
-        active.IsCommitting = false;
         bool isWithdrawn = outcome.End == CommandEnd.NothingDone
-            && (run.Queue is not null || leadership?.Ending.IsCancellationRequested == true);
+            && (run.Queue is not null || active.IsCommitting || leadership?.Ending.IsCancellationRequested == true);
+        active.IsCommitting = false;
         return isWithdrawn || active.Cancelled.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptEnd.Interrupted)
             : Describe(run, outcome, error);
+    }
+
+    private static CommandContext Describe(JobRun run, RunRule rule) => new()
+    {
+        CommandId = RunIds.OfCommand(run),
+        Timeout = rule.Settings.TimeLimitSeconds > 0
+            ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
+            : Timeout.InfiniteTimeSpan,
+        Origin = run.Job.Length > 0 ? $"job {run.Job}" : run.Queue is null ? "delayed command" : "enqueued command",
+        Caller = run.Caller,
+        Headers = run.Headers is null ? null : ContextHeaders.Join(run.Headers),
+    };
+
+    // A handler can leave its loop when it is cancelled, and return a success for half of its work.
+    private static void RequireFinished(RunRule rule, CancellationToken cancellationToken)
+    {
+        if (cancellationToken.IsCancellationRequested && TokenUse.MayRead(rule.Target))
+            throw new OperationCanceledException(cancellationToken);
     }
 
     private AttemptOutcome Describe(JobRun run, CommandOutcome<object?> outcome, CatgaError error)
@@ -125,8 +173,9 @@ internal sealed class JobAttempt(
         JobLog.ReturnedError(logger, run.Message, run.Id, Texts.Cut(error.ToString(), LongestError));
 
         // A conflict, or the exception of a handler on another node, says nothing about the next attempt.
-        bool isFinal = error.Code == CatgaErrorCodes.Permanent || (run.Queue is not null && FinalReplies.Contains(error)
-            && error.Code is not (CatgaErrorCodes.Conflict or CatgaErrorCodes.HandlerFailed));
+        bool isFinal = error.Code == CatgaErrorCodes.Permanent
+            || ((run.Queue is not null || defaults.AreNew) && FinalReplies.Contains(error)
+                && error.Code is not (CatgaErrorCodes.Conflict or CatgaErrorCodes.HandlerFailed));
         AttemptEnd end = outcome.End switch
         {
             CommandEnd.Answered when isFinal => AttemptEnd.Refused,
@@ -137,8 +186,12 @@ internal sealed class JobAttempt(
         return new(run, end, error.ToString());
     }
 
-    private ValueTask<bool> EndAsync(ActiveRun active)
+    private ValueTask<bool> EndAsync(ActiveRun active, RunRule rule)
     {
+        // An older handler can use its time limit as a budget, and commit what it has done until then.
+        RequireFinished(rule, active.Cancelled);
+        if (defaults.AreNew)
+            RequireFinished(rule, active.OfHandler!.Value);
         active.IsCommitting = true;
         return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow()));
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Jobs.Planning;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Running;
@@ -12,15 +13,36 @@ internal sealed class JobHistory(IRunStore store, IOptions<JobOptions> options)
     private const int MostRemovedAtOnce = 200;
 
     private readonly ConcurrentDictionary<(string Job, string Queue), int> _grown = new();
+    private readonly ConcurrentDictionary<string, bool> _endedJobs = new(StringComparer.Ordinal);
 
     /// <summary>Takes note that a history grows. The first note of a process counts as many.</summary>
-    internal void Note(JobRun run) => _grown.AddOrUpdate(
-        run.Job.Length > 0 ? (run.Job, "") : ("", run.Queue ?? ""), int.MaxValue / 2, static (_, count) => count + 1);
+    internal void Note(JobRun run)
+    {
+        (string Job, string Queue) history = run.Job.Length > 0 ? (run.Job, "") : ("", run.Queue ?? "");
+        _grown.AddOrUpdate(history, int.MaxValue / 2, static (_, count) => count + 1);
+        if (run.Job.Length > 0)
+            _endedJobs[run.Job] = true;
+    }
+
+    /// <summary>Removes the runs that have ended after their job was removed.</summary>
+    internal async Task RemoveOrphansAsync(CancellationToken cancellationToken)
+    {
+        string[] names = [.. _endedJobs.Keys.Where(name => _endedJobs.TryRemove(name, out _))];
+        IReadOnlyList<JobRecord> jobs =
+            names.Length == 0 ? [] : await store.FindJobsAsync(names, cancellationToken).ConfigureAwait(false);
+        foreach (string gone in names.Except(jobs.Select(job => job.Name), StringComparer.Ordinal))
+        {
+            _grown.TryRemove((gone, ""), out _);
+            IReadOnlyList<JobRun> runs = await store
+                .ReadHistoryAsync(gone, int.MaxValue, cancellationToken: cancellationToken).ConfigureAwait(false);
+            await RemoveAsync([.. runs.Where(run => run.EndedAt is not null)], cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Trims the histories that have grown by about a half.</summary>
     internal async Task TrimGrownAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
-        foreach (((string job, string queue), int count) in _grown)
+        foreach (((string job, string queue), int count) in _grown.ToArray().OrderBy(each => each.Key))
         {
             if (count <= (job.Length > 0 ? options.Value.KeptRuns : options.Value.KeptDelayedCommands) / 2)
                 continue;
@@ -50,11 +72,33 @@ internal sealed class JobHistory(IRunStore store, IOptions<JobOptions> options)
         {
             RunSearch search =
                 new() { State = state, Queue = "", IsOfJob = false, Skip = kept, Max = int.Max(kept, 1_000) };
-            for (int count = search.Max; count == search.Max;)
+            if (await store.SearchAsync(search with { Max = 1 }, cancellationToken).ConfigureAwait(false)
+                is not [var newest])
             {
-                IReadOnlyList<JobRun> old = await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
-                count = await RemoveAsync(old, cancellationToken).ConfigureAwait(false);
+                continue;
             }
+
+            // The runs whose ids are still kept lie between those that were just displaced, and the expired ones.
+            DateTimeOffset expired = now - options.Value.IdWindow;
+            await TrimDelayedAsync(search, expired, cancellationToken).ConfigureAwait(false);
+            if (expired < newest.StartAt)
+            {
+                await TrimDelayedAsync(search with { Skip = 0, Until = expired }, expired, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task TrimDelayedAsync(RunSearch search, DateTimeOffset expired, CancellationToken cancellationToken)
+    {
+        for (bool hasMore = true; hasMore;)
+        {
+            IReadOnlyList<JobRun> old = await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
+            int removed = await RemoveAsync(
+                [.. old.Where(run => RunIds.IsGenerated(run.Id) || run.EndedAt <= expired)], cancellationToken)
+                .ConfigureAwait(false);
+            hasMore = old.Count == search.Max && removed > 0;
+            search = search with { Skip = search.Skip + old.Count - removed };
         }
     }
 

@@ -22,7 +22,10 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
             Runs = [.. changes.SelectMany(change => change.Runs)],
             RemovedRuns = [.. changes.SelectMany(change => change.RemovedRuns)],
         };
-        bool? isSaved = await TrySaveAsync(all, cancellationToken).ConfigureAwait(false);
+
+        // An attempt that was given up can end together with the next one of the same run.
+        bool hasRepeats = changes.Length > 1 && all.Runs.DistinctBy(run => run.Id).Count() < all.Runs.Count;
+        bool? isSaved = hasRepeats ? false : await TrySaveAsync(all, cancellationToken).ConfigureAwait(false);
         if (isSaved == true)
             return Report(all.Runs);
         if (changes.Length == 1)

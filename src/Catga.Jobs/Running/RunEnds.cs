@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Running;
@@ -11,7 +12,7 @@ internal sealed class RunEnds(IRunStore store, JobWriter writer, RunRules rules,
     {
         string[] failed =
         [
-            .. ended.Where(outcome => outcome is { End: AttemptEnd.Failed, Run.Job.Length: > 0 })
+            .. ended.Where(outcome => outcome is { End: not AttemptEnd.Succeeded, Run.Job.Length: > 0 })
                 .Select(outcome => outcome.Run.Job),
         ];
         Dictionary<string, JobRecord> jobs = failed.Length == 0
@@ -21,10 +22,11 @@ internal sealed class RunEnds(IRunStore store, JobWriter writer, RunRules rules,
         DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
         return
         [
-            .. ended.Select(outcome => new JobChanges
-            {
-                Runs = [JobPlanner.End(outcome, jobs.GetValueOrDefault(outcome.Run.Job), SettingsOf(outcome.Run), now)],
-            }),
+            .. from outcome in ended
+               let job = jobs.GetValueOrDefault(outcome.Run.Job)
+               let run = JobPlanner.End(outcome, job, rules.PolicyOf(outcome.Run), now)
+               let isRemoved = outcome.Run.Job.Length > 0 && job is null && run.State == JobRunState.Waiting
+               select new JobChanges { Runs = [isRemoved ? JobPlanner.Cancel(run, now) : run] },
         ];
     }
 
@@ -47,9 +49,13 @@ internal sealed class RunEnds(IRunStore store, JobWriter writer, RunRules rules,
     internal static AttemptOutcome[] Unsaved(IEnumerable<AttemptOutcome> ended, IEnumerable<JobRun> saved) =>
         [.. ended.ExceptBy(saved.Select(run => (run.Id, run.Version - 1)), end => (end.Run.Id, end.Run.Version))];
 
-    private BackgroundAttribute? SettingsOf(JobRun run) => run.Queue is null ? null : rules.SettingsOf(run);
+    internal static bool IsUnsaved(AttemptOutcome outcome) => outcome.End != AttemptEnd.Committed;
 
     // A request to stop is the only change that leaves a run with its worker.
+    internal static bool IsSameAttempt(JobRun begun, JobRun stored) =>
+        stored.Id == begun.Id && stored.State == JobRunState.Running && stored.Worker == begun.Worker
+        && (stored.Version == begun.Version || (stored.IsStopping && stored.Version == begun.Version + 1));
+
     private async Task<AttemptOutcome[]> ReadAgainAsync(
         IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
     {
@@ -59,8 +65,7 @@ internal sealed class RunEnds(IRunStore store, JobWriter writer, RunRules rules,
         [
             .. from outcome in ended
                join run in stored on outcome.Run.Id equals run.Id
-               where run.State == JobRunState.Running && run.Worker == outcome.Run.Worker
-                   && (run.Version == outcome.Run.Version || (run.IsStopping && run.Version == outcome.Run.Version + 1))
+               where IsSameAttempt(outcome.Run, run)
                select outcome with { Run = run },
         ];
     }

@@ -11,21 +11,22 @@ namespace Catga.Jobs.Running;
 /// finds the run and repeats it. The loop makes many changes together, and goes on after a failure of the store.
 /// </remarks>
 internal sealed class RunLoop(
-    IRunSource source, JobAttempt attempt, ActiveRuns process, TimeProvider clock, ILogger logger)
+    IRunSource source, JobAttempt attempt, ActiveRuns process, JobHistory history, TimeProvider clock, ILogger logger)
 {
     private static readonly TimeSpan LastSaveLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TimeToGather = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<ActiveRun, Task> _running = [];
+    private readonly HashSet<ActiveRun> _running = [];
     private readonly ConcurrentQueue<(ActiveRun Active, AttemptOutcome Outcome)> _justEnded = new();
     private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsaved = [];
 
     /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenSource handlers = new();
+        using CancellationTokenSource handlers = new(Timeout.InfiniteTimeSpan, clock.Real());
         CancellationTokenRegistration ending =
             cancellationToken.Register(() => handlers.CancelAfter(source.TimeToFinish));
         try
@@ -49,7 +50,7 @@ internal sealed class RunLoop(
         }
         finally
         {
-            await Task.WhenAll(_running.Values).ConfigureAwait(false);
+            await WaitForHandlersAsync().ConfigureAwait(false);
             await ending.DisposeAsync().ConfigureAwait(false);
             await SaveLastEndsAsync().ConfigureAwait(false);
         }
@@ -65,14 +66,15 @@ internal sealed class RunLoop(
         if (process.IsStopping)
             await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
         else
-            taken = await source.ExchangeAsync(ended, [.. _running.Keys.Select(each => each.Run)], handlers.Token)
+            taken = await source.ExchangeAsync(ended, [.. _running.Select(each => each.Run)], handlers.Token)
                 .ConfigureAwait(false);
 
         CancellationToken ofHandlers = handlers.Token;
         foreach (ActiveRun active in taken.Runs.Select(run => new ActiveRun(run)))
         {
             process.Add(active);
-            _running.Add(active, Task.Run(() => AttemptAsync(active, ofHandlers), CancellationToken.None));
+            _running.Add(active);
+            active.Attempt = Task.Run(() => AttemptAsync(active, ofHandlers), CancellationToken.None);
         }
 
         ForgetSaved();
@@ -102,7 +104,7 @@ internal sealed class RunLoop(
             if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _running.Count)
                 return;
 
-            limit ??= Task.Delay(TimeToGather, TimeProvider.System);
+            limit ??= Task.Delay(TimeToGather, clock.Real());
             await Task.WhenAny(change, limit).ConfigureAwait(false);
         }
     }
@@ -120,6 +122,8 @@ internal sealed class RunLoop(
         {
             _running.Remove(ended.Active);
             _unsaved.Add(ended);
+            if (ended.Outcome.End == AttemptEnd.Committed)
+                history.Note(ended.Active.Run);
         }
 
         return [.. _unsaved.Select(each => each.Outcome)];
@@ -131,9 +135,22 @@ internal sealed class RunLoop(
         _unsaved.Clear();
     }
 
+    // A handler that hangs must not keep this process from getting the scheduler again. The next call finds it here.
+    private async Task WaitForHandlersAsync()
+    {
+        TimeSpan longest = process.IsStopping ? Timeout.InfiniteTimeSpan : source.TimeToFinish + TimeToCancel;
+        await Task.WhenAll(_running.Select(active => active.Attempt)).WaitAsync(longest, clock.Real())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (ActiveRun hung in _running.Where(active => !active.Attempt.IsCompleted))
+        {
+            hung.Cancel();
+            process.Remove(hung);
+        }
+    }
+
     private async Task SaveLastEndsAsync()
     {
-        using CancellationTokenSource limit = new(LastSaveLimit);
+        using CancellationTokenSource limit = new(LastSaveLimit, clock.Real());
         try
         {
             await source.EndAsync(TakeEnded(), limit.Token).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Catga.Background;
 using Catga.Jobs.Planning;
 using Catga.Telemetry;
 

@@ -1,8 +1,10 @@
 using System.Collections.Frozen;
 using System.Reflection;
+using Catga.Background;
 using Catga.Cluster.Commands;
 using Catga.Dispatch;
 using Catga.Jobs.Planning;
+using Catga.Starting;
 using Catga.Turns;
 
 namespace Catga.Jobs.Running;
@@ -15,15 +17,24 @@ internal sealed class RunRules
     private static readonly BackgroundAttribute Defaults = new();
 
     private readonly FrozenDictionary<string, RunRule> _rules;
+    private readonly bool _areNew;
 
-    public RunRules(CommandTargets targets, RouteCatalog catalog, OnlyLeaderWrites? onlyLeaderWrites = null)
+    public RunRules(
+        CommandTargets targets,
+        RouteCatalog catalog,
+        IRunStore store,
+        ChosenDefaults defaults,
+        OnlyLeaderWrites? onlyLeaderWrites = null)
     {
+        _areNew = defaults.AreNew;
         _rules = targets.All.Where(target => !target.IsInternal).Select(target =>
         {
             BackgroundAttribute? own = target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
             return new RunRule(target, own ?? Defaults)
             {
                 IsMarked = own is not null,
+                IsQueued = own is not null || (_areNew && store.WhyNoQueues is null),
+                BeginsOnce = _areNew && own?.MaxAttempts == 1 && !target.IsTransactional,
                 NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
                 Member = new(() => target.HandlerType.IsDefined(typeof(OneAtATimeAttribute))
                     ? TurnKey.OfRequest(catalog, target.Type)
@@ -46,6 +57,27 @@ internal sealed class RunRules
 
     /// <summary>The attempts and pauses of a run in a queue. A leader can lack the handler of a newer node.</summary>
     internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;
+
+    internal AttemptPolicy PolicyOf(JobRun run)
+    {
+        BackgroundAttribute settings = SettingsOf(run);
+        return run.Queue is null && !_areNew
+            ? JobPlanner.SchedulerPolicy
+            : AttemptPolicy.Exponential(
+                settings.MaxAttempts,
+                TimeSpan.FromSeconds(settings.FirstPauseSeconds),
+                TimeSpan.FromSeconds(settings.LongestPauseSeconds),
+                factor: 3) with { HasJitter = _areNew };
+    }
+
+    /// <summary>Creates a job. Unless its schedule names a number of attempts, its handler decides.</summary>
+    internal JobRecord CreateJob(string name, string message, string content, JobSchedule schedule)
+    {
+        int attempts = int.Clamp(
+            (Find(message)?.Settings ?? Defaults).MaxAttempts, 1, _areNew ? int.MaxValue : JobSchedule.DefaultAttempts);
+        return JobRecords.Create(
+            name, message, content, schedule with { MaxAttempts = schedule.ChosenAttempts ?? attempts });
+    }
 }
 
 /// <summary>How one command runs in the background.</summary>
@@ -55,6 +87,12 @@ internal sealed record RunRule(CommandTarget Target, BackgroundAttribute Setting
 {
     /// <summary>Whether the handler has the attribute.</summary>
     internal required bool IsMarked { get; init; }
+
+    /// <summary>Whether its jobs and delayed commands go through its queue too.</summary>
+    internal required bool IsQueued { get; init; }
+
+    /// <summary>Whether not even an interrupted attempt is repeated, because no rollback has undone it.</summary>
+    internal required bool BeginsOnce { get; init; }
 
     internal required bool NeedsLeader { get; init; }
 

@@ -15,6 +15,8 @@ internal sealed class Scheduler(
     DueRuns due,
     JobWriter writer,
     RunEnds ends,
+    JobOverlap overlap,
+    JobHistory history,
     JobAttempt attempt,
     ActiveRuns process,
     JobSignals signals,
@@ -43,6 +45,8 @@ internal sealed class Scheduler(
     // The ends must be stored before the hand-over stops waiting.
     public TimeSpan TimeToFinish => (_node.Leadership?.Work.TimeToFinish ?? TimeSpan.Zero) * 0.8;
 
+    private RunLoop Loop => field ??= new(this, attempt, process, history, clock, logger);
+
     /// <summary>Runs jobs until this node stops leading.</summary>
     internal async Task RunAsync(JobNode node, CancellationToken cancellationToken)
     {
@@ -51,7 +55,7 @@ internal sealed class Scheduler(
         try
         {
             await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
-            await new RunLoop(this, attempt, process, clock, logger).RunAsync(cancellationToken).ConfigureAwait(false);
+            await Loop.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (process.IsStopping && store.FindRefusal(failure) is not null)
         {
@@ -63,7 +67,7 @@ internal sealed class Scheduler(
     public LeadershipTerm? FindLeadership(JobRun run) => _node.Leadership;
 
     public Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken) =>
-        ends.SaveAsync(ended, mustRead: false, cancellationToken);
+        ends.SaveAsync([.. ended.Where(RunEnds.IsUnsaved)], mustRead: false, cancellationToken);
 
     public async Task<TakenRuns> ExchangeAsync(
         IReadOnlyList<AttemptOutcome> ended, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
@@ -75,7 +79,8 @@ internal sealed class Scheduler(
         _interrupted = null;
 
         DueWork work = new(_node, options.Value.MaxParallelRuns, running, JobPlanner.Round(clock.GetUtcNow()));
-        JobChanges[] endings = await ends.PlanAsync(ended, cancellationToken).ConfigureAwait(false);
+        AttemptOutcome[] unsaved = [.. ended.Where(RunEnds.IsUnsaved)];
+        JobChanges[] endings = await ends.PlanAsync(unsaved, cancellationToken).ConfigureAwait(false);
         Repeat(interrupted, running, work);
         bool hasRepeated = work.Changes.Count > 0;
         bool looksAtJobs = isWoken || work.Now >= _jobs.Next || (_jobs.HasToWait && ended.Count > 0);
@@ -89,7 +94,10 @@ internal sealed class Scheduler(
 
         IReadOnlyList<JobRun> saved =
             await writer.SaveAsync([.. endings, .. work.Changes], cancellationToken).ConfigureAwait(false);
-        await ends.SaveAsync(RunEnds.Unsaved(ended, saved), mustRead: true, cancellationToken).ConfigureAwait(false);
+        await ends.SaveAsync(RunEnds.Unsaved(unsaved, saved), mustRead: true, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<JobRun> taken = await overlap
+            .KeepAsync([.. saved.Where(run => run.State == JobRunState.Running)], cancellationToken)
+            .ConfigureAwait(false);
 
         // A change that was overtaken leaves its place free. For an interrupted run, only the store knows more.
         bool isOvertaken = work.Changes.SelectMany(change => change.Runs).Select(run => run.Id)
@@ -97,10 +105,7 @@ internal sealed class Scheduler(
         if (isOvertaken || hasRepeated)
             _runs.Next = _jobs.Next = work.Now;
         _interrupted = isOvertaken && hasRepeated ? null : interrupted;
-        return new(
-            [.. saved.Where(run => run.State == JobRunState.Running)],
-            _runs.Next < _jobs.Next ? _runs.Next : _jobs.Next,
-            _hasBacklog || interrupted.Count > 0);
+        return new(taken, _runs.Next < _jobs.Next ? _runs.Next : _jobs.Next, _hasBacklog || interrupted.Count > 0);
     }
 
     private static DateTimeOffset Limit(DateTimeOffset? next, DateTimeOffset now) =>
@@ -110,7 +115,7 @@ internal sealed class Scheduler(
     {
         RunSearch search = new() { State = JobRunState.Running, Queue = "", Max = int.MaxValue };
         IReadOnlyList<JobRun> stored = await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
-        return [.. stored.ExceptBy(own.Select(run => run.Id), run => run.Id)];
+        return [.. stored.Where(run => !Array.Exists(own, begun => RunEnds.IsSameAttempt(begun, run)))];
     }
 
     // If a process has ended twice during some runs, one of them may be the reason. They are then repeated one after

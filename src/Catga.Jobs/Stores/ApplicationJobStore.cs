@@ -62,5 +62,10 @@ internal sealed class ApplicationJobStore(IJobStore store, JobSignals signals) :
         return RunCount.Sum(runs.Select(run => RunCount.Of(run, now)));
     }
 
+    public bool CanEndInTransaction(JobRun run) => false;
+
+    public ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(string[] jobs, CancellationToken cancellationToken) =>
+        throw new InvalidOperationException(WhyNoQueues);
+
     public void Announce(string queue) => signals.Wake(queue);
 }

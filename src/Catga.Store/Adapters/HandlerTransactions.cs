@@ -39,7 +39,7 @@ internal sealed class HandlerTransactions(
         CancellationToken cancellationToken)
     {
         command.Reach(CommandProgress.InTransaction);
-        bool mayHaveRun = command is { Recording.MayHaveRun: true, EndRun: null };
+        bool mayHaveRun = RecordingOf(command) is { MayHaveRun: true };
 
         // To find the answer of an earlier attempt, this node must first apply everything that earlier leaders have
         // committed. After a quorum has confirmed this leader, earlier leaders can commit nothing else.
@@ -82,14 +82,16 @@ internal sealed class HandlerTransactions(
         StoreTransaction transaction,
         CancellationToken cancellationToken)
     {
-        if (command.EndRun is { } endRun)
+        async ValueTask<CatgaResult<TResponse>> HandleAsync()
         {
             CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
-            return !result.IsSuccess || await endRun().ConfigureAwait(false) ? result : command.Withdraw();
+            return !result.IsSuccess || command.EndRun is not { } endRun || await endRun().ConfigureAwait(false)
+                ? result
+                : command.Withdraw();
         }
 
-        if (command.Recording is not { } recording)
-            return await handler(state, cancellationToken).ConfigureAwait(false);
+        if (RecordingOf(command) is not { } recording)
+            return await HandleAsync().ConfigureAwait(false);
 
         byte[] key = ReplyFormat.KeyOf(recording.Key);
         if (ReplyTable.Commands.Find(key, transaction.State, log.Time) is { } reply)
@@ -101,11 +103,14 @@ internal sealed class HandlerTransactions(
         if (FindRefusal(command, recording, key, transaction.State) is { } refusal)
             return refusal;
 
-        CatgaResult<TResponse> answer = await handler(state, cancellationToken).ConfigureAwait(false);
+        CatgaResult<TResponse> answer = await HandleAsync().ConfigureAwait(false);
         if (IsFinal(answer.Error, recording.MayHaveRun))
             transaction.RecordCommand(Write(recording, key, answer), recording.MayHaveRun || recording.IsOfEvent);
         return answer;
     }
+
+    private static CommandRecording? RecordingOf(RunningCommand command) =>
+        command.EndRun is null || command.KeepsReply ? command.Recording : null;
 
     /// <summary>Whether every attempt must get this answer.</summary>
     /// <remarks>

@@ -8,7 +8,7 @@ namespace Catga.Store.Adapters;
 internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current, JobSignals? signals = null)
     : OrderedJobStore
 {
-    // A transaction that returns this error is undone. It is compared by reference.
+    // A transaction that returns this error is undone.
     private static readonly CatgaError Outdated = CatgaError.Conflict("A record of a job was changed in the meantime.");
 
     public override bool IsInTransaction => current.Transaction is not null;
@@ -25,7 +25,7 @@ internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current, 
         return result.Error switch
         {
             null => true,
-            { } error when ReferenceEquals(error, Outdated) || error.Code == CatgaErrorCodes.Conflict => false,
+            { Code: CatgaErrorCodes.Conflict } => false,
             { } error => throw new StoreException(error),
         };
     }

@@ -25,6 +25,9 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
             "How long work has been due without moving.");
     }
 
+    /// <summary>The names of the handlers that hang, by their ends.</summary>
+    internal ConcurrentDictionary<Task, string> Hung { get; } = new();
+
     /// <summary>Registers the monitor and its health check, unless they are there.</summary>
     internal static void AddTo(IServiceCollection services)
     {
@@ -50,7 +53,8 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
         string problems = string.Join(' ', _work.Where(work => work.Value.StandsStill).Select(work =>
             $"The work '{work.Key}' is due, and has not moved for {(long)work.Value.Standstill.TotalSeconds} s."
             + (work.Value.Failure is { } failure ? $" It fails with {failure}; see the log." : "")
-            + (work.Value.Reason is { } reason ? $" {reason}" : "")));
+            + (work.Value.Reason is { } reason ? $" {reason}" : ""))
+            .Union(Hung.Values.Select(handler => $"{handler} hangs, and ignores its cancellation.")));
         return Task.FromResult(problems.Length == 0
             ? HealthCheckResult.Healthy("No work stands still")
             : new HealthCheckResult(context.Registration.FailureStatus, problems));

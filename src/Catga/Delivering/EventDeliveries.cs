@@ -17,6 +17,7 @@ internal sealed class EventDeliveries(
     CommandExecutor executor,
     CommandScope commands,
     HandlerRecords records,
+    HungHandlers hung,
     IServiceProvider services,
     IOptions<OutboxRelayOptions> relay,
     ChosenDefaults defaults,
@@ -103,6 +104,8 @@ internal sealed class EventDeliveries(
     {
         long start = Stopwatch.GetTimestamp();
         Exception? failure = null;
+        using IDisposable watch =
+            hung.Watch(target.HandlerType, arrived.Envelope.Id, whenHung: null, cancellationToken);
         try
         {
             bool isSent = target is { IsSeparate: true, BeginsTransaction: false };

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
 using Catga.Delivering;
@@ -42,6 +43,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddSingleton<CommandCaller>();
         services.TryAddSingleton<CommandTargets>();
         services.TryAddSingleton<CommandExecutor>();
+        services.TryAddSingleton<HungHandlers>();
         services.TryAddSingleton<KeyTurns>();
         services.TryAddSingleton<EventTargets>();
         services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargets>());

@@ -80,6 +80,8 @@ public static class OutboxRegistrationExtensions
             provider.GetRequiredService<TimeProvider>(),
             provider.GetService<ILogger<OutboxRelay>>())
         {
+            HasJitter = provider.GetRequiredService<ChosenDefaults>().AreNew,
+
             // One publication may take as long as its timeout.
             Progress = provider.GetRequiredService<WorkMonitor>()
                 .Watch("outbox", options.Value.Timeout + TimeSpan.FromSeconds(30)),

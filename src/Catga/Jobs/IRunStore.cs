@@ -19,9 +19,15 @@ internal interface IRunStore : IJobStore
     ValueTask<T> RunForCallerAsync<T>(
         IServiceProvider? scope, bool isChange, Func<ValueTask<T>> call, CancellationToken cancellationToken) => call();
 
-    /// <summary>Adds a run. Returns false if there is one with its id.</summary>
+    /// <summary>Adds a run. Returns false if there is one with its id, in a queue or not.</summary>
     ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
         SaveAsync(new() { Runs = [run] }, cancellationToken);
+
+    /// <summary>Whether the transaction of a handler can also end a run that is in no queue.</summary>
+    bool CanEndInTransaction(JobRun run);
+
+    /// <summary>Finds the runs of some jobs that wait or run. It is called only if the store has queues.</summary>
+    ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(string[] jobs, CancellationToken cancellationToken);
 
     /// <summary>Finds the runs of one state. The search has a state, and no id.</summary>
     ValueTask<IReadOnlyList<JobRun>> SearchAsync(RunSearch search, CancellationToken cancellationToken);

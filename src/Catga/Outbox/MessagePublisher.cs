@@ -5,11 +5,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Outbox;
 
-/// <summary>Publishes one message, and decides what happens after a failure.</summary>
+/// <summary>Publishes one message, and reports a failure.</summary>
 internal sealed class MessagePublisher(
     IMessageBus bus, OutboxRelayOptions options, TimeProvider clock, ILogger<OutboxRelay>? logger)
 {
     private const int LongestError = 1_000;
+
+    internal bool HasJitter { get; init; }
+
+    private AttemptPolicy Policy =>
+        AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay)
+            with { HasJitter = HasJitter };
 
     /// <summary>Publishes a message.</summary>
     /// <returns>The failure; null when the message was published.</returns>
@@ -43,9 +49,10 @@ internal sealed class MessagePublisher(
     private OutboxFailure CreateFailure(OutboxMessage message, Exception thrown)
     {
         int attempts = message.Attempts + 1;
-        bool isKept =
-            (attempts < options.MaxAttempts && !Failures.IsPermanent(thrown)) || thrown is BusUnavailableException;
-        TimeSpan? retryAfter = isKept ? Pauses.After(attempts, options.FirstRetryDelay, options.MaxRetryDelay) : null;
+        AttemptEnd end = thrown is BusUnavailableException ? AttemptEnd.Unavailable
+            : Failures.IsPermanent(thrown) ? AttemptEnd.Refused
+            : AttemptEnd.Failed;
+        TimeSpan? retryAfter = Policy.Decide(end, message.Id, message.Attempts).RetryAfter;
         if (logger is not null && retryAfter is { } delay)
             OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
         else if (logger is not null)

@@ -24,10 +24,13 @@ public sealed class OutboxRelay(
     ILogger<OutboxRelay>? logger = null)
 {
     private readonly OutboxRelayOptions _options = options.Value;
-    private readonly MessagePublisher _publisher = new(bus, options.Value, clock, logger);
 
     /// <summary>Tells the health check how the relay gets on; null if nobody watches it.</summary>
     internal WorkProgress? Progress { get; init; }
+
+    internal bool HasJitter { get; init; }
+
+    private MessagePublisher Publisher => field ??= new(bus, _options, clock, logger) { HasJitter = HasJitter };
 
     /// <summary>Publishes messages until another relay takes over.</summary>
     /// <param name="token">
@@ -63,7 +66,7 @@ public sealed class OutboxRelay(
         FencingToken token, TimeSpan idleLimit, Action? whenAccepted, CancellationToken cancellationToken)
     {
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        RelayQueue queue = new(_publisher, _options, end.Token);
+        RelayQueue queue = new(Publisher, _options, end.Token);
         RelayLoop loop = new(store, queue, token, _options, clock, Progress);
         var relayed = store as IRelayedOutbox;
         relayed?.Connect(queue);
@@ -104,7 +107,7 @@ public sealed class OutboxRelay(
         if (!claimed.TryGetValue(out IReadOnlyList<OutboxMessage>? messages, out CatgaError? error))
             return error;
 
-        RelayQueue queue = new(_publisher, _options, cancellationToken);
+        RelayQueue queue = new(Publisher, _options, cancellationToken);
         queue.Add(messages);
         await queue.CloseAsync().ConfigureAwait(false);
         RelayOutcome outcome = queue.TakeOutcome();

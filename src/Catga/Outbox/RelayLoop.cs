@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Catga.Background;
 using Catga.Telemetry;
 
@@ -40,6 +39,7 @@ internal sealed class RelayLoop(
     private static readonly TimeSpan ShortReadInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly IRelayedOutbox? _relayed = store as IRelayedOutbox;
+    private readonly TimeProvider _real = clock.Real();
     private int _batchSize = int.Min(FirstBatchSize, options.BatchSize);
     private bool _mayHaveMore;
     private long? _lastReport;
@@ -52,7 +52,7 @@ internal sealed class RelayLoop(
     // In real time, because a test that stops the clock must get its messages too. Timers count whole milliseconds.
     private int MillisecondsUntilReport => _lastReport is { } last
         ? (int)Math.Ceiling(double.Clamp(
-            (ReportDelay - Stopwatch.GetElapsedTime(last)).TotalMilliseconds, 0, ReportInterval.TotalMilliseconds))
+            (ReportDelay - _real.GetElapsedTime(last)).TotalMilliseconds, 0, ReportInterval.TotalMilliseconds))
         : 0;
 
     // Several groups of gathered messages share a report, unless the next claim waits for it.
@@ -123,7 +123,7 @@ internal sealed class RelayLoop(
 
         queue.Remove(outcome);
         progress?.Move();
-        _lastReport = Stopwatch.GetTimestamp();
+        _lastReport = _real.GetTimestamp();
         return false;
     }
 
@@ -168,7 +168,7 @@ internal sealed class RelayLoop(
     private async Task CollectAsync(Task? change, CancellationToken cancellationToken)
     {
         if (_nextReport.IsCompleted)
-            _nextReport = Task.Delay(MillisecondsUntilReport, cancellationToken);
+            _nextReport = Task.Delay(TimeSpan.FromMilliseconds(MillisecondsUntilReport), _real, cancellationToken);
         await Task.WhenAny(_nextReport, change ?? _nextReport).ConfigureAwait(false);
     }
 

@@ -159,7 +159,7 @@ public sealed class ForwardToLeaderTests
         node.Forwarder.Answering = _ =>
         {
             node.Host.Leads(term: 4);
-            return ClusterGate.LeaderIsHere;
+            return ClusterGate.LeaderIsHere(node.Forwarder.Carried[0].Context.CommandId) with { Message = "A copy." };
         };
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea"));

@@ -133,7 +133,7 @@ internal sealed class CommandSender(
         else
         {
             // This node leads now, and the behavior that forwarded the command runs it.
-            return ForwardedAnswer.NotExecuted(ClusterGate.LeaderIsHere);
+            return ForwardedAnswer.NotExecuted(ClusterGate.LeaderIsHere(command.CommandId));
         }
 
         if (answer.Node is { } node)

@@ -45,7 +45,7 @@ internal sealed class HttpClusterForwarder(
             ForwardTrace.Complete(activity, answer);
 
             // A command that this node runs itself was not forwarded.
-            if (ClusterInstruments.ForwardDuration.Enabled && !ReferenceEquals(answer?.Error, ClusterGate.LeaderIsHere))
+            if (ClusterInstruments.ForwardDuration.Enabled && !ClusterGate.IsReturned(answer?.Error, command.CommandId))
             {
                 ClusterInstruments.ForwardDuration.Record(
                     clock.GetElapsedTime(start).TotalSeconds,

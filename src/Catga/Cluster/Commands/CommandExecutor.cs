@@ -5,7 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Commands;
 
 /// <summary>Runs commands in this process, whatever their origin, and decides what has become of them.</summary>
-internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactory scopes, TimeProvider clock)
+internal sealed class CommandExecutor(
+    CommandScope commands, IServiceScopeFactory scopes, TimeProvider clock, HungHandlers? hung = null)
 {
     /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
     /// <param name="received">The command.</param>
@@ -20,8 +21,10 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
         CommandRecording? recording = received.RecordedSince is { } since
             ? new(received.Key, since, received.MayHaveRun, context.IsFirst) { IsOfEvent = received.Target.IsEvent }
             : null;
-        RunningCommand command =
-            new(context, received.Target.Type, received.Leadership, recording) { EndRun = received.EndRun };
+        RunningCommand command = new(context, received.Target.Type, received.Leadership, recording)
+        {
+            EndRun = received.EndRun, KeepsReply = received.KeepsReply,
+        };
 
         // The command does not belong to the transaction of the code that has handed it in.
         commands.Context = new()
@@ -33,6 +36,9 @@ internal sealed class CommandExecutor(CommandScope commands, IServiceScopeFactor
         };
         using TimeLimit limit =
             new(received.HasOwnLimit ? context.Timeout : Timeout.InfiniteTimeSpan, clock, cancellationToken);
+        using IDisposable? watch = received is { HasOwnLimit: true, Run: null, Context.Envelope: not null }
+            ? hung?.Watch(received.Target.HandlerType, context.CommandId, whenHung: null, limit.Token)
+            : null;
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();

@@ -33,4 +33,7 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
 
     /// <inheritdoc cref="RunningCommand.EndRun"/>
     internal Func<ValueTask<bool>>? EndRun { get; init; }
+
+    /// <inheritdoc cref="RunningCommand.KeepsReply"/>
+    internal bool KeepsReply { get; init; }
 }

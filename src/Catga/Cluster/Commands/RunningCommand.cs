@@ -26,9 +26,12 @@ internal sealed class RunningCommand(
 
     /// <summary>
     /// Ends the command's run in the transaction of its handler, which then needs no record of the answer. It returns
-    /// false if the run was stopped or given to another process. Null if the command comes from no queue.
+    /// false if the run was stopped or given to another process. Null if the command has no such run.
     /// </summary>
     public Func<ValueTask<bool>>? EndRun { get; init; }
+
+    /// <summary>Whether the answer is recorded all the same, for processes that do not look at the run.</summary>
+    public bool KeepsReply { get; init; }
 
     /// <summary>Whether the transaction has found that the next leader must run the command.</summary>
     public bool IsWithdrawn { get; private set; }

@@ -15,6 +15,8 @@ public sealed class ClusterGate
     /// </summary>
     internal const string ThrownByHandler = "Catga.Cluster.ThrownByHandler";
 
+    private const string ReturnedCommand = "returnedCommand";
+
     // The store can learn before the rest of this node that another one leads.
     private static readonly TimeSpan PauseAfterChange = TimeSpan.FromMilliseconds(5);
 
@@ -51,8 +53,18 @@ public sealed class ClusterGate
         + "register the services.");
 
     /// <summary>The forwarder returns this error when this node has become the leader in the meantime.</summary>
-    /// <remarks>It is compared by reference, because a handler may return an error with the same code.</remarks>
-    internal static CatgaError LeaderIsHere { get; } = ClusterErrors.NotLeader(null);
+    /// <remarks>It names the command, because a handler may return an error with the same code.</remarks>
+    internal static CatgaError LeaderIsHere(Guid commandId) => ClusterErrors.NotLeader(null) with
+    {
+        Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
+        {
+            [ReturnedCommand] = [commandId.ToString()],
+        },
+    };
+
+    /// <summary>Recognizes <see cref="LeaderIsHere"/>, also if a decorator of the forwarder has copied it.</summary>
+    internal static bool IsReturned(CatgaError? error, Guid commandId) =>
+        error?.Details?.GetValueOrDefault(ReturnedCommand) is [var id] && id == commandId.ToString();
 
     /// <summary>Passes a request on if it was admitted before. Otherwise, the leader has to handle it.</summary>
     /// <param name="request">The request.</param>
@@ -109,7 +121,7 @@ public sealed class ClusterGate
             {
                 CatgaResult<TResponse> result = await SendAsync<TRequest, TResponse>(
                     request, leader, context with { Timeout = left }, cancellationToken).ConfigureAwait(false);
-                if (!ReferenceEquals(result.Error, LeaderIsHere))
+                if (!IsReturned(result.Error, context.CommandId))
                     return result;
             }
         }

@@ -24,6 +24,8 @@ internal static class JobEntries
         string? storedMark = mark is null ? null : entries.Get<string>(JobKeys.Marks + mark.Name);
         if (Array.Exists(jobs, each => (each.Stored?.Version ?? 0) != each.Job.Version)
             || Array.Exists(runs, each => (each.Stored?.Version ?? 0) != each.Run.Version)
+            || changes.Runs.Any(run => run.Version == 0 && entries.FindRun(run.Id) is not null
+                && changes.RemovedRuns.All(removed => removed.Id != run.Id))
             || (mark is not null && ReadMark(mark.Name, storedMark).Version != mark.Version))
         {
             return false;

@@ -3,6 +3,8 @@ namespace Catga.Jobs.Entries;
 /// <summary>Stores jobs and runs as entries with ordered keys: in the replicated store, or in memory.</summary>
 internal abstract class OrderedJobStore : IRunStore
 {
+    private const int LargeCommand = 16 * 1024;
+
     // To tell retried runs from others, they have to be read. Few pauses are as long as this.
     private static readonly TimeSpan LongPause = TimeSpan.FromHours(12);
 
@@ -53,6 +55,17 @@ internal abstract class OrderedJobStore : IRunStore
     public ValueTask<IReadOnlyList<RunCount>> CountAsync(DateTimeOffset now, CancellationToken cancellationToken) =>
         ReadAsync(
             entries => RunCount.Sum(RunCount.States.SelectMany(state => Count(entries, state, now))),
+            cancellationToken);
+
+    // The end stores the command again, and a transaction must keep its room for the handler.
+    public bool CanEndInTransaction(JobRun run) => run.Content.Length < LargeCommand;
+
+    public ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(string[] jobs, CancellationToken cancellationToken) =>
+        ReadAsync(
+            entries => jobs
+                .SelectMany(job => History(entries, job, until: null, isQueued: false)
+                    .Concat(History(entries, job, until: null, isQueued: true)))
+                .Where(run => run.EndedAt is null),
             cancellationToken);
 
     public abstract ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default);

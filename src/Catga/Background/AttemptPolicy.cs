@@ -1,0 +1,78 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace Catga.Background;
+
+/// <summary>Decides what follows an attempt, whatever the origin of the work. It has no clock and no store.</summary>
+/// <param name="MaxAttempts">How many attempts can fail.</param>
+/// <param name="Backoff">Returns the delay after a number of failures, which is at least 1.</param>
+internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backoff)
+{
+    /// <summary>How many attempts can end without an answer. Work that kills its process fails after these.</summary>
+    internal const int MostUnanswered = 3;
+
+    private const double LargestJitter = 0.2;
+
+    private static readonly TimeSpan ShortDelay = TimeSpan.FromSeconds(10);
+
+    /// <summary>Whether each delay is up to a fifth shorter, so that work which fails together returns apart.</summary>
+    internal bool HasJitter { get; init; }
+
+    internal static AttemptPolicy Exponential(int maxAttempts, TimeSpan first, TimeSpan longest, int factor = 2) =>
+        new(maxAttempts, failures => Pauses.After(failures, first, longest > first ? longest : first, factor));
+
+    /// <summary>Creates a policy with one retry for each delay.</summary>
+    internal static AttemptPolicy Of(IReadOnlyList<TimeSpan> delays) =>
+        new(delays.Count + 1, failures => delays[int.Min(failures, delays.Count) - 1]);
+
+    /// <summary>Decides what follows an attempt.</summary>
+    /// <param name="end">How the attempt has ended.</param>
+    /// <param name="id">The id of the run or the message, from which the jitter follows.</param>
+    /// <param name="failures">How many attempts have failed before this one.</param>
+    /// <param name="unanswered">How many attempts have begun and not failed, including this one.</param>
+    internal AttemptDecision Decide(AttemptEnd end, Guid id, int failures, int unanswered = 1) => end switch
+    {
+        AttemptEnd.Succeeded or AttemptEnd.Committed => new(NextStep.Done),
+        AttemptEnd.Failed when failures + 1 < MaxAttempts => Retry(Backoff(failures + 1), id, failures),
+        AttemptEnd.Unavailable => Retry(Backoff(failures + 1), id, failures),
+        AttemptEnd.Unknown when unanswered < MostUnanswered => Retry(ShortDelay, id, failures),
+        AttemptEnd.Interrupted => new(NextStep.GiveBack),
+
+        // Two runs that have made way for each other must not meet again.
+        AttemptEnd.Postponed => new(NextStep.GiveBack, Shorten(ShortDelay, id, failures)),
+        _ => new(NextStep.Fail),
+    };
+
+    // Stores keep whole milliseconds.
+    private static TimeSpan Shorten(TimeSpan delay, Guid id, int failures)
+    {
+        byte[] digest = SHA256.HashData([.. id.ToByteArray(), (byte)failures]);
+        double share = LargestJitter * BinaryPrimitives.ReadUInt32BigEndian(digest) / uint.MaxValue;
+        return delay - TimeSpan.FromMilliseconds((long)(delay.TotalMilliseconds * share));
+    }
+
+    private AttemptDecision Retry(TimeSpan delay, Guid id, int failures) =>
+        new(NextStep.Retry, HasJitter ? Shorten(delay, id, failures) : delay);
+}
+
+/// <summary>What follows an attempt, and after which time.</summary>
+internal readonly record struct AttemptDecision(NextStep Step, TimeSpan Delay = default)
+{
+    /// <summary>The time until the next attempt; null if there is none.</summary>
+    internal TimeSpan? RetryAfter => Step is NextStep.Retry or NextStep.GiveBack ? Delay : null;
+}
+
+/// <summary>What can follow an attempt.</summary>
+internal enum NextStep
+{
+    Done,
+
+    /// <summary>The attempt counts, and another one follows.</summary>
+    Retry,
+
+    /// <summary>The work becomes a dead letter, and waits for an operator.</summary>
+    Fail,
+
+    /// <summary>The attempt does not count, and another one follows.</summary>
+    GiveBack,
+}

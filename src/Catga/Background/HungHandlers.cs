@@ -1,0 +1,55 @@
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Background;
+
+/// <summary>Tells the log and the health check of handlers that go on after their cancellation.</summary>
+internal sealed class HungHandlers(
+    TimeProvider clock, WorkMonitor? monitor = null, ILogger<HungHandlers>? logger = null)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Watches a handler until the result is disposed.</summary>
+    /// <param name="handler">The class of the handler.</param>
+    /// <param name="id">The id of its run or its message.</param>
+    /// <param name="whenHung">Called if the handler hangs.</param>
+    /// <param name="cancellationToken">The token of the handler.</param>
+    internal IDisposable Watch(Type handler, Guid id, Action? whenHung, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource ended = new();
+        return new Watching(
+            ended, cancellationToken.Register(() => _ = ReportAsync(handler, id, whenHung, ended.Task)));
+    }
+
+    private async Task ReportAsync(Type handler, Guid id, Action? whenHung, Task ended)
+    {
+        await ended.WaitAsync(Patience, clock.Real()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (ended.IsCompleted)
+            return;
+
+        whenHung?.Invoke();
+        monitor?.Hung.TryAdd(ended, Failures.ShortName(handler));
+        if (logger is not null)
+            BackgroundLog.Hangs(logger, handler.Name, id, Patience);
+        await ended.ConfigureAwait(false);
+        monitor?.Hung.TryRemove(ended, out _);
+    }
+
+    private sealed class Watching(TaskCompletionSource ended, CancellationTokenRegistration cancellation) : IDisposable
+    {
+        public void Dispose()
+        {
+            cancellation.Unregister();
+            ended.SetResult();
+        }
+    }
+}
+
+/// <summary>Event ids 1700 to 1799.</summary>
+internal static partial class BackgroundLog
+{
+    [LoggerMessage(EventId = 1700, Level = LogLevel.Error,
+        Message = "{Handler} hangs in the run or message {Id}: it was cancelled {Time} ago, and has not returned. It "
+            + "keeps its key and its connection until it returns or the process ends. Pass its cancellation token to "
+            + "each call that waits")]
+    internal static partial void Hangs(ILogger logger, string handler, Guid id, TimeSpan time);
+}
