@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using Catga.Simulation.Tests.Memory;
+using Catga.Simulation.Tests.Scenarios;
+using Microsoft.Extensions.Configuration;
+using Xunit.MicrosoftTestingPlatform;
+using Xunit.Runner.InProc.SystemConsole;
+
+namespace Catga.Simulation.Tests;
+
+/// <summary>Runs the tests; or, when asked to simulate, as many seeds as wanted (see eng/simulate).</summary>
+internal static class Program
+{
+    private const int MostFailures = 20;
+
+    public static async Task<int> Main(string[] args) => args switch
+    {
+        ["simulate", .. string[] options] => await OnOneThreadAsync(options),
+        _ when args.Contains("--server") || args.Contains("--internal-msbuild-node") =>
+            await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions),
+        _ => await ConsoleRunner.Run(args),
+    };
+
+    // With one thread in the pool, the tasks of the product run in the same order each time.
+    private static Task<int> OnOneThreadAsync(string[] options)
+    {
+        AppContext.SetSwitch("Microsoft.Extensions.DependencyInjection.DisableDynamicEngine", isEnabled: true);
+        return ThreadPool.SetMinThreads(1, 1) && ThreadPool.SetMaxThreads(1, 1)
+            ? Task.Run(() => SimulateAsync(new ConfigurationBuilder().AddCommandLine(options).Build()))
+            : throw new InvalidOperationException("The thread pool cannot be limited to one thread.");
+    }
+
+    private static async Task<int> SimulateAsync(IConfiguration options)
+    {
+        int? only = options.GetValue<int?>("seed");
+        (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
+        (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
+        for (; done < count && failures < MostFailures; done++)
+        {
+            World world = new(first + done);
+            await using (MemoryDeployment deployment = new(world))
+                await new Scenario(world, deployment).RunAsync();
+            if (only is not null || (world.Violation is not null && failures == 0))
+                Console.WriteLine(world.History);
+            if (world.Violation is null)
+                continue;
+
+            failures++;
+            Console.WriteLine($"eng/simulate work --seed {world.Seed}: {world.Violation}");
+        }
+
+        if (only is null)
+            Console.WriteLine($"{done} seeds, {failures} with a violation, {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s");
+        return failures == 0 ? 0 : 1;
+    }
+}

@@ -1,0 +1,142 @@
+using Catga.Background;
+using Catga.Simulation.Tests.Applications;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Catga.Simulation.Tests.Scenarios;
+
+/// <summary>What must be true of every history. It knows only the answers, the committed effects and the runs.</summary>
+/// <remarks>No effect is ever undone, and each has its moments. So one look at the end covers the whole history.</remarks>
+internal sealed class Model(World world, Fleet fleet)
+{
+    internal required bool HasOnlyPoison { get; init; }
+
+    private IServiceProvider Services => fleet.Serving[0].Services;
+
+    /// <summary>Names work that has not ended, unless no process has its handler and the health check says so.</summary>
+    internal async Task<string?> FindOpenWorkAsync()
+    {
+        if (fleet.Serving.Length == 0 || (await Services.GetRequiredService<IOutboxOperations>().GetStatusAsync()).Pending > 0)
+            return "the outbox";
+
+        foreach (JobRun run in (JobRun[])[.. await FindAsync(JobRunState.Waiting), .. await FindAsync(JobRunState.Running)])
+        {
+            if (run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
+                || !(await ReadHealthAsync()).Contains(run.Message, StringComparison.Ordinal))
+            {
+                return $"{run.Message} {run.Content}, which is {run.Stage}";
+            }
+        }
+
+        return null;
+    }
+
+    internal async Task CheckAsync(Effect[] effects)
+    {
+        IReadOnlyList<JobRun> runs = await FindAsync(state: null);
+        ILookup<int, Effect> ofWork = effects.ToLookup(effect => effect.Number);
+        foreach (Assignment work in world.Assignments.Values)
+        {
+            Call[] adds = [.. work.Calls.Where(call => call is { Verb: Verb.Add or Verb.AddOtherCommand, IsAccepted: not false })];
+            world.Require(adds.Length > 0 || work.Attempts.IsEmpty, $"{work} was refused or rolled back, and has run.");
+            if (work.Kind == Kind.Event)
+                CheckEvent(work, [.. ofWork[work.Number]], runs);
+            else
+                CheckCommand(work, adds, [.. ofWork[work.Number]], [.. runs.Where(run => run.Id == work.Id)]);
+        }
+
+        CheckLimit(effects.Where(effect => effect.Handler == nameof(Tick)), 1, "Two runs of the job overlap.");
+        CheckLimit(effects.Where(effect => effect.Handler == nameof(Limited)), Workshop.Total, "A queue exceeds its total limit.");
+        foreach (IGrouping<(string, string), Effect> line in effects
+            .Where(each => each.Handler == nameof(Keyed) || world.Assignments.GetValueOrDefault(each.Number)?.Kind == Kind.Event)
+            .GroupBy(effect => (effect.Handler, world.Assignments[effect.Number].Key)))
+        {
+            CheckOrder([.. line]);
+        }
+
+        world.Require(
+            !HasOnlyPoison || runs.All(run => run.State != JobRunState.Failed || run.Starts - run.Failures < 3
+                || world.Assignments.Values.Any(work => work.KillsProcess && work.Id == run.Id)),
+            "A run has failed because another one kills its process.");
+    }
+
+    private static bool IsUntouched(Assignment work) =>
+        !work.Calls.Any(call => call is { Verb: Verb.Stop or Verb.Retry, IsAccepted: not false });
+
+    private void CheckCommand(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs)
+    {
+        world.Require(effects.Length <= 1 && runs.Length <= 1, $"{work} has {effects.Length} effects and {runs.Length} runs.");
+        world.Require(
+            effects.Length == 0 || !work.CallsOf(Verb.Stop).Any(stop => stop.IsAccepted == true && adds.All(add => add.Ended < stop.Began)),
+            $"{work} was stopped, and has an effect.");
+        if (runs is not [var run])
+        {
+            world.Require(adds.All(add => add.IsAccepted is null) && effects.Length == 0, $"{work} is lost.");
+            return;
+        }
+
+        bool hasSucceeded = run.State == JobRunState.Succeeded;
+        world.Require(!hasSucceeded || effects.Length == 1 || work.IsFinished, $"{work} has succeeded without doing its work.");
+        world.Require(hasSucceeded || effects.Length == 0, $"{work} has an effect, and is {run.State}.");
+        if (!IsUntouched(work))
+            return;
+
+        bool isOther = run.Message.EndsWith(nameof(Other), StringComparison.Ordinal);
+        world.Require(
+            adds.All(add => add.IsAccepted is null || isOther == (add.Verb == Verb.AddOtherCommand)),
+            $"Two different commands were accepted with the id of {work}.");
+        int attempts = work.Kind == Kind.Mail ? 1 : Workshop.Attempts;
+        world.Require(
+            hasSucceeded || (run.State == JobRunState.Failed && (run.Failures >= attempts || run.Starts - run.Failures >= 3)),
+            $"{work} is {run.State} before its last attempt: {run.Error}");
+        world.Require(
+            isOther || work.Kind is Kind.Plain or Kind.Pages || run.Failures + (hasSucceeded ? 1 : 0) <= attempts,
+            $"{work} has too many attempts.");
+        world.Require(
+            isOther || work.Kind != Kind.Mail || !fleet.HasNewDefaults || work.Attempts.Count <= 1,
+            $"{work} has one attempt, and has begun twice.");
+    }
+
+    private void CheckEvent(Assignment work, Effect[] effects, IReadOnlyList<JobRun> runs)
+    {
+        world.Require(effects.DistinctBy(each => each.Handler).Count() == effects.Length, $"{work} has two effects of one handler.");
+        foreach (string handler in work.CallsOf(Verb.Add).Any(call => call.IsAccepted == true) ? work.DueHandlers : [])
+        {
+            world.Require(
+                effects.Any(effect => effect.Handler == handler) || runs.Any(run => run.Message == $"noted#{handler}"
+                    && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal)
+                    && run.State is JobRunState.Failed or JobRunState.Waiting),
+                $"{work} has not reached {handler}.");
+        }
+    }
+
+    // A handler that has committed has had its run from its beginning to its end.
+    private void CheckLimit(IEnumerable<Effect> effects, int limit, string violation)
+    {
+        Effect[] all = [.. effects];
+        world.Require(all.All(one => all.Count(other => other.Began <= one.Began && one.Began < other.Ended) <= limit), violation);
+    }
+
+    private void CheckOrder(Effect[] line)
+    {
+        CheckLimit(line, 1, $"Two runs of {line[0].Handler} with one key overlap.");
+        foreach ((Effect first, Effect second) in from one in line from other in line where one.Began > other.Began select (one, other))
+        {
+            (Assignment earlier, Assignment later) = (world.Assignments[first.Number], world.Assignments[second.Number]);
+            world.Require(
+                !IsUntouched(earlier)
+                || !earlier.CallsOf(Verb.Add).Any(add => add.IsAccepted == true && later.Calls.All(call => add.Ended < call.Began)),
+                $"{later} has overtaken {earlier} in {first.Handler}.");
+        }
+    }
+
+    private bool HasHandler(string name) => fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
+
+    private async Task<string> ReadHealthAsync()
+    {
+        WorkMonitor monitor = Services.GetRequiredService<WorkMonitor>();
+        return (await monitor.CheckHealthAsync(new() { Registration = new("work", monitor, HealthStatus.Degraded, []) })).Description!;
+    }
+
+    private async Task<IReadOnlyList<JobRun>> FindAsync(JobRunState? state) =>
+        (await Services.GetRequiredService<IJobScheduler>().FindRunsAsync(new() { State = state, Max = 1_000 })).GetValueOrThrow();
+}
