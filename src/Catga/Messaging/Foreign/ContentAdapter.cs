@@ -19,6 +19,9 @@ internal sealed class ContentAdapter(
     private static readonly JsonWriterOptions Unescaped =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
+    // Inside a polymorphic value, the old defaults neither refuse nor change what the serializer reads correctly.
+    private bool _isLenient;
+
     /// <summary>Sentences about members that would get a value which the sender has not meant.</summary>
     internal List<string> Problems { get; } = [];
 
@@ -33,6 +36,9 @@ internal sealed class ContentAdapter(
 
     /// <summary>Whether <c>[JsonExtensionData]</c> also gets a value whose name resembles that of a member.</summary>
     internal bool KeepsSentNames { get; init; }
+
+    /// <summary>Whether all rules also apply to types with <c>[JsonDerivedType]</c>.</summary>
+    internal bool ChecksDerivedTypes { get; init; }
 
     internal ReadOnlyMemory<byte> Adapt(ReadOnlyMemory<byte> content, JsonTypeInfo contract)
     {
@@ -93,13 +99,19 @@ internal sealed class ContentAdapter(
 
     private void Write(Utf8JsonWriter writer, JsonElement value, Type type, string path)
     {
-        if (!json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out JsonTypeInfo? contract))
+        if (!json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out JsonTypeInfo? contract)
+            || (_isLenient && contract.Type == typeof(DateTime) && value.ValueKind == JsonValueKind.String
+                && value.TryGetDateTime(out _)))
         {
             Copy(writer, value);
         }
         else if (IsPlainObject(value, contract))
         {
             WriteObject(writer, value, findMembers(contract), path);
+        }
+        else if (value.ValueKind == JsonValueKind.Object && contract.Kind == JsonTypeInfoKind.Object)
+        {
+            WritePolymorphic(writer, value, contract, path);
         }
         else if (value.ValueKind == JsonValueKind.Array && contract.Kind == JsonTypeInfoKind.Enumerable)
         {
@@ -138,16 +150,44 @@ internal sealed class ContentAdapter(
         writer.WriteEndObject();
     }
 
-    private void WriteObject(Utf8JsonWriter writer, JsonElement value, ContentMembers members, string path)
+    private void WritePolymorphic(Utf8JsonWriter writer, JsonElement value, JsonTypeInfo contract, string path)
+    {
+        JsonPolymorphismOptions types = contract.PolymorphismOptions!;
+        _ = value.TryGetProperty(types.TypeDiscriminatorPropertyName, out JsonElement sent);
+        object? discriminator = sent.ValueKind == JsonValueKind.String ? sent.GetString()
+            : sent.ValueKind == JsonValueKind.Number && sent.TryGetInt32(out int number) ? number
+            : null;
+        Type type = types.DerivedTypes.FirstOrDefault(each => discriminator?.Equals(each.TypeDiscriminator) == true)
+            .DerivedType ?? contract.Type;
+
+        bool wasLenient = _isLenient;
+        _isLenient = !ChecksDerivedTypes;
+        WriteObject(writer, value, findMembers(json.GetTypeInfo(type)), path, types.TypeDiscriminatorPropertyName);
+        _isLenient = wasLenient;
+    }
+
+    private void WriteObject(
+        Utf8JsonWriter writer, JsonElement value, ContentMembers members, string path, string? discriminator = null)
     {
         HashSet<JsonPropertyInfo?> given = [.. value.EnumerateObject().Select(each => members.Find(each.Name))];
         writer.WriteStartObject();
+
+        // The serializer accepts the discriminator only as the first member.
+        if (discriminator is not null && value.TryGetProperty(discriminator, out JsonElement sent))
+        {
+            writer.WritePropertyName(discriminator);
+            Copy(writer, sent);
+        }
+
         foreach (JsonProperty property in value.EnumerateObject())
         {
             string name = property.Name;
+            if (name == discriminator)
+                continue;
+
             JsonPropertyInfo? member = members.Find(name)
                 ?? (members.FindSimilar(name) is { } similar && given.Add(similar) ? similar : null);
-            if (KeepsSentNames && members.HasExtensionData && member != members.Find(name))
+            if ((KeepsSentNames || _isLenient) && members.HasExtensionData && member != members.Find(name))
                 property.WriteTo(writer);
 
             writer.WritePropertyName(member?.Name ?? name);
@@ -174,7 +214,7 @@ internal sealed class ContentAdapter(
 
     private void Note(string problem)
     {
-        if (Problems.Count < MostProblems && !Problems.Contains(problem, StringComparer.Ordinal))
+        if (!_isLenient && Problems.Count < MostProblems && !Problems.Contains(problem, StringComparer.Ordinal))
             Problems.Add(problem);
     }
 }

@@ -36,6 +36,7 @@ internal sealed class ForeignReader(
             _options.Json, each => _members.GetOrAdd(each, static known => new(known)), prefersUtc: setup is not null)
         {
             KeepsSentNames = !IsStrict,
+            ChecksDerivedTypes = defaults is { AreNew: true },
         };
         ReadOnlyMemory<byte> content = adapter.Adapt(envelope.Payload, contract);
         RefuseOtherContent(envelope, adapter);
