@@ -34,7 +34,7 @@ public sealed class MessageSerializer
     public byte[] Serialize(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        byte[] payload = Write(message);
+        byte[] payload = Write(message, JsonSerializer.SerializeToUtf8Bytes);
         if (payload.Length > _options.MaxPayloadBytes)
             throw new InvalidOperationException($"{message.GetType()} takes {DescribeSize(payload.Length)}");
         return payload;
@@ -56,11 +56,22 @@ public sealed class MessageSerializer
             ?? throw new JsonException($"The payload is null and not a {messageType}.");
     }
 
-    private byte[] Write(object message)
+    /// <summary>Serializes a message like <see cref="Serialize"/>, but gives up early if it is too large.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="maxBytes">The limit, towards which text counts as UTF-8 although the JSON escapes it.</param>
+    /// <returns>Null if the message exceeds this limit, or its JSON that of the options.</returns>
+    internal byte[]? SerializeWithin(object message, int maxBytes)
+    {
+        int limit = (int)long.Min(6L * maxBytes, _options.MaxPayloadBytes);
+        byte[]? json = Write(message, (value, contract) => LimitedJson.Write(value, contract, limit));
+        return json is null || (json.Length > maxBytes && LimitedJson.CountAsUtf8(json) > maxBytes) ? null : json;
+    }
+
+    private T Write<T>(object message, Func<object, JsonTypeInfo, T> write)
     {
         try
         {
-            return JsonSerializer.SerializeToUtf8Bytes(message, TypeInfoOf(message.GetType()));
+            return write(message, TypeInfoOf(message.GetType()));
         }
         catch (NotSupportedException refusal)
         {

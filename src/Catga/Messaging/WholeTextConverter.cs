@@ -9,6 +9,8 @@ namespace Catga.Messaging;
 /// </summary>
 internal sealed class WholeTextConverter : JsonConverter<string>
 {
+    private const int SegmentLength = 16 * 1024;
+
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.String
             ? reader.GetString()
@@ -20,7 +22,17 @@ internal sealed class WholeTextConverter : JsonConverter<string>
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
     {
         ThrowIfIncomplete(value);
-        writer.WriteStringValue(value);
+        if (value.Length <= SegmentLength)
+        {
+            writer.WriteStringValue(value);
+            return;
+        }
+
+        // To escape a text in one piece, the writer needs up to 30 bytes for each character.
+        ReadOnlySpan<char> rest = value;
+        for (; rest.Length > SegmentLength; rest = rest[SegmentLength..])
+            writer.WriteStringValueSegment(rest[..SegmentLength], isFinalSegment: false);
+        writer.WriteStringValueSegment(rest, isFinalSegment: true);
     }
 
     public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
