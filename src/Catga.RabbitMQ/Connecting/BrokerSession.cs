@@ -12,6 +12,9 @@ namespace Catga.RabbitMQ.Connecting;
 /// </remarks>
 internal sealed class BrokerSession : IAsyncDisposable
 {
+    // In real time, because the clock of a test can stand.
+    private static readonly TimeSpan TimeToClose = TimeSpan.FromSeconds(1);
+
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Publisher _publisher;
     private readonly Func<CancellationToken, Task<IConnection?>> _connect;
@@ -104,10 +107,16 @@ internal sealed class BrokerSession : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _publisher.CloseAsync().ConfigureAwait(false);
-        await using (Connection.ConfigureAwait(false))
+        try
         {
             if (_receiving is not null)
                 await _receiving.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            // During an alarm, the broker never answers. The client gives up after 25 seconds, and closes the socket.
+            await Connection.DisposeAsync().AsTask().WaitAsync(TimeToClose, TimeProvider.System)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

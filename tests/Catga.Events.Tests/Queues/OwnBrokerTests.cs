@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Events.Tests.Queues;
 
@@ -39,6 +41,31 @@ public sealed class OwnBrokerTests(OwnBroker broker) : IClassFixture<OwnBroker>
         {
             await broker.Server.ControlAsync("set_vm_memory_high_watermark", "0.4");
             await (shop?.DisposeAsync() ?? default);
+        }
+    }
+
+    [Fact]
+    public async Task During_a_memory_alarm_the_service_stops_within_seconds()
+    {
+        await using App shop = await new App().StartAsync(services =>
+            services.AddBroker(broker.Address).AddInMemoryOutbox().AddNotificationHandler<Placed, First<Placed>>());
+        await broker.Server.ControlAsync("set_vm_memory_high_watermark", "0");
+        try
+        {
+            await shop.EnqueueAsync(new Placed(7));
+            await Poll.UntilAsync("the broker blocks the service", async () =>
+                (await shop.Get<HealthCheckService>().CheckHealthAsync(App.Cancelled)).Entries["rabbitmq"].Status
+                    == HealthStatus.Unhealthy);
+            long start = Stopwatch.GetTimestamp();
+
+            await shop.DisposeAsync();
+
+            TestContext.Current.SendDiagnosticMessage($"The stop took {Stopwatch.GetElapsedTime(start)}.");
+            Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 12);
+        }
+        finally
+        {
+            await broker.Server.ControlAsync("set_vm_memory_high_watermark", "0.4");
         }
     }
 
