@@ -68,4 +68,19 @@ internal static partial class RabbitMqLog
             + "its own tables with AddCatgaModel(prefix: …), or its own schema or database. If that application no "
             + "longer exists, delete its rows 'bus/…' from CatgaFences, as docs/guides/service.md describes")]
     internal static partial void TwoServices(ILogger logger, string application, string name, string @class);
+
+    [LoggerMessage(EventId = 4613, Level = LogLevel.Information,
+        Message = "The message {MessageId} has returned without an acknowledgement, and goes to the end of the queue "
+            + "{Queue}, in case it crashes the process")]
+    internal static partial void Requeued(ILogger logger, string? messageId, string queue);
+
+    [LoggerMessage(EventId = 4614, Level = LogLevel.Error,
+        Message = "The poison message {MessageId} is dead-lettered to the queue {Queue}. {Reason}")]
+    internal static partial void Poison(ILogger logger, string? messageId, string queue, string reason);
+
+    [LoggerMessage(EventId = 4615, Level = LogLevel.Warning,
+        Message = "The sender of {Name} waits for a response, as MassTransit's IRequestClient does. Catga handles the "
+            + "message, but sends no response, so the caller times out. Let it call this service over HTTP, or answer "
+            + "with an event")]
+    internal static partial void NoResponse(ILogger logger, string name);
 }

@@ -69,6 +69,7 @@ public static class RabbitMqRegistrationExtensions
         services.AddSingleton<MessageAttempts>();
         services.AddSingleton<RetriedMessages>();
         services.AddSingleton<MessageHandling>();
+        services.AddSingleton<CrashSuspects>();
         services.AddSingleton<MessageMoves>();
         services.AddSingleton<ISessionPart, MessageConsumer>();
         services.AddSingleton<FailureReader>();

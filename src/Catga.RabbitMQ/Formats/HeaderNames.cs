@@ -36,6 +36,9 @@ internal static class HeaderNames
     /// <summary>How many attempts had failed when somebody sent the message again.</summary>
     internal const string ForgivenAttempts = "catga-forgiven-attempts";
 
+    /// <summary>How often a process has ended while it probably handled the message.</summary>
+    internal const string Crashes = "catga-crashes";
+
     /// <summary>Why the last attempt has failed.</summary>
     internal const string Error = "catga-error";
 

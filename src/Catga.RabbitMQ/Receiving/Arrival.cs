@@ -15,6 +15,9 @@ internal sealed record Arrival(BasicDeliverEventArgs Delivery, Lane Lane, string
     /// <summary>The queue in which the message has arrived first. A retry returns through another one.</summary>
     internal string Queue { get; init; } = Lane.Queue;
 
+    /// <summary>Whether the message may have crashed a process.</summary>
+    internal CrashVerdict Verdict { get; init; }
+
     /// <summary>Is asked when the first attempt has a place. After a no, the message returns.</summary>
     internal Func<bool> MayBegin { get; init; } = static () => true;
 }

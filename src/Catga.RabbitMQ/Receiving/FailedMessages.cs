@@ -59,6 +59,7 @@ internal sealed class FailedMessages(
 
     public async ValueTask<(int Waiting, int Retried)> CountWaitingAsync(CancellationToken cancellationToken)
     {
+        _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         (int waiting, int delayed) = (0, retried.WaitingHere);
         foreach (Lane lane in lanes.All)
             waiting += await queue.CountAsync(lane.Queue, cancellationToken).ConfigureAwait(false);

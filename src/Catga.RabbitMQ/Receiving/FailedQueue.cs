@@ -22,8 +22,12 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     private const int MostTakenBytes = 16 * 1024 * 1024;
 
     /// <summary>Counts the messages that nobody has taken.</summary>
-    internal Task<int> CountAsync(CancellationToken cancellationToken) =>
-        CountAsync(queues.FailedQueue, cancellationToken);
+    internal async Task<int> CountAsync(CancellationToken cancellationToken)
+    {
+        // The first connection can change the name of the queue.
+        _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
+        return await CountAsync(queues.FailedQueue, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Counts the messages that nobody has taken from any queue of the service.</summary>
     internal async Task<int> CountAsync(string queue, CancellationToken cancellationToken)

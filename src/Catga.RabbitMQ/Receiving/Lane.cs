@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Messaging;
 
 namespace Catga.RabbitMQ.Receiving;
@@ -20,7 +21,7 @@ internal sealed class Lane : IDisposable
     {
         RabbitMqQueueOptions? own = options.Queues.GetValueOrDefault(queue);
         Queue = queue;
-        RetryDelays = own?.RetryDelays ?? options.RetryDelays;
+        Attempts = AttemptPolicy.Of(own?.RetryDelays ?? options.RetryDelays);
         _limit = own?.MaxParallelMessages ?? options.MaxParallelMessages;
         _places = new(_limit);
         _sharedPlaces = own?.MaxParallelMessages is null ? sharedPlaces : null;
@@ -39,7 +40,8 @@ internal sealed class Lane : IDisposable
 
     internal required KeyOrder Order { get; init; }
 
-    internal IReadOnlyList<TimeSpan> RetryDelays { get; }
+    /// <summary>The policy for retries. It has no jitter, because each delay has a queue on the broker.</summary>
+    internal AttemptPolicy Attempts { get; }
 
     internal DeliveryTime Time { get; }
 

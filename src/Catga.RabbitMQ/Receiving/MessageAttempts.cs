@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
 using Microsoft.Extensions.Options;
@@ -136,8 +137,11 @@ internal sealed record Failure(MessageEnvelope Envelope, Exception Cause, bool W
     /// <summary>Whether only another replica can help, which may have a newer version.</summary>
     internal bool IsUnknown => Cause is UndeliverableMessageException { IsUnknown: true };
 
-    /// <summary>Whether another attempt cannot help.</summary>
-    internal bool IsFinal => Cause is UndeliverableMessageException { IsUnknown: false } || Failures.IsPermanent(Cause);
+    /// <summary>Says whether another attempt can help.</summary>
+    internal AttemptEnd End =>
+        Cause is UndeliverableMessageException { IsUnknown: false } || Failures.IsPermanent(Cause)
+            ? AttemptEnd.Refused
+            : AttemptEnd.Failed;
 
     internal string Reason => Cause is CatgaException { Error: { Code: not CatgaErrorCodes.HandlerFailed } error }
         && !WasThrown

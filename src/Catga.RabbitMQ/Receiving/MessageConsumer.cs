@@ -17,6 +17,7 @@ internal sealed class MessageConsumer(
     MessageMoves moves,
     QueueTopology queues,
     Lanes lanes,
+    CrashSuspects suspects,
     ServiceNaming naming,
     TimeProvider clock,
     ILogger<MessageConsumer> logger) : ISessionPart
@@ -31,6 +32,7 @@ internal sealed class MessageConsumer(
 
     private readonly ConcurrentDictionary<Task, bool> _moves = [];
     private readonly ConcurrentDictionary<Lane, Subscription> _subscriptions = [];
+    private readonly ConcurrentDictionary<BasicDeliverEventArgs, Func<Task>> _pardons = [];
     private volatile bool _isStopping;
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
@@ -65,6 +67,12 @@ internal sealed class MessageConsumer(
     public async Task FlushAsync()
     {
         await Task.WhenAll(_moves.Keys).ConfigureAwait(false);
+        foreach (BasicDeliverEventArgs blamed in _pardons.Keys)
+        {
+            if (_pardons.TryRemove(blamed, out Func<Task>? pardon))
+                await pardon().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         await Task.WhenAll(_subscriptions.Values.Select(each => each.FlushAsync())).ConfigureAwait(false);
     }
 
@@ -155,7 +163,24 @@ internal sealed class MessageConsumer(
             : lane.Limit == 1 ? ""
             : copy.BasicProperties.ReadText(HeaderNames.Key);
         Arrival arrival = new(copy, lane, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
-        _ = lane.Order.RunAsync(key, () => HandleAsync(session, subscription, arrival, cancellationToken));
+        if (IsBlamed(copy))
+            _pardons[copy] = () => PardonAsync(session, subscription, arrival);
+        suspects.Schedule(arrival, judged => HandleAsync(session, subscription, judged, cancellationToken));
+    }
+
+    private static bool IsBlamed(BasicDeliverEventArgs delivery) =>
+        delivery.BasicProperties.ReadNumber(HeaderNames.Crashes) > 0;
+
+    // The next process would take a graceful stop for a crash, so a rolling update could dead-letter a slow message.
+    private static async Task PardonAsync(BrokerSession session, Subscription subscription, Arrival arrival)
+    {
+        if (subscription.Ended.IsCompleted)
+            return;
+
+        Publication copy = MessageCopy.CreateAfterCrash(arrival);
+        copy.Properties.Headers!.Remove(HeaderNames.Crashes);
+        await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
+        subscription.Acknowledgements.Add(arrival.Delivery.DeliveryTag, isRedelivered: true);
     }
 
     private async Task HandleAsync(
@@ -171,6 +196,8 @@ internal sealed class MessageConsumer(
                 .HandleAsync(arrival with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
             if (replacement is { Copy: null })
                 return;
+            if (IsBlamed(arrival.Delivery) && !_pardons.TryRemove(arrival.Delivery, out _))
+                return; // The stop has replaced the message.
             if (replacement is { Copy: { } copy })
             {
                 // A stop waits for a move that has begun. Otherwise, the message would be in both queues.
@@ -182,8 +209,14 @@ internal sealed class MessageConsumer(
             }
 
             subscription.Acknowledgements.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);
+            if (arrival.Verdict != CrashVerdict.None)
+                await subscription.ConfirmAcknowledgementsAsync().ConfigureAwait(false);
             if (time.Complete(clock.GetElapsedTime(arrival.Time), arrival.Delivery.Redelivered))
                 subscription.Retire(time.LongestStay);
+        }
+        catch (Exception) when (cancellationToken.IsCancellationRequested)
+        {
+            // The service stops, and still needs the session. The broker then delivers the message again.
         }
         catch (Exception failure)
         {

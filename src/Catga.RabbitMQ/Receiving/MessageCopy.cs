@@ -16,6 +16,7 @@ internal static class MessageCopy
     {
         Publication copy = CreateForOwnQueue(arrival);
         IDictionary<string, object?> headers = copy.Properties.Headers!;
+        headers.Remove(HeaderNames.Crashes);
         headers[HeaderNames.FailedAttempts] = note.FailedAttempts;
         headers[HeaderNames.Error] = note.Error[..int.Min(note.Error.Length, LongestError)];
         headers[HeaderNames.FailedAt] = $"{note.FailedAt:O}";
@@ -33,6 +34,15 @@ internal static class MessageCopy
         BasicProperties properties = Copy(delivery.BasicProperties, delivery.RoutingKey, delivery.Exchange);
         properties.Headers![HeaderNames.Queue] = arrival.Queue;
         return new("", arrival.Queue, properties, delivery.Body);
+    }
+
+    /// <summary>Creates the copy for the end of the same queue, after crashes have returned the message.</summary>
+    internal static Publication CreateAfterCrash(Arrival arrival)
+    {
+        Publication copy = CreateForOwnQueue(arrival);
+        if (arrival.Verdict == CrashVerdict.Blamed)
+            copy.Properties.Headers![HeaderNames.Crashes] = copy.Properties.ReadNumber(HeaderNames.Crashes) + 1;
+        return copy with { RoutingKey = arrival.Lane.Queue };
     }
 
     /// <summary>

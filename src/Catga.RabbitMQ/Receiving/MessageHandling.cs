@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Formats;
@@ -9,7 +10,7 @@ using RabbitMQ.Client.Events;
 
 namespace Catga.RabbitMQ.Receiving;
 
-/// <summary>Has a message handled, and decides what happens after a failure.</summary>
+/// <summary>Has a message handled, and carries out what its policy decides after a failure.</summary>
 internal sealed class MessageHandling(
     MessageAttempts attempts,
     IMessageFormat format,
@@ -30,6 +31,9 @@ internal sealed class MessageHandling(
         BasicDeliverEventArgs delivery = arrival.Delivery;
         if (delivery.BasicProperties.ReadText(HeaderNames.GivenUp) is not null)
             return new(MessageCopy.CreateFresh(delivery.BasicProperties, delivery.RoutingKey, delivery.Body, queues));
+
+        if (arrival.Verdict > CrashVerdict.Suspect)
+            return ReplaceAfterCrash(arrival);
 
         // All retries return to the queue of the service. There, they must not take the places of its own messages.
         if (arrival.Queue != arrival.Lane.Queue && (lanes.Find(arrival.Queue) is not null
@@ -91,6 +95,24 @@ internal sealed class MessageHandling(
         }
     }
 
+    // The content is not read, because that can be what crashes the process.
+    private Replacement ReplaceAfterCrash(Arrival arrival)
+    {
+        const string Reason = "The process has ended several times while it handled this message, for example by a "
+            + "stack overflow or a lack of memory.";
+        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
+        if (arrival.Verdict != CrashVerdict.Poison)
+        {
+            RabbitMqLog.Requeued(logger, properties.MessageId, arrival.Queue);
+            return new(MessageCopy.CreateAfterCrash(arrival));
+        }
+
+        RabbitMqLog.Poison(logger, properties.MessageId, queues.FailedQueue, Reason);
+        FailureNote note = new(properties.ReadNumber(HeaderNames.FailedAttempts) + 1, Reason, clock.GetUtcNow(), new());
+        return new(
+            MessageCopy.Create(arrival, queues.FailedQueue, note), [new CatgaException(CatgaError.Permanent(Reason))]);
+    }
+
     private async Task<Replacement?> RepeatAsync(
         Arrival arrival, Reading[] readings, CancellationToken cancellationToken)
     {
@@ -120,10 +142,12 @@ internal sealed class MessageHandling(
             }
 
             // The message gets another attempt if that can help one of its handlers.
-            if (failures.MinBy(each => each.IsFinal) is not { } failure)
+            if (failures.MinBy(each => each.End == AttemptEnd.Refused) is not { } failure)
                 return null;
 
-            TimeSpan? delay = Decide(failure, ++failedAttempts, lane.RetryDelays.Skip(failedAttempts - forgiven - 1));
+            TimeSpan? delay =
+                lane.Attempts.Decide(failure.End, failure.Envelope.Id, failedAttempts - forgiven).RetryAfter;
+            Log(failure, ++failedAttempts, delay);
             FailureNote note = new(failedAttempts, failure.Reason, clock.GetUtcNow(), progress);
             if (delay is not { } pause)
             {
@@ -140,20 +164,14 @@ internal sealed class MessageHandling(
         }
     }
 
-    /// <summary>Logs a failure, and decides what follows.</summary>
-    /// <returns>The pause before the next attempt; null if none follows.</returns>
-    private TimeSpan? Decide(Failure failure, int failedAttempts, IEnumerable<TimeSpan> delays)
+    private void Log(Failure failure, int failedAttempts, TimeSpan? delay)
     {
         (string name, Guid id) = (failure.Envelope.Name, failure.Envelope.Id);
         Exception? thrown = failure.WasThrown ? failure.Cause : null;
-        if (failure.IsFinal || !delays.Any())
-        {
+        if (delay is { } pause)
+            RabbitMqLog.Failed(logger, thrown, name, id, failure.Reason, failedAttempts, pause);
+        else
             RabbitMqLog.GivenUp(logger, thrown, name, id, failure.Reason, queues.FailedQueue);
-            return null;
-        }
-
-        RabbitMqLog.Failed(logger, thrown, name, id, failure.Reason, failedAttempts, delays.First());
-        return delays.First();
     }
 
     /// <summary>Waits in this process, if the message can or must do that.</summary>

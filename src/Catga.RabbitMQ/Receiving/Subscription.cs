@@ -13,6 +13,8 @@ internal sealed class Subscription
     private const int MostLooks = 100;
     private const int MillisecondsBetweenLooks = 20;
 
+    private static readonly TimeSpan TimeToSend = TimeSpan.FromMilliseconds(100);
+
     private readonly BrokerSession _session;
     private readonly IChannel _channel;
     private readonly Lane _lane;
@@ -107,6 +109,15 @@ internal sealed class Subscription
             if (_running == 0)
                 _idle.TrySetResult();
         }
+    }
+
+    /// <summary>Waits until the acknowledgements so far have left the process, so that they survive a crash.</summary>
+    internal async Task ConfirmAcknowledgementsAsync()
+    {
+        // Under load, further acknowledgements keep the sender busy. The broker answers the question after them.
+        await Acknowledgements.Sent.WaitAsync(TimeToSend, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ = await _channel.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the queue has all acknowledgements, so that the channel can be closed.</summary>

@@ -9,6 +9,8 @@ internal sealed class Replica(string log, params string[] arguments) : IAsyncDis
 {
     private Process? _process;
 
+    internal bool HasEnded => _process!.HasExited;
+
     internal void Start(int writers)
     {
         // The shell replaces itself with the program, so the process id is that of the replica.

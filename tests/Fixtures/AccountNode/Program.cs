@@ -6,6 +6,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
+if (args is ["crash", .. var settings, _])
+{
+    await CrashingWorker.RunAsync(settings);
+    return;
+}
+
 // dotnet AccountNode.dll <name of the service> <connection string> <address of the broker> <number of writers>
 (string service, string database, string broker, int writers) = (args[0], args[1], args[2], int.Parse(args[3]));
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(

@@ -1,0 +1,118 @@
+using Catga.Background;
+using Catga.RabbitMQ.Formats;
+using Microsoft.Extensions.Options;
+using RabbitMQ.Client;
+
+namespace Catga.RabbitMQ.Receiving;
+
+/// <summary>Finds the poison message that crashes the process, among all that the crash returns to the queue.</summary>
+/// <remarks>
+/// Messages that have returned often run one at a time, and each is acknowledged before the next one begins. So after
+/// another crash, the first of them is the likely cause. A copy that counts this crash goes to the end of the queue.
+/// A sound message succeeds there, and a poison message is dead-lettered when it has been blamed three times.
+/// </remarks>
+internal sealed class CrashSuspects(IOptions<RabbitMqOptions> options)
+{
+    // A rolling update can return a message once or twice.
+    private const int SuspiciousReturns = 3;
+
+    // A message that keeps its place has no copy, so its crashes cannot be told from graceful stops.
+    private const int MostReturnsInOrder = 12;
+
+    // RabbitMQ 4 deletes a message after 20 returns, unless its queue has a dead-letter exchange.
+    private const int MostReturns = 16;
+    private const int MostRemembered = 10_000;
+
+    // In real time. During an alarm of the broker, no message can move, and the others must go on.
+    private static readonly TimeSpan LongestMove = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<int> _seen = [];
+    private Task _moved = Task.CompletedTask;
+    private Task _returned = Task.CompletedTask;
+    private bool _hasBlamed;
+
+    /// <summary>Has a message handled in its turn. Call it in the order of the deliveries.</summary>
+    /// <param name="arrival">The message.</param>
+    /// <param name="handle">Handles the message according to its verdict. It must not throw.</param>
+    internal void Schedule(Arrival arrival, Func<Arrival, Task> handle)
+    {
+        // With one lock, the order of a key and that of the suspects cannot contradict each other.
+        lock (_lock)
+        {
+            Arrival judged = arrival with { Verdict = Judge(arrival) };
+            if (judged.Verdict > CrashVerdict.Suspect)
+            {
+                // A handler that began earlier could crash the process before the message has moved.
+                Task moving = Task.Run(() => handle(judged), CancellationToken.None);
+                _moved = Task.WhenAll(_moved, Task.WhenAny(moving.WaitAsync(LongestMove, TimeProvider.System)));
+                return;
+            }
+
+            Task ready = judged.Verdict == CrashVerdict.Suspect ? Task.WhenAll(_moved, _returned) : _moved;
+            Task done = judged.Lane.Order.RunAsync(judged.Key, async () =>
+            {
+                await ready.ConfigureAwait(false);
+                await handle(judged).ConfigureAwait(false);
+            });
+            if (judged.Verdict == CrashVerdict.Suspect || judged.Delivery.Redelivered)
+                _returned = Task.WhenAll(_returned, done);
+        }
+    }
+
+    private CrashVerdict Judge(Arrival arrival)
+    {
+        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
+        int crashes = properties.ReadNumber(HeaderNames.Crashes);
+        if (!arrival.Delivery.Redelivered)
+            return crashes > 0 ? CrashVerdict.Suspect : CrashVerdict.None;
+
+        // A classic queue does not count. There, each start blames one message whose order does not matter.
+        int returns = properties.ReadNumber(HeaderNames.Deliveries);
+        bool keepsPlace = options.Value.KeepsOrder && arrival.Key is not null;
+        bool isLikely = keepsPlace
+            ? returns >= MostReturnsInOrder
+            : crashes > 0 || returns > SuspiciousReturns || (returns == 0 && arrival.Key is null);
+        if (IsNew(arrival) && isLikely && !_hasBlamed)
+        {
+            _hasBlamed = true;
+            NextStep next = arrival.Lane.Attempts.Decide(AttemptEnd.Unknown, Guid.Empty, failures: 0, crashes + 1).Step;
+            return keepsPlace || next == NextStep.Fail ? CrashVerdict.Poison : CrashVerdict.Blamed;
+        }
+
+        // A queue that Catga has declared for KeepsOrder dead-letters the message itself.
+        return returns >= MostReturns && !(keepsPlace && options.Value.DeclaresTopology) ? CrashVerdict.NearLimit
+            : crashes > 0 || returns >= SuspiciousReturns ? CrashVerdict.Suspect
+            : CrashVerdict.None;
+    }
+
+    // If this process has had the message before, only a connection has ended.
+    private bool IsNew(Arrival arrival)
+    {
+        HashCode hash = new();
+        hash.Add(arrival.Delivery.BasicProperties.MessageId, StringComparer.Ordinal);
+        hash.AddBytes(arrival.Delivery.Body.Span);
+        if (_seen.Count == MostRemembered)
+            _seen.Clear();
+        return _seen.Add(hash.ToHashCode());
+    }
+}
+
+/// <summary>What follows from the returns of a message. After <see cref="Suspect"/>, no handler is called.</summary>
+internal enum CrashVerdict
+{
+    /// <summary>It is handled as usual.</summary>
+    None,
+
+    /// <summary>It is handled after the suspects and the returned messages before it.</summary>
+    Suspect,
+
+    /// <summary>A copy replaces it, whose deliveries the broker counts from zero.</summary>
+    NearLimit,
+
+    /// <summary>A copy that counts one more crash replaces it.</summary>
+    Blamed,
+
+    /// <summary>It is dead-lettered.</summary>
+    Poison,
+}
