@@ -13,4 +13,14 @@ public sealed class MessageNameAttribute(string name) : Attribute
 {
     /// <summary>The name.</summary>
     public string Name { get; } = name;
+
+    /// <summary>
+    /// The names that the message had before, with the oldest first. Messages that are stored or sent under them still
+    /// arrive. A type without this attribute had its full name, such as <c>Shop.OrderPlaced</c>.
+    /// </summary>
+    /// <remarks>
+    /// Repeats are recognized under the first of these names, so that old and new replicas agree. Keep it in its place.
+    /// </remarks>
+    /// <value>Default: none.</value>
+    public string[] FormerNames { get; set; } = [];
 }

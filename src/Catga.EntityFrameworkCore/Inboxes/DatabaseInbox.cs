@@ -59,7 +59,7 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
                 transaction.Remember(error, row);
 
             // The handler can refuse because of an error after which the database takes no further statement.
-            if (reply.IsSuccess || key.MessageName != MessageNames.Of(transaction.Request))
+            if (reply.IsSuccess || key.MessageName != MessageNames.RecordedOf(transaction.Request))
                 await ReplyStatements.CompleteAsync(transaction.Context, row, cancellationToken).ConfigureAwait(false);
             return;
         }

@@ -32,10 +32,10 @@ internal sealed class QueueSource(
     private readonly string[] _ofLeader =
     [
         .. rules.All.Where(rule => rule.NeedsLeader || (access.NeedsLeader && !rule.IsMarked))
-            .Select(rule => rule.Target.Name),
+            .SelectMany(rule => rule.Target.FormerNames.Append(rule.Target.Name)),
     ];
 
-    private readonly int _commands = rules.All.Count();
+    private readonly int _commands = rules.All.Sum(rule => rule.Target.FormerNames.Count + 1);
     private readonly List<string> _unknown = [];
     private DateTimeOffset _nextLook;
     private DateTimeOffset _nextPoll;

@@ -53,7 +53,8 @@ internal sealed class RunRules
     internal static bool IsQueueName(string? name) => name is { Length: > 0 and <= LongestQueue }
         && name.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_' or '.');
 
-    internal RunRule? Find(string message) => _rules.GetValueOrDefault(message);
+    internal RunRule? Find(string message) => _rules.GetValueOrDefault(message)
+        ?? All.FirstOrDefault(rule => rule.Target.FormerNames.Contains(message, StringComparer.Ordinal));
 
     /// <summary>The attempts and pauses of a run in a queue. A leader can lack the handler of a newer node.</summary>
     internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;

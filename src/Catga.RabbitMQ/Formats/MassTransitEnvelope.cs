@@ -30,6 +30,9 @@ internal sealed record MassTransitEnvelope(
     /// <summary>Where the sender wants to be told about a failure; null if it does not say.</summary>
     internal string? FailureAddress { get; private init; }
 
+    /// <summary>Whether the sender waits for a response.</summary>
+    internal bool IsRequest { get; private init; }
+
     private Guid? CorrelationId => FindId(MessageHeaders.CorrelationId);
 
     // A consumer of MassTransit passes these on to its own messages, unlike its ids and its own header for the trace.
@@ -54,6 +57,8 @@ internal sealed record MassTransitEnvelope(
                 headers)
             {
                 FailureAddress = FindText(envelope, "faultAddress") ?? FindText(envelope, "responseAddress"),
+                IsRequest = FindText(envelope, "requestId") is not null
+                    && FindText(envelope, "responseAddress") is not null,
             };
         }
         catch (Exception failure) when (failure is JsonException or KeyNotFoundException or InvalidOperationException

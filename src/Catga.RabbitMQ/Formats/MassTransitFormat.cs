@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Catga.Dispatch;
 using Catga.Messaging;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -12,11 +14,13 @@ namespace Catga.RabbitMQ.Formats;
 /// those of the queues.
 /// </remarks>
 internal sealed class MassTransitFormat(
-    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, TimeProvider clock)
-    : IMessageFormat
+    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, TimeProvider clock,
+    ILogger<MassTransitFormat> logger) : IMessageFormat
 {
     private readonly RabbitMqOptions _options = options.Value;
     private readonly ConcurrentDictionary<Type, (string Name, string Exchange)> _names = new();
+    private readonly ConcurrentDictionary<string, bool> _requests = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, string[]> _former = new();
 
     public string FailedQueueSuffix => "_error";
 
@@ -39,12 +43,15 @@ internal sealed class MassTransitFormat(
         await DeclareAsync(channel, queue, ExchangeType.Fanout, cancellationToken).ConfigureAwait(false);
         await channel.QueueBindAsync(queue, queue, routingKey: "", cancellationToken: cancellationToken)
             .ConfigureAwait(false);
-        foreach (Type type in messages.Select(message => message.Type))
+        foreach (IncomingMessage message in messages)
         {
+            Type type = message.Type;
             await DeclareAsync(channel, type, cancellationToken).ConfigureAwait(false);
-            foreach (string key in BindingKeysOf(type))
+            foreach ((string exchange, string key) in BindingsOf(message))
             {
-                await channel.ExchangeBindAsync(queue, ExchangeOf(type), key, cancellationToken: cancellationToken)
+                if (exchange != ExchangeOf(type))
+                    await DeclareAsync(channel, exchange, KindOf(type), cancellationToken).ConfigureAwait(false);
+                await channel.ExchangeBindAsync(queue, exchange, key, cancellationToken: cancellationToken)
                     .ConfigureAwait(false);
             }
         }
@@ -53,14 +60,14 @@ internal sealed class MassTransitFormat(
     public async Task UnbindAsync(
         IChannel channel, string queue, IncomingMessage message, CancellationToken cancellationToken)
     {
-        foreach (string key in BindingKeysOf(message.Type))
+        foreach ((string exchange, string key) in BindingsOf(message))
         {
-            await channel.ExchangeUnbindAsync(
-                queue, ExchangeOf(message.Type), key, cancellationToken: cancellationToken).ConfigureAwait(false);
+            await channel.ExchangeUnbindAsync(queue, exchange, key, cancellationToken: cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 
-    public IEnumerable<string> NamesOf(IncomingMessage message) => [NameOf(message.Type)];
+    public IEnumerable<string> NamesOf(IncomingMessage message) => [NameOf(message.Type), .. FormerNamesOf(message)];
 
     public IEnumerable<string> NamesOf(BasicDeliverEventArgs delivery) => MassTransitEnvelope.Read(delivery.Body).Names;
 
@@ -97,15 +104,18 @@ internal sealed class MassTransitFormat(
             TraceParent = content.TraceParent ?? delivery.BasicProperties.ReadText(MassTransitEnvelope.ActivityId),
             Headers = ContextHeaders.Join(delivery.BasicProperties.ReadHeaders(), content.Headers),
         };
-        return Find(NameOf) ?? Find(type => _options.NameOf?.Invoke(type) ?? MassTransitNames.WithoutUrn(type))
-            ?? [envelope];
+        MessageEnvelope[]? found = Find(NamesOf)
+            ?? Find(message => [_options.NameOf?.Invoke(message.Type) ?? MassTransitNames.WithoutUrn(message.Type)]);
+        if (content.IsRequest && found is not null && _requests.TryAdd(found[0].Name, true))
+            RabbitMqLog.NoResponse(logger, found[0].Name);
+        return found ?? [envelope];
 
-        MessageEnvelope[]? Find(Func<Type, string> nameOf)
+        MessageEnvelope[]? Find(Func<IncomingMessage, IEnumerable<string>> namesOf)
         {
             MessageEnvelope[] known =
             [
                 .. from message in messages.DistinctBy(each => each.Name)
-                where content.Names.Contains(nameOf(message.Type), StringComparer.OrdinalIgnoreCase)
+                where namesOf(message).Any(name => content.Names.Contains(name, StringComparer.OrdinalIgnoreCase))
                 select envelope with { Name = message.Name },
             ];
             return known.Length > 0 ? known : null;
@@ -114,6 +124,8 @@ internal sealed class MassTransitFormat(
 
     public Publication? WriteFailure(BasicDeliverEventArgs delivery, IEnumerable<Exception> causes) =>
         FaultWriter.Write(MassTransitEnvelope.Read(delivery.Body), causes, clock.GetUtcNow());
+
+    private string[] FormerNamesOf(IncomingMessage message) => _former.GetOrAdd(message.Type, MessageNames.FormerOf);
 
     private string NameOf(Type type) => _names.GetOrAdd(type, FindNames).Name;
 
@@ -133,7 +145,10 @@ internal sealed class MassTransitFormat(
 
     private string KeyForAll(Type type) => KindOf(type) == ExchangeType.Topic ? "#" : "";
 
-    private IReadOnlyList<string> BindingKeysOf(Type type) => _options.FindWay(type)?.BindingKeys ?? [KeyForAll(type)];
+    private IEnumerable<(string Exchange, string Key)> BindingsOf(IncomingMessage message) =>
+        from exchange in FormerNamesOf(message).Select(MassTransitNames.ExchangeOf).Prepend(ExchangeOf(message.Type))
+        from key in _options.FindWay(message.Type)?.BindingKeys ?? [KeyForAll(message.Type)]
+        select (exchange, key);
 
     private async Task DeclareAsync(IChannel channel, Type type, CancellationToken cancellationToken)
     {

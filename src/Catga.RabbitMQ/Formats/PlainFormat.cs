@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Text;
+using Catga.Dispatch;
 using Catga.Messaging;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -16,6 +18,7 @@ internal sealed class PlainFormat(
 
     private readonly RabbitMqOptions _options = options.Value;
     private readonly MessageIds _ids = new(options.Value, logger);
+    private readonly ConcurrentDictionary<Type, string[]> _former = new();
 
     public string FailedQueueSuffix => ".failed";
 
@@ -89,10 +92,12 @@ internal sealed class PlainFormat(
         return [envelope];
 
         IncomingMessage? Find(string? name) =>
-            messages.FirstOrDefault(message => NameOf(message.Type, message.Name) == name);
+            messages.FirstOrDefault(message => NameOf(message.Type, message.Name) == name)
+            ?? messages.FirstOrDefault(message => FormerNamesOf(message).Contains(name, StringComparer.Ordinal));
     }
 
-    public IEnumerable<string> NamesOf(IncomingMessage message) => [NameOf(message.Type, message.Name)];
+    public IEnumerable<string> NamesOf(IncomingMessage message) =>
+        [NameOf(message.Type, message.Name), .. FormerNamesOf(message)];
 
     public IEnumerable<string> NamesOf(BasicDeliverEventArgs delivery)
     {
@@ -149,10 +154,12 @@ internal sealed class PlainFormat(
             ?? (isKeyAName ? null : Only(ofQueue));
     }
 
+    private string[] FormerNamesOf(IncomingMessage message) => _former.GetOrAdd(message.Type, MessageNames.FormerOf);
+
     private string NameOf(Type type, string registeredName) => _options.NameOf?.Invoke(type) ?? registeredName;
 
     private string ExchangeOf(IncomingMessage message) => _options.FindWay(message.Type)?.Exchange ?? _options.Exchange;
 
     private IReadOnlyList<string> BindingKeysOf(IncomingMessage message) =>
-        _options.FindWay(message.Type)?.BindingKeys ?? [NameOf(message.Type, message.Name)];
+        _options.FindWay(message.Type)?.BindingKeys ?? [.. NamesOf(message)];
 }

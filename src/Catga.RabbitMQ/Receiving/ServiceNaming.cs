@@ -75,7 +75,7 @@ internal sealed class ServiceNaming(
         ServiceEntry[] sources = await shared.ReplaceAsync(
             "queue",
             _application,
-            handlers.Select(each => (each.Target.Name, queues.QueueOf(each.Message))),
+            handlers.Select(each => (each.Target.RecordedName, queues.QueueOf(each.Message))),
             cancellationToken).ConfigureAwait(false);
         await others.JoinAsync(shared, receiver.Messages.ToLookup(queues.QueueOf), cancellationToken)
             .ConfigureAwait(false);
@@ -90,7 +90,7 @@ internal sealed class ServiceNaming(
         Task<ServiceEntry[]> CompareClassesAsync() => shared.ReplaceAsync(
             "class",
             _application,
-            handlers.Select(each => (each.Target.Name, ClassOf(each.Target))),
+            handlers.Select(each => (each.Target.RecordedName, ClassOf(each.Target))),
             cancellationToken);
     }
 

@@ -68,7 +68,7 @@ internal sealed class EventTargets(
     private EventTarget[] Plan(Type eventType, bool hasDefaults)
     {
         BoundRoute route = mediator.FindNotification(eventType);
-        string name = MessageNames.Of(eventType) + EventTarget.Separator;
+        string name = MessageNames.RecordedOf(eventType) + EventTarget.Separator;
         FromBusAttribute? fromBus = eventType.GetCustomAttribute<FromBusAttribute>(inherit: false);
         List<EventTarget> targets = [.. route.Subscriptions.Select(each => Describe(name, route, each, hasDefaults))
             .Select(target => target with { FromBus = ChooseFromBus(target.FromBus, fromBus) })];

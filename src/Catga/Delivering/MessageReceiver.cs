@@ -31,6 +31,8 @@ internal sealed class MessageReceiver(
     {
         ArgumentNullException.ThrowIfNull(envelope);
         ArgumentNullException.ThrowIfNull(delivery);
+        if (!Entries.Contains(envelope.Name) && registry.TryGetType(envelope.Name, out Type? renamed))
+            envelope = envelope with { Name = registry.GetName(renamed) };
         using Activity? activity = MessageTrace.Start(envelope, delivery.System);
         try
         {
@@ -129,7 +131,7 @@ internal sealed class MessageReceiver(
         CommandTarget command, object message, ArrivedMessage arrived, CancellationToken cancellationToken)
     {
         (MessageEnvelope envelope, MessageDelivery delivery, _) = arrived;
-        if (delivery.Progress?.Succeeded.Contains(command.Name) == true)
+        if (delivery.Progress?.Succeeded.Contains(command.RecordedName) == true)
             return Unit.Value;
 
         // A transaction records only successes, so that the next attempt runs. Without one, a node of a cluster also
@@ -154,7 +156,7 @@ internal sealed class MessageReceiver(
         if (error is not null)
             return error;
 
-        delivery.Progress?.Succeeded.Add(command.Name);
+        delivery.Progress?.Succeeded.Add(command.RecordedName);
         return Unit.Value;
     }
 }

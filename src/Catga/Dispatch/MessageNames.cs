@@ -10,6 +10,13 @@ internal static class MessageNames
     internal static string Of(Type messageType) =>
         messageType.GetCustomAttribute<MessageNameAttribute>()?.Name ?? FullName(messageType);
 
+    /// <summary>The former names, with the oldest first. They can include the current one.</summary>
+    internal static string[] FormerOf(Type messageType) =>
+        messageType.GetCustomAttribute<MessageNameAttribute>()?.FormerNames ?? [];
+
+    /// <summary>The name in recorded replies. It is the oldest one, which all releases of a program know.</summary>
+    internal static string RecordedOf(Type messageType) => FormerOf(messageType).FirstOrDefault() ?? Of(messageType);
+
     internal static string FullName(Type type)
     {
         if (!type.IsConstructedGenericType)

@@ -35,6 +35,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
     where TRequest : IRequest<TResponse>, IIdentified
 {
     private readonly string _messageName = MessageNames.Of(typeof(TRequest));
+    private readonly string _recordedName = MessageNames.RecordedOf(typeof(TRequest));
 
     /// <inheritdoc/>
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
@@ -47,7 +48,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         if (!request.MayBeRepeated)
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        InboxKey key = new(_messageName, request.MessageId);
+        InboxKey key = new(_recordedName, request.MessageId);
         key = keys?.Complete(key, request) ?? (store as InMemoryInboxStore)?.AddOwner(key) ?? key;
         InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
         if (turn.IsFirst)

@@ -21,11 +21,16 @@ internal sealed class MessageRegistry : IMessageRegistry
                 .Where(message => message.Type is { IsAbstract: false, IsInterface: false })
                 .Distinct(),
         ];
-        ThrowIfNamesAreShared(messages);
-        _typesByName = messages.ToFrozenDictionary(
+        RegisteredMessage[] readable =
+        [
+            .. messages.Union(messages.SelectMany(
+                message => MessageNames.FormerOf(message.Type), (message, name) => message with { Name = name })),
+        ];
+        ThrowIfNamesAreShared(readable);
+        _typesByName = readable.ToFrozenDictionary(
             message => message.Name, message => message.Type, StringComparer.Ordinal);
         _namesByType = messages.ToFrozenDictionary(message => message.Type, message => message.Name);
-        Names = [.. _typesByName.Keys.Order(StringComparer.Ordinal)];
+        Names = [.. _namesByType.Values.Order(StringComparer.Ordinal)];
     }
 
     public IReadOnlyCollection<string> Names { get; }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Catga.Dispatch;
 using Catga.Inbox;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,6 +10,7 @@ namespace Catga.Cluster.Commands;
 internal sealed class CommandTargets
 {
     private readonly FrozenDictionary<string, CommandTarget> _byName;
+    private readonly ILookup<string, CommandTarget> _byFormerName;
     private readonly FrozenDictionary<Type, CommandTarget> _byType;
     private readonly IEventTargets? _events;
 
@@ -19,11 +21,15 @@ internal sealed class CommandTargets
         requests.Accept(collector);
         _byName = collector.Targets.ToFrozenDictionary(StringComparer.Ordinal);
         _byType = collector.Targets.Values.ToFrozenDictionary(target => target.Type);
+        _byFormerName = All.SelectMany(target => target.FormerNames, (target, name) => (target, name))
+            .ToLookup(each => each.name, each => each.target, StringComparer.Ordinal);
     }
 
     internal IEnumerable<CommandTarget> All => _byName.Values;
 
-    internal CommandTarget? Find(string name) => _byName.GetValueOrDefault(name);
+    /// <summary>Finds a request by its name, or by a former one.</summary>
+    internal CommandTarget? Find(string name) =>
+        _byName.GetValueOrDefault(name) ?? _byFormerName[name].FirstOrDefault();
 
     /// <summary>Finds a request, or one handler of an event.</summary>
     internal CommandTarget? FindForwarded(string name) => Find(name) ?? _events?.Find(name);
@@ -42,6 +48,7 @@ internal sealed class CommandTargets
             where TRequest : IRequest<TResponse> =>
             Targets[name] = new Target<TRequest, TResponse>(name, handler)
             {
+                FormerNames = MessageNames.FormerOf(typeof(TRequest)),
                 NeedsLeader = behaviors.Contains(typeof(ForwardToLeaderBehavior<TRequest, TResponse>))
                     || behaviors.Contains(typeof(LeaderOnlyBehavior<TRequest, TResponse>)),
                 IsTransactional = behaviors.Contains(typeof(TransactionalBehavior<TRequest, TResponse>)),
@@ -73,6 +80,12 @@ internal sealed class CommandTargets
 /// <summary>A request that has a handler in this process, with the name that identifies it outside.</summary>
 internal abstract record CommandTarget(string Name, Type Type, Type ResponseType, Type HandlerType)
 {
+    /// <summary>The names under which earlier releases have stored the target, with the oldest first.</summary>
+    internal IReadOnlyList<string> FormerNames { get; init; } = [];
+
+    /// <inheritdoc cref="MessageNames.RecordedOf"/>
+    internal string RecordedName => FormerNames is [var oldest, ..] ? oldest : Name;
+
     /// <summary>Whether only the leader may run the handler.</summary>
     internal bool NeedsLeader { get; init; }
 

@@ -14,7 +14,7 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
     internal CommandContext Context => context;
 
     internal InboxKey Key { get; } =
-        new(target.Name, context.CommandId) { Caller = context.Caller, Digest = SHA256.HashData(content) };
+        new(target.RecordedName, context.CommandId) { Caller = context.Caller, Digest = SHA256.HashData(content) };
 
     /// <summary>The leadership under which the command has to run; null if it needs none.</summary>
     internal LeadershipTerm? Leadership { get; init; }
