@@ -31,14 +31,16 @@ public sealed class EntityFrameworkOptions
     /// <summary>
     /// How long the process that publishes the messages, or runs the jobs, may be silent before another one takes over.
     /// In a cluster, this applies only to <c>AddOutboxRelay</c>. After the same silence, PostgreSQL and MariaDB end the
-    /// transactions of the relay and the jobs.
+    /// transactions of the relay and the jobs. The heartbeat of a process beats five times in this time. With the
+    /// defaults of version 2, a longer time also delays the rescue of enqueued commands.
     /// </summary>
     /// <value>At least 1 s, at most 1 day. Default: 6 s.</value>
     public TimeSpan RelayLease { get; set; } = TimeSpan.FromSeconds(6);
 
     /// <summary>
     /// Whether the processes end each other's transactions, also those of handlers, when one of them has been silent
-    /// for its <see cref="RelayLease"/>. The locks of a frozen process then hold up nobody.
+    /// for its <see cref="RelayLease"/>. The locks of a frozen process then hold up nobody. A process also ends its
+    /// own transactions whose connections it has lost.
     /// </summary>
     /// <value>
     /// Default: false, or true with <c>UseDatabase</c>. It works on PostgreSQL and MariaDB, and costs one connection

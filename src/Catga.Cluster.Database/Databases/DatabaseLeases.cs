@@ -17,7 +17,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
 
     private readonly ApplicationDatabase _database;
     private readonly string _lock;
-    private readonly ProcessWatch? _processes;
+    private readonly ProcessHeartbeat? _heartbeat;
     private LeaseConnection? _connection;
     private Task _running = Task.CompletedTask;
     private LeaseRecord? _unchanged;
@@ -25,14 +25,20 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the table.</exception>
-    public DatabaseLeases(ApplicationDatabase database, ProcessWatch? processes = null)
+    public DatabaseLeases(ApplicationDatabase database, ProcessHeartbeat? heartbeat = null)
     {
-        (_database, _processes) = (database, processes);
+        (_database, _heartbeat) = (database, heartbeat);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireLeases(context);
         _lock = context.Database.ProviderName == DatabaseProviders.Sqlite ? FileLock : RowLock;
-        Own = SessionLock.IsPossible(context) ? database.Process : null;
+        Own = ProcessMark.IsPossible(context) ? database.Process : null;
+        DbConnection connection = context.Database.GetDbConnection();
+        string? schema = context.Model.FindEntityType(typeof(LeaseRow))!.GetSchema();
+        Address = TextId.Of($"{connection.DataSource}/{connection.Database}/{schema}");
     }
+
+    /// <summary>A hash of the names of the server, the database and the schema.</summary>
+    public Guid Address { get; }
 
     public long? Own { get; }
 
@@ -77,7 +83,10 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     public Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken) =>
         RunAsync((connection, token) => connection.IsFreeAsync(process, token), cancellationToken);
 
-    public void NoteEnded(long process) => _processes?.NoteEnded(process);
+    public Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken) =>
+        RunAsync((connection, token) => connection.IsHeldHereAsync(process, token), cancellationToken);
+
+    public void NoteEnded(long process) => _heartbeat?.NoteEnded(process);
 
     // After a failed start, the connection can still be opening. To close it now would throw, and hide the real error.
     public void Dispose()

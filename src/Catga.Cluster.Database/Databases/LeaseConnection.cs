@@ -45,6 +45,12 @@ internal sealed class LeaseConnection : IDisposable
         return await SessionLock.IsFreeAsync(_context, process, cancellationToken).ConfigureAwait(false);
     }
 
+    public async Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken)
+    {
+        await OpenAsync(cancellationToken).ConfigureAwait(false);
+        return await SessionLock.IsHeldHereAsync(_context, process, cancellationToken).ConfigureAwait(false);
+    }
+
     public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
     {
         await OpenAsync(cancellationToken).ConfigureAwait(false);

@@ -40,7 +40,7 @@ public static class DatabaseEngineRegistrationExtensions
             provider.GetService<ApplicationDatabase>() ?? throw new InvalidOperationException(
                 "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() too, where you "
                 + "register the services."),
-            provider.GetService<ProcessWatch>()));
+            provider.GetService<ProcessHeartbeat>()));
         services.TryAddSingleton<ITransactionFence, LeaderFence>();
         return services;
     }
@@ -164,6 +164,9 @@ public static class DatabaseEngineRegistrationExtensions
             Role = settings.Observer ? MemberRole.Observer : settings.Standby ? MemberRole.Standby : MemberRole.Voter,
             Metadata = new Dictionary<string, string>(settings.Metadata, StringComparer.Ordinal),
             SessionLock = options.QuickTakeover ? (provider.GetService<ILeaseStore>() as ISessionLocks)?.Own : null,
+            Database = provider.GetRequiredService<LeaseStoreChoice>().Call == nameof(AddDatabaseEngine)
+                ? (provider.GetService<ILeaseStore>() as DatabaseLeases)?.Address
+                : null,
         };
         return new LeaseRules(self, options.Lease);
     }

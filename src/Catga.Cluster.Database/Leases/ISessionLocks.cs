@@ -13,6 +13,9 @@ internal interface ISessionLocks
     /// <summary>Whether no session holds the lock of a process.</summary>
     Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken);
 
+    /// <summary>Whether a process is known to hold its lock in this database, and not in another one.</summary>
+    Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken);
+
     /// <summary>Takes note that a process has ended, so that nobody waits for its other work.</summary>
     void NoteEnded(long process);
 }

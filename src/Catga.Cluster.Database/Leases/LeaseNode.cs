@@ -19,6 +19,7 @@ internal sealed class LeaseNode : IDisposable
     private readonly LeaderLease _leader;
     private readonly NodeLease _own;
     private readonly QuickTakeover? _quick;
+    private readonly CopyGuard _copy;
     private readonly Action _changed;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private EngineStatus _status;
@@ -38,7 +39,8 @@ internal sealed class LeaseNode : IDisposable
         _leader = new LeaderLease(store, rules, _watch, clock);
         _own = new NodeLease(store, rules, _watch, clock);
         _quick = rules.Self.SessionLock is not null && store is ISessionLocks locks ? new(locks, clock) : null;
-        _status = StatusReport.Create(rules.Self, _watch, _own, held: null, former: null);
+        _copy = new CopyGuard(rules.Self, store as ISessionLocks, _watch);
+        _status = StatusReport.Create(rules.Self, _watch, _own, _copy, held: null, former: null);
     }
 
     /// <summary>Whether this process listens on the address of the node.</summary>
@@ -204,6 +206,7 @@ internal sealed class LeaseNode : IDisposable
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
         _watch.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
+        await _copy.LookAsync(cancellationToken).ConfigureAwait(false);
         await _own.CheckAsync(IsListening, cancellationToken).ConfigureAwait(false);
         LeaseRecord? leader = _watch.Find(LeaseRecord.Leader);
         if (_leader.Record is { } held)
@@ -270,7 +273,7 @@ internal sealed class LeaseNode : IDisposable
     /// <returns>Whether the status or the leadership has changed.</returns>
     private bool Report()
     {
-        EngineStatus next = StatusReport.Create(_rules.Self, _watch, _own, _leader.Record, _status);
+        EngineStatus next = StatusReport.Create(_rules.Self, _watch, _own, _copy, _leader.Record, _status);
         EngineLeadership? leadership = Leadership;
         if (ReferenceEquals(next, _status) && leadership == _toldLeadership)
             return false;

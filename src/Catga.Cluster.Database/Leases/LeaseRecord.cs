@@ -52,6 +52,10 @@ internal sealed record NodeDescription
     /// <summary>The lock that the session of the node holds while it leads; null if it holds none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? SessionLock { get; init; }
+
+    /// <summary>A hash of the address under which the node knows its tables; null if it names none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Database { get; init; }
 }
 
 [JsonSerializable(typeof(LeaseRecord))]

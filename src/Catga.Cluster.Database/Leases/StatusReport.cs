@@ -11,23 +11,25 @@ internal static class StatusReport
     /// <param name="self">This node.</param>
     /// <param name="watch">The leases.</param>
     /// <param name="own">The lease of this node.</param>
+    /// <param name="copy">Knows which nodes may belong to another database.</param>
     /// <param name="held">The lease of the leader, if this node has it.</param>
     /// <param name="former">The former status. It is returned if nothing has changed.</param>
     public static EngineStatus Create(
-        NodeDescription self, LeaseWatch watch, NodeLease own, LeaseRecord? held, EngineStatus? former)
+        NodeDescription self, LeaseWatch watch, NodeLease own, CopyGuard copy, LeaseRecord? held, EngineStatus? former)
     {
         LeaseRecord? leader = held ?? watch.Find(LeaseRecord.Leader);
 
         // Until another node has had the time to take over, the leader is the one that the lease names, even if its
         // process has ended. Otherwise, this node would seem unhealthy for a moment.
         NodeDescription? known = held is not null ? self
-            : leader is { IsHeld: true } && !watch.HasExpired(leader, TimesUntilUnknown) ? leader.Node
-            : null;
+            : leader is { IsHeld: true } && !watch.HasExpired(leader, TimesUntilUnknown) && !copy.Doubts(leader)
+                ? leader.Node
+                : null;
         if (held is null && known?.NodeId == self.NodeId)
             known = null; // An earlier process of this node, or an earlier term.
         ClusterMember[] members =
         [
-            .. MembersOf(self, watch, own, former?.Members ?? [])
+            .. MembersOf(self, watch, own, copy, former?.Members ?? [])
                 .OrderBy(member => member.NodeId, StringComparer.Ordinal),
         ];
         EngineStatus next = new()
@@ -44,13 +46,13 @@ internal static class StatusReport
     }
 
     private static IEnumerable<ClusterMember> MembersOf(
-        NodeDescription self, LeaseWatch watch, NodeLease own, IReadOnlyList<ClusterMember> former)
+        NodeDescription self, LeaseWatch watch, NodeLease own, CopyGuard copy, IReadOnlyList<ClusterMember> former)
     {
         if (own.IsHeld || !watch.Records.Any())
             yield return Reuse(self, isHealthy: true, former);
         IEnumerable<LeaseRecord> others = watch.Records
             .Where(record => record is { IsHeld: true, Node: not null } && record.Name != LeaseRecord.Leader)
-            .Where(record => record.Node!.NodeId != self.NodeId);
+            .Where(record => record.Node!.NodeId != self.NodeId && !copy.Doubts(record));
         foreach (LeaseRecord record in others)
             yield return Reuse(record.Node!, !watch.HasExpired(record), former);
     }

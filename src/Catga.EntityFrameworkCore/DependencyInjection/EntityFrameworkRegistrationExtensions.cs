@@ -51,8 +51,9 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton(static provider =>
             ActivatorUtilities.CreateInstance<ApplicationDatabase>(provider, typeof(TDbContext)));
         services.AddSingleton<ProcessMark>();
-        services.AddSingleton<ProcessWatch>();
-        services.AddHostedService(static provider => provider.GetRequiredService<ProcessWatch>());
+        services.AddSingleton<ProcessRows>();
+        services.AddSingleton<ProcessHeartbeat>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ProcessHeartbeat>());
         services.AddSingleton<RowCounts>();
         AddTransactions<TDbContext>(services);
 
@@ -90,7 +91,7 @@ public static class EntityFrameworkRegistrationExtensions
     public static IServiceCollection AddOutboxRelay(this IServiceCollection services)
     {
         services.AddInProcessMessageBus();
-        services.TryAddSingleton<WorkLease>();
+        services.TryAddSingleton(static provider => ActivatorUtilities.CreateInstance<WorkLease>(provider).Register());
         ProcessPart.AddTo(services, PartKind.Relay, static _ => "in the process that holds its lease");
         return services.AddHostedService<LeasedRelay>();
     }

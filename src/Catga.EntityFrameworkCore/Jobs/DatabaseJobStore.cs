@@ -35,7 +35,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         CurrentTransaction current,
         ServedDatabase served,
         RelayNotifications notifications,
-        ProcessWatch processes,
+        ProcessHeartbeat heartbeat,
         CallerTransactions callers,
         ChosenDefaults defaults,
         IOptions<EntityFrameworkOptions> options,
@@ -43,8 +43,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         ILogger<WorkLease> logger)
     {
         // A long job must survive a restart of the database. On SQLite, its own transaction holds the renewal up.
-        _lease = new(database, options, clock, logger) { Resource = FenceRow.Jobs, EndsInSilence = false };
-        processes.Leases[_lease.Resource] = _lease;
+        _lease = new(database, heartbeat, options, clock, logger) { Resource = FenceRow.Jobs, EndsInSilence = false };
+        _lease.Register();
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
         (_callers, _defaults, _isolation) = (callers, defaults, options.Value.IsolationLevel);
         using AsyncServiceScope scope = database.Open(out DbContext context);
@@ -54,7 +54,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         Queues = new DatabaseQueues(database, current)
         {
             WaitsForHandlers = isSqlite,
-            Heartbeats = isSqlite ? null : new DatabaseHeartbeats(database),
+            Heartbeats = isSqlite ? null : WorkerBeat.Join(heartbeat, context, defaults, options.Value, clock),
         };
         WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
             ? null

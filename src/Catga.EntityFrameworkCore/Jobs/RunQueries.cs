@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
@@ -67,23 +68,25 @@ internal static class RunQueries
         return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
     }
 
-    // An application can store its ids as texts or bytes.
     internal static Task<IReadOnlyList<RunClaim>> ReadClaimsAsync(
-        DbContext context, CancellationToken cancellationToken) => context.ReadQuietlyAsync(
-            static each => each.Set<WorkRow>()
-                .Where(run => run.Stage == (int)RunStage.Running)
-                .Select(run => new { run.Id, run.Worker, run.Version, run.Queue }),
-            static row => new RunClaim(
-                row.GetValue(0) switch
-                {
-                    string text => Guid.Parse(text),
-                    byte[] bytes => new Guid(bytes),
-                    var id => (Guid)id,
-                },
-                row.GetString(1),
-                row.GetInt64(2),
-                row.GetString(3)),
-            cancellationToken);
+        DbContext context, CancellationToken cancellationToken) =>
+        context.ReadQuietlyAsync(Claims, ReadClaim, cancellationToken);
+
+    internal static IQueryable Claims(DbContext context) => context.Set<WorkRow>()
+        .Where(run => run.Stage == (int)RunStage.Running)
+        .Select(run => new { run.Id, run.Worker, run.Version, run.Queue });
+
+    // An application can store its ids as texts or bytes.
+    internal static RunClaim ReadClaim(DbDataReader row) => new(
+        row.GetValue(0) switch
+        {
+            string text => Guid.Parse(text),
+            byte[] bytes => new Guid(bytes),
+            var id => (Guid)id,
+        },
+        row.GetString(1),
+        row.GetInt64(2),
+        row.GetString(3));
 
     /// <summary>Counts the runs that are in no queue, in one statement.</summary>
     internal static Task<IReadOnlyList<RunCount>> CountScheduledAsync(

@@ -1,3 +1,5 @@
+using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
@@ -11,8 +13,10 @@ namespace Catga.EntityFrameworkCore.Leases;
 /// of the lease, measured by its own clock, so the clocks of the processes can differ. Each holder gets a newer
 /// fencing token.
 /// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The caller that has taken the lease gives it back.")]
 internal sealed class WorkLease(
     ApplicationDatabase database,
+    ProcessHeartbeat heartbeat,
     IOptions<EntityFrameworkOptions> options,
     TimeProvider clock,
     ILogger<WorkLease> logger)
@@ -20,6 +24,9 @@ internal sealed class WorkLease(
     private readonly ChangeSignal _freed = new();
     private long? _held;
     private volatile Sight? _seen;
+    private volatile HeldLease? _permit;
+    private TimeSpan _knownUntil = TimeSpan.MinValue;
+    private TimeSpan _waitsUntil = TimeSpan.MinValue;
 
     /// <summary>The name of the work in the table of fencing tokens.</summary>
     internal string Resource { get; init; } = FenceRow.Outbox;
@@ -32,29 +39,56 @@ internal sealed class WorkLease(
     /// <summary>The token with which this process has last taken the lease; null if it never has.</summary>
     internal long? LastToken => _held;
 
+    /// <summary>The lease that the heartbeat has to renew; null if this process does not have it.</summary>
+    internal HeldLease? Held => _permit is { IsOver: false } held ? held : null;
+
     internal TimeSpan Length => options.Value.RelayLease;
 
-    internal TimeSpan RenewalInterval => Length / 5;
+    internal TimeSpan RenewalInterval => Length / ProcessHeartbeat.BeatsPerLease;
 
     // Older versions of this package compare this time with their clock.
     private DateTime End => clock.GetUtcNow().UtcDateTime + Length;
+
+    private TimeSpan Now => clock.GetElapsedTime(0);
+
+    /// <summary>Lets the heartbeat read the row, so that its silence counts before this process wants it.</summary>
+    internal WorkLease Register() => heartbeat.Leases[Resource] = this;
 
     /// <summary>Takes the lease and keeps it. If another process has it, returns null after a pause.</summary>
     internal async ValueTask<HeldLease?> TakeOrWaitAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
         Task freed = _freed.Next;
-        if (await TryTakeAsync(cancellationToken).ConfigureAwait(false) is { } token)
-            return new(this, token, clock, logger);
+
+        // A process that goes on waiting needs no query while its heartbeat reads the row as often.
+        bool isKnown = pause >= RenewalInterval && Now < _waitsUntil && Now < _knownUntil;
+        if (!isKnown && await TryTakeAsync(cancellationToken).ConfigureAwait(false) is { } token)
+        {
+            HeldLease held = _permit = new(this, token, clock, logger);
+            heartbeat.Begin();
+            return held;
+        }
+
         await freed.WaitAsync(pause, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
+        _waitsUntil = Now + RenewalInterval;
         return null;
     }
 
-    /// <summary>Takes note of the row, so that its silence counts before this process wants the lease.</summary>
-    internal void NoteRow(long token, DateTime heldUntil) => See(new Lease(token, heldUntil));
+    /// <summary>Takes note of the row, as the heartbeat has read it.</summary>
+    internal void NoteRow(long token, DateTime? heldUntil)
+    {
+        if (IsTaken(new(token, heldUntil)))
+            _knownUntil = Now + (RenewalInterval * 1.5);
+        else
+            NoteFreed();
+    }
 
-    /// <summary>Ends the pause, because the lease of a process that has ended was given back.</summary>
-    internal void NoteFreed() => _freed.Fire();
+    /// <summary>Ends the pause, because no other process has the lease any more.</summary>
+    internal void NoteFreed()
+    {
+        _knownUntil = TimeSpan.MinValue;
+        _freed.Fire();
+    }
 
     /// <summary>Takes the lease if no other process has it.</summary>
     /// <returns>The next fencing token; null when another process has the lease.</returns>
@@ -68,7 +102,7 @@ internal sealed class WorkLease(
             cancellationToken).ConfigureAwait(false);
         if (found is not [{ } lease])
             return await AddAsync(cancellationToken).ConfigureAwait(false);
-        if (lease.HeldUntil is not null && lease.Token != _held && clock.GetElapsedTime(See(lease).Since) < Length)
+        if (IsTaken(lease))
             return null;
 
         long next = lease.Token + 1;
@@ -82,15 +116,17 @@ internal sealed class WorkLease(
         return taken == 1 ? new FencingToken((_held = next).Value) : null;
     }
 
-    /// <summary>Keeps the lease.</summary>
-    /// <returns>False when another process has taken over.</returns>
-    internal async Task<bool> RenewAsync(FencingToken held, CancellationToken cancellationToken) =>
-        await database.RunAsync(
-            (context, token) => context.UpdateQuietlyAsync<FenceRow>(
-                (nameof(FenceRow.HeldUntil), End),
-                [(nameof(FenceRow.Resource), Resource), (nameof(FenceRow.Token), held.Value)],
-                token),
-            cancellationToken).ConfigureAwait(false) == 1;
+    /// <summary>Creates the statement that keeps the lease. It changes nothing if it comes after the release.</summary>
+    internal DbCommand CreateRenewal(DbContext context, FencingToken held)
+    {
+        TableStatements fences = new(context, typeof(FenceRow));
+        DbCommand renewal = fences.Update(
+            [(nameof(FenceRow.HeldUntil), End)],
+            (nameof(FenceRow.Resource), Resource),
+            (nameof(FenceRow.Token), held.Value));
+        renewal.CommandText += $" AND {fences.NameOf(nameof(FenceRow.HeldUntil))} IS NOT NULL";
+        return renewal;
+    }
 
     /// <summary>Lets another process take over immediately.</summary>
     internal Task ReleaseAsync(FencingToken held, CancellationToken cancellationToken) =>
@@ -108,6 +144,9 @@ internal sealed class WorkLease(
             .ConfigureAwait(false);
         return isAdded ? new FencingToken((_held = first.Token).Value) : null;
     }
+
+    private bool IsTaken(Lease lease) =>
+        lease.HeldUntil is not null && lease.Token != _held && clock.GetElapsedTime(See(lease).Since) < Length;
 
     // If two threads come at once, the wait can only become longer.
     private Sight See(Lease lease) =>

@@ -81,11 +81,9 @@ internal sealed class ApplicationDatabase(
                     (context, work), RunAttemptAsync, verifySucceeded: null, token),
             cancellationToken);
 
-    /// <summary>Lets other processes end the transaction of a context if this one freezes.</summary>
+    /// <summary>Lets a heartbeat end the transaction of a context if this process freezes or loses it.</summary>
     internal Task MarkAsync(DbContext context, CancellationToken cancellationToken) =>
-        mark.Prepare(context) is { Length: > 0 } marking
-            ? context.AskSessionAsync(marking, cancellationToken)
-            : Task.CompletedTask;
+        mark.MarkAsync(context, cancellationToken);
 
     private async Task<T> RunAttemptAsync<T>(
         DbContext context,

@@ -1,55 +1,122 @@
+using System.Collections.Concurrent;
+using System.Data;
 using System.Data.Common;
+using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>Marks the transactions of this process, so that another one can end them if this one is frozen.</summary>
+/// <summary>Marks the transactions of this process, so that they can be ended if it freezes or loses them.</summary>
 /// <remarks>
 /// The mark is a named lock that nobody waits for. On PostgreSQL, it belongs to the transaction, so it also works
-/// behind a pooler.
+/// behind a pooler. A server shows the locks of all its databases, and a restored copy names the processes of the
+/// original, so each search is limited to the own database.
 /// </remarks>
 internal sealed class ProcessMark(TimeProvider clock)
 {
+    /// <summary>The sessions of the own database. The list would ignore the case of its name.</summary>
+    internal const string SessionsOfMariaDb = "information_schema.PROCESSLIST WHERE HEX(DB) = HEX(DATABASE())";
+
     private const int UnknownSession = 1094;
 
+    private readonly ConcurrentDictionary<DbConnection, Marked> _open = [];
+    private readonly ConcurrentDictionary<(string Server, long Number), bool> _givenUp = [];
     private long _validUntil = long.MinValue;
+    private long _transactions;
 
     /// <summary>A positive random number that names this process in the database.</summary>
     internal long Id { get; } = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue;
+
+    private bool IsInUse =>
+        Volatile.Read(ref _validUntil) is not long.MinValue and var until && clock.GetElapsedTime(0).Ticks < until;
+
+    /// <summary>Whether the database has named locks.</summary>
+    internal static bool IsPossible(DbContext context) => context.UsesPostgres() || context.UsesMariaDb();
 
     /// <summary>Marks the transactions for a while, because the others know that this process runs.</summary>
     internal void UseFor(TimeSpan duration) =>
         Volatile.Write(ref _validUntil, (clock.GetElapsedTime(0) + duration).Ticks);
 
     /// <summary>Returns the statement that marks a transaction; empty while this process looks frozen.</summary>
-    internal string Prepare(DbContext context) =>
-        Volatile.Read(ref _validUntil) is not long.MinValue and var until && clock.GetElapsedTime(0).Ticks < until
-            ? CreateStatement(context)
-            : "";
+    internal string Prepare(DbContext context) => IsInUse && IsPossible(context) ? $"SELECT {Lock(context)}" : "";
 
-    /// <summary>Returns the statement that marks a transaction; empty if the database has no named locks.</summary>
-    internal string CreateStatement(DbContext context) =>
-        context.UsesPostgres() ? $"SELECT pg_advisory_xact_lock_shared({High(Id)}, {Low(Id)})"
-        : context.UsesMariaDb() ? $"DO GET_LOCK(CONCAT('catga/{Id}/', CONNECTION_ID()), 0)"
-        : "";
+    /// <summary>Tries the mark on the connection of the heartbeat.</summary>
+    /// <remarks>MariaDB hides the sessions of other users. The second lock tells them that there are some.</remarks>
+    internal Task IntroduceAsync(DbContext context, CancellationToken cancellationToken) => context.AskSessionAsync(
+        $"SELECT {Lock(context)}" + (context.UsesMariaDb() ? $", GET_LOCK({HeartbeatLock(Id)}, 0)" : ""),
+        cancellationToken);
+
+    /// <summary>Marks the transaction of a context, and notices if its connection is lost before its end.</summary>
+    internal async Task MarkAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        if (!IsInUse || !IsPossible(context))
+            return;
+
+        // Behind a pooler, a session of PostgreSQL serves others next, so a second lock names the transaction itself.
+        long serial = (Interlocked.Increment(ref _transactions) % int.MaxValue) + 1;
+        string naming = context.UsesPostgres()
+            ? $"{-serial & uint.MaxValue}, pg_advisory_xact_lock_shared({High(Id)}, -{serial})"
+            : "CONNECTION_ID()";
+        object? answer = await context.AskSessionAsync($"SELECT {naming}, {Lock(context)}", cancellationToken)
+            .ConfigureAwait(false);
+        (string, long) name = (ServerOf(context), Convert.ToInt64(answer, CultureInfo.InvariantCulture));
+
+        // After a restart, MariaDB uses the same numbers again.
+        _givenUp.TryRemove(name, out _);
+        IRelationalConnection owner = context.GetService<IRelationalConnection>();
+        if (!_open.ContainsKey(owner.DbConnection))
+            owner.DbConnection.StateChange += NoteState;
+        _open[owner.DbConnection] = new(name, owner, owner.CurrentTransaction);
+    }
+
+    /// <summary>Ends the sessions whose connections this process has lost during a transaction.</summary>
+    /// <returns>The number of those that the database still had.</returns>
+    internal async Task<int> EndGivenUpAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        (string Server, long Number)[] lost = [.. _givenUp.Keys];
+        string numbers =
+            string.Join(", ", lost.Where(each => each.Server == ServerOf(context)).Select(each => each.Number));
+        int ended =
+            numbers.Length == 0 ? 0 : await EndAsync(context, Id, numbers, cancellationToken).ConfigureAwait(false);
+        Array.ForEach(lost, each => _givenUp.TryRemove(each, out _));
+        return ended;
+    }
 
     /// <summary>Ends the sessions that have the mark of a process. The database undoes their transactions.</summary>
     /// <returns>Their number.</returns>
+    /// <exception cref="UnauthorizedAccessException">The database hides the sessions.</exception>
     internal static async Task<int> EndSessionsAsync(
         DbContext context, long process, CancellationToken cancellationToken)
+    {
+        string holder = $"IS_USED_LOCK({HeartbeatLock(process)})";
+        if (context.UsesMariaDb() && await context.AskSessionAsync(
+            $"SELECT {holder} NOT IN (SELECT ID FROM information_schema.PROCESSLIST)", cancellationToken)
+            .ConfigureAwait(false) is 1 or 1L)
+        {
+            throw new UnauthorizedAccessException("The sessions belong to another user, and this one cannot see them.");
+        }
+
+        return await EndAsync(context, process, only: null, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<int> EndAsync(
+        DbContext context, long process, string? only, CancellationToken cancellationToken)
     {
         if (context.UsesPostgres())
         {
             return (int)(long)(await context.AskSessionAsync(
                 "SELECT COUNT(pg_terminate_backend(pid)) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 "
-                + $"AND classid = {High(process)} AND objid = {Low(process)}",
+                + "AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) "
+                + $"AND classid = {High(process)} AND objid::bigint IN ({only ?? $"{Low(process)}"})",
                 cancellationToken).ConfigureAwait(false))!;
         }
 
         DbCommand marked = context.Database.GetDbConnection().CreateCommand();
-        marked.CommandText =
-            $"SELECT ID FROM information_schema.PROCESSLIST WHERE IS_USED_LOCK(CONCAT('catga/{process}/', ID)) = ID";
+        marked.CommandText = $"SELECT ID FROM {SessionsOfMariaDb} AND ID <> CONNECTION_ID() "
+            + $"AND IS_USED_LOCK(CONCAT('catga/{process}/', ID)) = ID" + (only is null ? "" : $" AND ID IN ({only})");
         IReadOnlyList<long> sessions =
             await marked.ReadAsync(static row => row.GetInt64(0), cancellationToken).ConfigureAwait(false);
         foreach (long session in sessions)
@@ -67,7 +134,33 @@ internal sealed class ProcessMark(TimeProvider clock)
         return sessions.Count;
     }
 
+    // Entity Framework forgets a transaction before it closes its connection. Only a loss has the other order.
+    private void NoteState(object sender, StateChangeEventArgs change)
+    {
+        if (change.CurrentState is not (ConnectionState.Closed or ConnectionState.Broken))
+            return;
+
+        var connection = (DbConnection)sender;
+        connection.StateChange -= NoteState;
+        if (_open.TryRemove(connection, out Marked? marked) && marked.Owner.CurrentTransaction == marked.Transaction)
+            _givenUp[marked.Name] = true;
+    }
+
+    private string Lock(DbContext context) => context.UsesPostgres()
+        ? $"pg_advisory_xact_lock_shared({High(Id)}, {Low(Id)})"
+        : $"GET_LOCK(CONCAT('catga/{Id}/', CONNECTION_ID()), 0)";
+
+    private static string HeartbeatLock(long process) => $"CONCAT('catga/{process}/in/', CRC32(DATABASE()))";
+
+    // The database of a tenant can be on another server, whose sessions have the same numbers.
+    private static string ServerOf(DbContext context) =>
+        context.UsesMariaDb() && context.Database.GetDbConnection() is var connection
+            ? $"{connection.DataSource}/{connection.Database}"
+            : "";
+
     private static long High(long id) => id >> 32;
 
     private static long Low(long id) => id & int.MaxValue;
+
+    private sealed record Marked((string, long) Name, IRelationalConnection Owner, IDbContextTransaction? Transaction);
 }

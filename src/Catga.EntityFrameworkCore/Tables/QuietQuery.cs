@@ -30,17 +30,6 @@ internal static class QuietQuery
             (command, token) => command.ReadAsync(read, token),
             cancellationToken);
 
-    /// <summary>Changes one property of the rows that have certain values. Returns their number.</summary>
-    internal static Task<int> UpdateQuietlyAsync<TRow>(
-        this DbContext context,
-        (string Property, object? Value) change,
-        (string Property, object? Value)[] conditions,
-        CancellationToken cancellationToken) =>
-        context.RunQuietlyAsync(
-            () => new TableStatements(context, typeof(TRow)).Update([change], conditions),
-            static (command, token) => command.ExecuteNonQueryAsync(token),
-            cancellationToken);
-
     /// <summary>Runs a statement without parameters.</summary>
     internal static Task<int> ExecuteQuietlyAsync(
         this DbContext context, string statement, CancellationToken cancellationToken) =>

@@ -8,9 +8,6 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <summary>A named lock that the database frees when a session ends. It is a hint, and protects nothing.</summary>
 internal static class SessionLock
 {
-    /// <summary>Whether the database has such locks.</summary>
-    internal static bool IsPossible(DbContext context) => context.UsesPostgres() || context.UsesMariaDb();
-
     /// <summary>Takes a lock for the session of an open connection, or keeps it.</summary>
     /// <returns>Whether the session has it.</returns>
     internal static Task<bool> TryHoldAsync(DbContext context, long key, CancellationToken cancellationToken) =>
@@ -28,6 +25,15 @@ internal static class SessionLock
             context.UsesPostgres()
                 ? $"SELECT pg_try_advisory_xact_lock_shared({key})::int"
                 : $"SELECT IS_FREE_LOCK('catga/{key}')",
+            cancellationToken);
+
+    /// <summary>Whether a session of this database has a lock. On MariaDB, the names are server-wide.</summary>
+    internal static Task<bool> IsHeldHereAsync(DbContext context, long key, CancellationToken cancellationToken) =>
+        AskAsync(
+            context,
+            context.UsesPostgres()
+                ? $"SELECT (NOT pg_try_advisory_xact_lock_shared({key}))::int"
+                : $"SELECT COUNT(*) FROM {ProcessMark.SessionsOfMariaDb} AND ID = IS_USED_LOCK('catga/{key}')",
             cancellationToken);
 
     // A pooler tells its clients another number than that of the server's process. There, the lock would stay with a

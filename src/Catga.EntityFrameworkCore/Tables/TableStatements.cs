@@ -48,6 +48,16 @@ internal sealed class TableStatements(DbContext context, Type row)
         return command;
     }
 
+    /// <summary>Changes rows, and adds one to a counter of theirs.</summary>
+    internal DbCommand Raise(
+        string counter, (string Column, object? Value)[] values, params (string Column, object? Value)[] where)
+    {
+        DbCommand command = Update(values, where);
+        command.CommandText = command.CommandText
+            .Insert($"UPDATE {Table} SET ".Length, $"{NameOf(counter)} = {NameOf(counter)} + 1, ");
+        return command;
+    }
+
     internal DbCommand Delete(params (string Column, object? Value)[] where)
     {
         DbCommand command = Create("");
@@ -83,5 +93,5 @@ internal sealed class TableStatements(DbContext context, Type row)
         return name;
     }
 
-    private string NameOf(string column) => _sql.DelimitIdentifier(_table.FindProperty(column)!.GetColumnName());
+    internal string NameOf(string column) => _sql.DelimitIdentifier(_table.FindProperty(column)!.GetColumnName());
 }

@@ -18,7 +18,7 @@ internal sealed class Heartbeat(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     // Together with the interval, this is shorter than the silence after which the runs are rescued.
-    private static readonly TimeSpan LongestFailure = TimeSpan.FromSeconds(5.5);
+    private TimeSpan LongestFailure => RunRescue.FindLongestSilence(Connection) - TimeSpan.FromSeconds(4.5);
 
     private IHeartbeatStore? Connection => store.WhyNoQueues is null ? store.Queues.Heartbeats : null;
 

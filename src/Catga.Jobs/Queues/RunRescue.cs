@@ -11,7 +11,11 @@ namespace Catga.Jobs.Queues;
 /// </remarks>
 internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns process, ILogger<RunRescue> logger)
 {
-    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(10);
+    // The workers of earlier releases count on this time.
+    private static readonly TimeSpan UsualSilence = TimeSpan.FromSeconds(10);
+
+    // The sessions of a silent process end first, so that the next attempt does not wait for their locks.
+    private static readonly TimeSpan TimeAfterLease = TimeSpan.FromSeconds(4);
 
     // A worker that lives is never silent for as long as this.
     private static readonly TimeSpan NotableSilence = TimeSpan.FromSeconds(3);
@@ -22,6 +26,10 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
     private Dictionary<WorkMark, TimeSpan> _watched = [];
     private HashSet<WorkMark> _seen = [];
 
+    /// <summary>Returns how long a worker may be silent before it loses its runs.</summary>
+    internal static TimeSpan FindLongestSilence(IHeartbeatStore? heartbeats) =>
+        heartbeats?.Lease + TimeAfterLease is { } silence && silence > UsualSilence ? silence : UsualSilence;
+
     /// <summary>Drops what this process has counted, because it could not watch.</summary>
     internal void Forget() => _watched = [];
 
@@ -31,7 +39,8 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
     /// <param name="cancellationToken">Cancelled when the process stops.</param>
     internal async Task LookAsync(TimeSpan elapsed, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        IReadOnlyList<RunClaim> claims = await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<RunClaim> claims = store.Queues.Heartbeats?.RecentClaims
+            ?? await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
         ILookup<string, RunClaim> workers =
             claims.Where(claim => claim.Worker != process.Worker)
                 .ToLookup(claim => claim.Worker, StringComparer.Ordinal);
@@ -53,7 +62,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
 
             // This fails if the worker has just beaten, or if another process has counted the same time. A worker that
             // goes on after its rescue gets a whole new time.
-            bool isOver = silence >= LongestSilence;
+            bool isOver = silence >= FindLongestSilence(store.Queues.Heartbeats);
             mark = mark with { SilentMilliseconds = isOver ? 0 : (int)silence.TotalMilliseconds };
             if (!await store.SaveAsync(new() { Mark = mark }, cancellationToken).ConfigureAwait(false))
                 continue;

@@ -123,14 +123,11 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     public async Task A_lease_that_is_renewed_stays_with_its_process(Route route, string work)
     {
         await StartAsync(route);
-        FencingToken held = (await LeaseOf(0, work).TryTakeAsync(Cancelled))!.Value;
+        await using HeldLease held = (await LeaseOf(0, work).TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
 
-        for (int round = 0; round < RoundsOfALease * 2; round++)
-        {
-            await PassAsync(1, 0, 1);
-            Assert.True(await LeaseOf(0, work).RenewAsync(held, Cancelled));
-        }
+        await PassAsync(RoundsOfALease * 2, 0, 1);
 
+        Assert.False(held.Ending.IsCancellationRequested);
         Assert.Null(await LeaseOf(1, work).TryTakeAsync(Cancelled));
     }
 
@@ -138,7 +135,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     {
         foreach ((ServiceProvider services, _) in _processes)
         {
-            await services.GetRequiredService<ProcessWatch>().StoppedAsync(CancellationToken.None);
+            await services.GetRequiredService<ProcessHeartbeat>().StoppedAsync(CancellationToken.None);
             await services.DisposeAsync();
         }
 
@@ -157,13 +154,13 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
                 .AddSingleton<TimeProvider>(clock)
                 .AddDbContext<NoteContext>(options => NoteContext.Connect(options, kind, _pooler.Connection, retries: false))
                 .AddCatgaEntityFramework<NoteContext>(options => options.EndsFrozenTransactions = true)
-                .AddSingleton<WorkLease>()
+                .AddOutboxRelay()
                 .BuildServiceProvider();
             _processes.Add((services, clock));
 
-            // As in a host, the store of the jobs is created before the services start.
-            _ = services.GetRequiredService<IJobStore>();
-            await services.GetRequiredService<ProcessWatch>().StartAsync(Cancelled);
+            // As in a host, the leases are created before the services start.
+            _ = (services.GetRequiredService<IJobStore>(), services.GetRequiredService<WorkLease>());
+            await services.GetRequiredService<ProcessHeartbeat>().StartAsync(Cancelled);
             await PassAsync(0, process);
         }
 
@@ -175,9 +172,9 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     }
 
     private WorkLease LeaseOf(int process, string work) =>
-        _processes[process].Services.GetRequiredService<ProcessWatch>().Leases[work];
+        _processes[process].Services.GetRequiredService<ProcessHeartbeat>().Leases[work];
 
-    private void NoteEnd(int of, int to) => _processes[to].Services.GetRequiredService<ProcessWatch>()
+    private void NoteEnd(int of, int to) => _processes[to].Services.GetRequiredService<ProcessHeartbeat>()
         .NoteEnded(_processes[of].Services.GetRequiredService<ProcessMark>().Id);
 
     /// <summary>Gives some processes one round after the other, and waits for the end of the last one.</summary>

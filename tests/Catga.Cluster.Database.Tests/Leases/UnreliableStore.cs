@@ -26,6 +26,9 @@ internal sealed class UnreliableStore(ILeaseStore store) : ILeaseStore, ISession
     public Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken) =>
         Locks.IsFreeAsync(process, cancellationToken);
 
+    public Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken) =>
+        Locks.IsHeldHereAsync(process, cancellationToken);
+
     public void NoteEnded(long process) => Locks.NoteEnded(process);
 
     /// <summary>Lets the next change happen, but not its answer arrive.</summary>

@@ -11,6 +11,7 @@ using Catga.Outbox;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Testing;
 using Catga.Tests;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -133,14 +134,21 @@ public sealed class RelayTests(TestServers servers)
         Assert.Null(await wanted.TryTakeAsync(Cancelled));
         early.Advance(TimeSpan.FromSeconds(9));
         clock.Advance(TimeSpan.FromSeconds(9));
-        Assert.True(await held.RenewAsync(token, Cancelled));
+        Assert.Equal(1, await RenewAsync());
         early.Advance(TimeSpan.FromSeconds(9));
         Assert.Null(await wanted.TryTakeAsync(Cancelled));
         early.Advance(TimeSpan.FromSeconds(10));
         FencingToken next = Assert.NotNull(await wanted.TryTakeAsync(Cancelled));
 
         Assert.True(next > token);
-        Assert.False(await held.RenewAsync(token, Cancelled));
+        Assert.Equal(0, await RenewAsync());
+
+        Task<int> RenewAsync() => first.ReadAsync(async context =>
+        {
+            await context.Database.OpenConnectionAsync(Cancelled);
+            await using DbCommand renewal = held.CreateRenewal(context, token);
+            return await renewal.ExecuteNonQueryAsync(Cancelled);
+        });
     }
 
     [Fact]

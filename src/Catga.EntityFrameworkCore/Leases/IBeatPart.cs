@@ -1,0 +1,10 @@
+namespace Catga.EntityFrameworkCore.Leases;
+
+/// <summary>Statements of other work that travel with the heartbeat.</summary>
+internal interface IBeatPart
+{
+    /// <summary>Whether the heartbeat must keep its connection, because handlers can take all others.</summary>
+    bool NeedsConnection { get; }
+
+    void AddTo(BeatBatch beat);
+}

@@ -1,0 +1,223 @@
+using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace Catga.EntityFrameworkCore.Leases;
+
+/// <summary>
+/// The one heartbeat of a process. Each beat shows that the process runs, renews its leases, carries the beat of its
+/// worker, and reads what the other processes have shown.
+/// </summary>
+/// <remarks>
+/// Unless the processes watch each other, it beats only while this one has a lease or runs, and keeps its connection
+/// only for runs.
+/// </remarks>
+internal sealed class ProcessHeartbeat(
+    ApplicationDatabase database, ProcessRows processes, IOptions<EntityFrameworkOptions> options, TimeProvider clock)
+    : IHostedLifecycleService, IDisposable
+{
+    internal const int BeatsPerLease = 5;
+
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly BeatConnection _connection = new(database);
+    private readonly ChangeSignal _woken = new();
+    private readonly Lock _lock = new();
+    private TaskCompletionSource<Exception?>? _asked;
+    private Task _running = Task.CompletedTask;
+    private bool _isRunning;
+    private volatile bool _watches;
+    private int _failures;
+
+    /// <summary>The leases that this process can take, by the name of their work.</summary>
+    internal ConcurrentDictionary<string, WorkLease> Leases { get; } = [];
+
+    internal IBeatPart? Worker { get; set; }
+
+    internal bool IsConnected => _connection.IsOpen;
+
+    private TimeSpan Interval => options.Value.RelayLease / BeatsPerLease;
+
+    private bool KeepsConnection => _watches || Worker is { NeedsConnection: true };
+
+    private HeldLease[] Held => [.. Leases.Values.Select(lease => lease.Held).OfType<HeldLease>()];
+
+    /// <summary>Begins to beat, unless the heartbeat runs.</summary>
+    internal void Begin()
+    {
+        lock (_lock)
+        {
+            if (_isRunning)
+                return;
+            _isRunning = true;
+            _running = RunAsync(_stopped.Token);
+        }
+    }
+
+    /// <summary>Beats at once. The next regular beat comes an interval after this one.</summary>
+    /// <param name="answered">Ends the wait, because the caller has its answer before the end of the beat.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    internal async Task BeatNowAsync(Task answered, CancellationToken cancellationToken)
+    {
+        Task<Exception?> beat = AskAsync();
+        await Task.WhenAny(answered, beat).WaitAsync(_stopped.Token).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (!answered.IsCompleted && await beat.ConfigureAwait(false) is { } failure)
+            ExceptionDispatchInfo.Throw(failure);
+    }
+
+    /// <summary>Takes note that a process has ended, so that nobody waits until it has been silent for long.</summary>
+    internal void NoteEnded(long process)
+    {
+        if (_watches && processes.NoteEnded(process))
+            _ = AskAsync();
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _watches = options.Value.EndsFrozenTransactions;
+        if (_watches)
+            _ = AskAsync();
+        return Task.CompletedTask;
+    }
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // Late, because handlers can still run while other services stop.
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        await _stopped.CancelAsync().ConfigureAwait(false);
+        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // A host whose start has failed is disposed without a stop.
+    public void Dispose() => _stopped.Cancel();
+
+    private Task<Exception?> AskAsync()
+    {
+        Task<Exception?> answer;
+        lock (_lock)
+            answer = (_asked ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        _woken.Fire();
+        Begin();
+        return answer;
+    }
+
+    // The pause does not grow after failures, because the others would take this process for frozen.
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        for (bool isLate = false; !cancellationToken.IsCancellationRequested;)
+        {
+            TimeSpan waited = isLate ? TimeSpan.Zero : await PauseAsync(cancellationToken).ConfigureAwait(false);
+            if (!KeepsConnection)
+                await _connection.CloseAsync().ConfigureAwait(false);
+            TaskCompletionSource<Exception?>? asked;
+            lock (_lock)
+            {
+                (asked, _asked) = (_asked, null);
+                _isRunning = asked is not null || KeepsConnection || IsConnected || Held.Length > 0;
+                if (!_isRunning)
+                    return;
+            }
+
+            long start = clock.GetTimestamp();
+            Exception? failure = await TryBeatAsync(waited, cancellationToken).ConfigureAwait(false);
+            if (!KeepsConnection)
+                await _connection.CloseAsync().ConfigureAwait(false);
+            asked?.SetResult(failure);
+            isLate = clock.GetElapsedTime(start) >= Interval;
+        }
+
+        await _connection.CloseAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the length of the pause, without the time for which this process has stood still.</summary>
+    private async Task<TimeSpan> PauseAsync(CancellationToken cancellationToken)
+    {
+        (Task woken, long start) = (_woken.Next, clock.GetTimestamp());
+        if (Volatile.Read(ref _asked) is not null)
+            return TimeSpan.Zero;
+
+        await woken.WaitAsync(Interval, clock, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return woken.IsCompleted && clock.GetElapsedTime(start) is var time && time < Interval ? time : Interval;
+    }
+
+    private async Task<Exception?> TryBeatAsync(TimeSpan waited, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; !cancellationToken.IsCancellationRequested; attempt++)
+        {
+            bool wasConnected = IsConnected;
+            try
+            {
+                await _connection.RunAsync(
+                    (context, token) => BeatAsync(context, wasConnected, waited, token),
+                    KeepsConnection ? options.Value.RelayLease : null,
+                    cancellationToken).ConfigureAwait(false);
+                _failures = 0;
+                return null;
+            }
+            catch (Exception failure)
+            {
+                // One lost connection is no problem yet, and the next one of the pool can be lost too.
+                _failures++;
+                processes.ForgetSilences();
+                if (cancellationToken.IsCancellationRequested || wasConnected
+                    || (attempt == 2 && failure is TimeoutException))
+                {
+                    continue;
+                }
+
+                if (_watches && (_failures >= BeatsPerLease || (attempt > 1 && failure is TimeoutException)))
+                    processes.NoteFailure(failure);
+                Array.ForEach(Held, held => held.NoteFailure(failure));
+                return failure;
+            }
+        }
+
+        return new OperationCanceledException(cancellationToken);
+    }
+
+    private async Task BeatAsync(
+        DbContext context, bool isConnected, TimeSpan waited, CancellationToken cancellationToken)
+    {
+        (long start, HeldLease[] held) = (clock.GetTimestamp(), Held);
+        if (!ProcessMark.IsPossible(context))
+            _watches = false;
+        if (!KeepsConnection && held.Length == 0)
+            return;
+
+        if (!isConnected)
+            await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
+        bool watches = _watches;
+        using BeatBatch beat = new(context);
+        IReadOnlyList<Sign> rows = Sign.ReadAll(beat, watches);
+        beat.Then(_ =>
+        {
+            _connection.NoteAnswer();
+            foreach (Sign row in rows)
+                Leases.GetValueOrDefault(row.Name)?.NoteRow(row.Token, row.Time);
+            return Task.CompletedTask;
+        });
+        if (watches)
+            processes.AddTo(beat, rows, Leases, waited);
+
+        // After a failure, the statements run one by one, and those whose rows a transaction can lock come last. So a
+        // lock cannot make this process look frozen.
+        Array.Find(held, lease => lease.Resource == FenceRow.Jobs)?.AddRenewal(beat, rows, start);
+        if (KeepsConnection)
+            Worker?.AddTo(beat);
+        Array.Find(held, lease => lease.Resource == FenceRow.Outbox)?.AddRenewal(beat, rows, start);
+        await beat.RunAsync(together: _failures == 0 && ProcessMark.IsPossible(context), cancellationToken)
+            .ConfigureAwait(false);
+        if (watches)
+            processes.NoteSuccess();
+    }
+}

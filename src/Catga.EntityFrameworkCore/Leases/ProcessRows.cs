@@ -1,0 +1,190 @@
+using System.Collections.Concurrent;
+using System.Data;
+using System.Data.Common;
+using Catga.Background;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.EntityFrameworkCore.Leases;
+
+/// <summary>
+/// The part of a beat that shows that this process runs, and ends the sessions of silent processes and those that this
+/// one has given up.
+/// </summary>
+/// <remarks>
+/// The database cannot tell a frozen process from a handler that waits for another service, so each process changes a
+/// row of the fences again and again. The row has the name <c>process/{id}/{lease in milliseconds}</c>, and the last
+/// token with which the process has published messages. A process that has run the jobs has a second row for that
+/// token, whose name ends with <c>/jobs</c>. Earlier releases read and write the same rows.
+/// </remarks>
+internal sealed class ProcessRows(
+    ProcessMark mark,
+    WorkMonitor monitor,
+    IOptions<EntityFrameworkOptions> options,
+    TimeProvider clock,
+    ILogger<ProcessHeartbeat> logger)
+{
+    private const string CannotBeat =
+        "The heartbeat of this process fails, so other processes can take it for frozen, and it cannot watch them.";
+
+    private const string CannotMark =
+        "The database refuses named locks, so the transactions of a frozen process cannot be ended. Allow them, or set "
+        + "Catga:Database:EndsFrozenTransactions to false.";
+
+    private const string CannotEnd =
+        "This process may not end the database sessions of a frozen process or of a lost connection, so their locks "
+        + "stay. Give all replicas the same database user, or grant pg_signal_backend on PostgreSQL, and PROCESS and "
+        + "CONNECTION ADMIN on MariaDB.";
+
+    private readonly ConcurrentDictionary<long, bool> _ended = [];
+    private Dictionary<Sign, TimeSpan> _silences = [];
+    private (string Reason, Exception Cause)? _refusal;
+    private DbContextId? _introduced;
+    private DateTime _shownUntil;
+
+    private TimeSpan Lease => options.Value.RelayLease;
+
+    private WorkProgress Progress => field ??= monitor.Watch("heartbeat", patience: TimeSpan.Zero);
+
+    /// <summary>Takes note that a process has ended, and returns whether that is news.</summary>
+    internal bool NoteEnded(long process) => _ended.TryAdd(process, value: true);
+
+    /// <summary>Counts anew, because no process can show that it runs while the database does not answer.</summary>
+    internal void ForgetSilences() => _silences = [];
+
+    internal void NoteFailure(Exception failure) => Report((CannotBeat, failure));
+
+    internal void NoteSuccess() => Report(_refusal);
+
+    /// <summary>Adds the rows of this process to a beat, and the verdict on the others.</summary>
+    /// <param name="beat">The beat.</param>
+    /// <param name="rows">The rows that it reads.</param>
+    /// <param name="leases">The leases that this process can take.</param>
+    /// <param name="waited">The pause before the beat. Only the pauses count as silence.</param>
+    internal void AddTo(
+        BeatBatch beat, IReadOnlyList<Sign> rows, IReadOnlyDictionary<string, WorkLease> leases, TimeSpan waited)
+    {
+        // The value must change each time, also if the clock stands still, and in a column without fractions.
+        DateTime until = clock.GetUtcNow().UtcDateTime + Lease;
+        _shownUntil = until > _shownUntil.AddSeconds(1) ? until : _shownUntil.AddSeconds(1);
+        string name = $"{Sign.Prefix}{mark.Id}/{(long)Lease.TotalMilliseconds}";
+        Show(beat, rows, name, leases.GetValueOrDefault(FenceRow.Outbox)?.LastToken ?? 0);
+        if (leases.GetValueOrDefault(FenceRow.Jobs)?.LastToken is { } jobs)
+            Show(beat, rows, $"{name}/{FenceRow.Jobs}", jobs);
+
+        beat.Then(async token =>
+        {
+            _refusal = null;
+            await KeepOwnSessionsAsync(beat.Context, token).ConfigureAwait(false);
+            Dictionary<Sign, TimeSpan> silences = _silences = rows
+                .Where(row => row.Owner is { } owner && owner.Id != mark.Id)
+                .ToDictionary(row => row, row => _silences.TryGetValue(row, out TimeSpan old) ? old + waited : default);
+            foreach (Sign[] signs in silences.Keys.GroupBy(row => row.Owner, (_, signs) => signs.ToArray()))
+            {
+                await JudgeAsync(beat.Context, signs, signs.Min(row => silences[row]), leases, token)
+                    .ConfigureAwait(false);
+            }
+        });
+    }
+
+    private void Show(BeatBatch beat, IReadOnlyList<Sign> rows, string row, long token)
+    {
+        TableStatements fences = new(beat.Context, typeof(FenceRow));
+        (string, object?) name = (nameof(FenceRow.Resource), row);
+        (string, object?)[] values = [(nameof(FenceRow.Token), token), (nameof(FenceRow.HeldUntil), _shownUntil)];
+        beat.Write(fences.Update(values, name));
+        beat.Then(cancelled => rows.Any(each => each.Name == row)
+            ? Task.CompletedTask
+            : fences.Insert([name, .. values]).RunAsync(cancelled));
+    }
+
+    private async Task KeepOwnSessionsAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        // If a server refuses the mark, no handler must fail because of it.
+        if (_introduced != context.ContextId
+            && !await TryAsync(context, CannotMark, mark.IntroduceAsync(context, cancellationToken))
+                .ConfigureAwait(false))
+        {
+            return;
+        }
+
+        _introduced = context.ContextId;
+        mark.UseFor(Lease);
+        Task<int> ending = mark.EndGivenUpAsync(context, cancellationToken);
+        if (await TryAsync(context, CannotEnd, ending).ConfigureAwait(false)
+            && await ending.ConfigureAwait(false) is > 0 and var sessions)
+        {
+            WorkLeaseLog.OwnSessionsEnded(logger, sessions);
+        }
+    }
+
+    private async Task JudgeAsync(
+        DbContext context,
+        Sign[] signs,
+        TimeSpan silence,
+        IReadOnlyDictionary<string, WorkLease> leases,
+        CancellationToken cancellationToken)
+    {
+        (long process, long milliseconds) = signs[0].Owner!.Value;
+        bool hasEnded = _ended.TryRemove(process, out _);
+        if (!hasEnded && silence.TotalMilliseconds < milliseconds)
+            return;
+
+        // After a refusal, the rows stay, so that this process or another one tries again.
+        Task<int> ending = ProcessMark.EndSessionsAsync(context, process, cancellationToken);
+        if (!await TryAsync(context, CannotEnd, ending).ConfigureAwait(false))
+            return;
+        if (await ending.ConfigureAwait(false) is > 0 and var sessions)
+            WorkLeaseLog.SessionsEnded(logger, sessions, silence);
+
+        TableStatements fences = new(context, typeof(FenceRow));
+        foreach (Sign sign in signs)
+        {
+            // The leases of a process that is only silent have been silent for as long, and so are free already.
+            if (hasEnded)
+            {
+                (string, object?)[] held =
+                    [(nameof(FenceRow.Resource), sign.Work), (nameof(FenceRow.Token), sign.Token)];
+                await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
+                    .ConfigureAwait(false);
+                leases.GetValueOrDefault(sign.Work)?.NoteFreed();
+            }
+
+            await fences.Delete((nameof(FenceRow.Resource), sign.Name)).RunAsync(cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    // A refusal must not stop the rest of the beat.
+    private async Task<bool> TryAsync(DbContext context, string reason, Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception refusal) when (refusal is DbException or UnauthorizedAccessException
+            && context.Database.GetDbConnection().State == ConnectionState.Open)
+        {
+            _refusal = (reason, refusal);
+            return false;
+        }
+    }
+
+    private void Report((string Reason, Exception Cause)? problem)
+    {
+        if (problem is not var (reason, cause))
+        {
+            Progress.Reason = null;
+            Progress.Rest();
+        }
+        else if (reason != Progress.Reason)
+        {
+            WorkLeaseLog.HeartbeatFailed(logger, cause, reason);
+            Progress.Reason = reason;
+            Progress.Fail(cause);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using System.Globalization;
+using Catga.EntityFrameworkCore.Tables;
+
+namespace Catga.EntityFrameworkCore.Leases;
+
+/// <summary>The row of a process or of a lease, as a beat has read it.</summary>
+internal sealed record Sign(string Name, long Token, DateTime? Time)
+{
+    internal const string Prefix = "process/";
+
+    /// <summary>The process that writes the row, and the length of its lease; null for the row of a lease.</summary>
+    internal (long Id, long Milliseconds)? Owner => Name.Split('/') is [_, var id, var lease, ..]
+        && long.TryParse(id, CultureInfo.InvariantCulture, out long process)
+        && long.TryParse(lease, CultureInfo.InvariantCulture, out long milliseconds)
+            ? (process, milliseconds)
+            : null;
+
+    /// <summary>The lease to which the token of a process belongs.</summary>
+    internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceRow.Outbox;
+
+    // Without the processes, the query uses the index, and passes no row that a handler has locked.
+    internal static IReadOnlyList<Sign> ReadAll(BeatBatch beat, bool withProcesses)
+    {
+        IQueryable<FenceRow> rows = beat.Context.Set<FenceRow>();
+        rows = withProcesses
+            ? rows.Where(row =>
+                row.Resource == FenceRow.Outbox || row.Resource == FenceRow.Jobs || row.Resource.StartsWith(Prefix))
+            : rows.Where(row => row.Resource == FenceRow.Outbox || row.Resource == FenceRow.Jobs);
+        return beat.Read(
+            rows.Select(row => new { row.Resource, row.Token, row.HeldUntil }),
+            static row => new Sign(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetDateTime(2)));
+    }
+}

@@ -1,0 +1,21 @@
+// An idle replica is light on its database, whether it has the leases or waits for them.
+// Uses: Ledger
+// Uses: OpenTransaction
+const int Beats = 12;
+const int BeatsPerMinute = 50;
+
+string database = $"{await NewPostgresAsync()};Connection Idle Lifetime=300";
+using Gateway holder = new(database), waiter = new(database);
+WebApplication first = await Ledger.StartAsync(holder.Connection);
+await UntilAsync("the first replica has the leases", () => BeatsOf(holder) >= 2);
+WebApplication second = await Ledger.StartAsync(waiter.Connection, accounts: 0);
+await UntilAsync("both are idle", () => BeatsOf(waiter) >= 4);
+holder.Requests.Clear();
+waiter.Requests.Clear();
+
+await UntilAsync("the time has passed", () => BeatsOf(holder) >= Beats);
+
+Assert.All([holder, waiter], gateway => Assert.InRange(gateway.Requests.Count * BeatsPerMinute / Beats, BeatsPerMinute, 208));
+await Task.WhenAll(first.StopAsync(), second.StopAsync());
+
+int BeatsOf(Gateway gateway) => gateway.Requests.Count(request => request.Contains("process/%"));

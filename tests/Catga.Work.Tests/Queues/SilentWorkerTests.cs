@@ -1,0 +1,33 @@
+using Catga.EntityFrameworkCore;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Work.Tests.Harness;
+using WorkNode;
+
+namespace Catga.Work.Tests.Queues;
+
+public sealed class SilentWorkerTests(TestServers servers)
+{
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    [Trait("Suite", "Full")]
+    public async Task Only_the_new_defaults_let_the_rescue_wait_for_a_long_lease(int defaults, bool waits)
+    {
+        TimeSpan lease = waits ? TimeSpan.FromSeconds(30) : TimeSpan.FromDays(1);
+        await using Site site = new(servers, StoreKind.Postgres)
+        {
+            More = services => services.UseDefaults(defaults)
+                .PostConfigure<EntityFrameworkOptions>(options => options.RelayLease = lease),
+        };
+        await site.StartAsync(replicas: 1);
+        site.Act = call => call.Replica == "replica 0" ? site.Gate.Task : Task.CompletedTask;
+        Guid id = await site.EnqueueAsync(new Book("once"));
+        await site.WaitForCallsAsync(1);
+        TimeProvider clock = (await site.AddReplicaAsync()).Services.GetRequiredService<TimeProvider>();
+        long start = clock.GetTimestamp();
+
+        await site.WaitForStateAsync(id, JobRunState.Succeeded, only: 1);
+
+        Assert.Equal(waits, clock.GetElapsedTime(start) > lease);
+    }
+}
