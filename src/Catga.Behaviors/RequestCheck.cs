@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Catga.Behaviors;
@@ -190,13 +191,18 @@ internal sealed class RequestCheck
                 yield return (entry.Key, entry.Value);
             }
         }
-        else
+        else if (!IsEmptyStruct(list))
         {
             int index = 0;
             foreach (object? item in (IEnumerable)list)
                 yield return (index++, item);
         }
     }
+
+    // The default value of ImmutableArray and of ArraySegment throws an exception when it is enumerated.
+    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "The type has an instance already.")]
+    private static bool IsEmptyStruct(object list) =>
+        list is ValueType && list.Equals(RuntimeHelpers.GetUninitializedObject(list.GetType()));
 
     private void Report(Place place, IEnumerable<ValidationResult> results) => _errors.AddRange((
         from result in results

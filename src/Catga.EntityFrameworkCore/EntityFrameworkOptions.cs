@@ -57,6 +57,16 @@ public sealed class EntityFrameworkOptions
     public string? ServiceName { get; set; }
 
     /// <summary>
+    /// How many runs, events and messages can have a transaction at the same time. Beyond that, each queue and the
+    /// outbox can always have one.
+    /// </summary>
+    /// <value>
+    /// At least 1. Default: null, which means half of the pool with the defaults of version 2. With those of version 1,
+    /// it means two thirds with <c>UseDatabase</c>, and otherwise no limit.
+    /// </value>
+    public int? BackgroundConnections { get; set; }
+
+    /// <summary>
     /// Whether the other contexts of a handler take part in its transaction, if they have the same connection string.
     /// </summary>
     /// <value>

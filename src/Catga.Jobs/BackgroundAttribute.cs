@@ -1,10 +1,11 @@
+using Catga.Delivering;
 using Catga.Dispatch;
 
 namespace Catga.Jobs;
 
 /// <summary>
 /// Says how the command of this handler runs in the background. Its jobs and delayed commands then go through its
-/// queue too, so that any replica runs them.
+/// queue too, so that any replica runs them. On the handler of an event, it turns each delivery into such a run.
 /// </summary>
 /// <remarks>
 /// <see cref="IJobScheduler.EnqueueAsync"/> also takes commands whose handlers lack the attribute, and uses the
@@ -12,7 +13,7 @@ namespace Catga.Jobs;
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 [NeedsCall(typeof(IJobScheduler), "AddJobs()")]
-public sealed class BackgroundAttribute : Attribute
+public sealed class BackgroundAttribute : Attribute, IRunsInBackground
 {
     /// <summary>The queue of the handlers that name none.</summary>
     public const string DefaultQueue = "default";

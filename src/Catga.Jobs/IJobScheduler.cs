@@ -188,6 +188,17 @@ public interface IJobScheduler
     ValueTask<CatgaResult<int>> DiscardRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
+    /// <summary>Says that a handler no longer exists. It gets no more events, and its waiting runs stop.</summary>
+    /// <remarks>A process that has the handler records it again, so call this when no such process is left.</remarks>
+    /// <param name="name">The <see cref="JobRun.Message"/> of its runs, such as <c>Shop.Placed#Shop.Mailer</c>.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>
+    /// How many runs were stopped; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if
+    /// this process has the handler.
+    /// </returns>
+    ValueTask<CatgaResult<int>> RetireHandlerAsync(string name, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
     /// <summary>Counts the runs of all queues, and says what keeps them from moving.</summary>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>The queues, in the order of their names.</returns>

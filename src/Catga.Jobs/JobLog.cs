@@ -10,8 +10,8 @@ internal static partial class JobLog
     internal static partial void Failed(ILogger logger, Exception exception, string message, Guid runId);
 
     [LoggerMessage(EventId = 4501, Level = LogLevel.Warning,
-        Message = "The job {Job} is stored, but this node does not run it: {Reason}. After an upgrade, remove the job "
-            + "if it is not needed any more")]
+        Message = "The job {Job} is stored, but this node does not run it: {Reason}. Remove the job if no other "
+            + "process has it, and it is not needed any more")]
     internal static partial void LeftAlone(ILogger logger, string job, string reason);
 
     [LoggerMessage(EventId = 4502, Level = LogLevel.Warning,
@@ -99,4 +99,21 @@ internal static partial class JobLog
     [LoggerMessage(EventId = 4522, Level = LogLevel.Warning,
         Message = "The call that enqueues or schedules {Command} has returned an error: {Error}")]
     internal static partial void NotAdded(ILogger logger, string command, CatgaError error);
+
+    [LoggerMessage(EventId = 4530, Level = LogLevel.Warning,
+        Message = "This process cannot record its handlers, so others may not keep their events. The next attempt is "
+            + "in {Pause}")]
+    internal static partial void HandlersNotRecorded(ILogger logger, Exception exception, TimeSpan pause);
+
+    [LoggerMessage(EventId = 4531, Level = LogLevel.Warning,
+        Message = "Other processes of this application have had handlers that this one lacks, so their events are "
+            + "kept: {Handlers}. If one was renamed, put its old name into [HandlerName(FormerNames)], or both get "
+            + "each event. If it was removed, retire it after the update, on the dashboard or with "
+            + "IJobScheduler.RetireHandlerAsync")]
+    internal static partial void HandlersAreGone(ILogger logger, string handlers);
+
+    [LoggerMessage(EventId = 4532, Level = LogLevel.Warning,
+        Message = "The handler {Handler} was retired, but this process has it, and has recorded it again. It may have "
+            + "missed events in between")]
+    internal static partial void RetiredTooEarly(ILogger logger, string handler);
 }

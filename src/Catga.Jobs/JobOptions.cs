@@ -9,6 +9,10 @@ public sealed class JobOptions
     /// <value>1 to 1,000. Default: 10.</value>
     public int MaxParallelRuns { get; set; } = 10;
 
+    /// <summary>How many runs of all queues and of the scheduler this replica has at the same time.</summary>
+    /// <value>At least 1. Default: null, which means that only the limits of the queues and of the pool apply.</value>
+    public int? MaxConcurrency { get; set; }
+
     /// <summary>How many runs of each job stay in the history.</summary>
     /// <value>1 to 1,000. Default: 50.</value>
     public int KeptRuns { get; set; } = 50;

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 using Catga.Cluster;
+using Catga.Delivering;
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
@@ -50,6 +52,7 @@ public static class JobRegistrationExtensions
         AddParts(services);
         services.AddSingleton(CreateHost);
         services.AddHostedService<QueueHost>();
+        services.AddHostedService<HandlerRegistration>();
         services.AddHostedService(static provider => provider.GetRequiredService<EarlyJobs>());
         services.AddSingleton<IStartCheck, QueueCheck>();
         ProcessPart.AddTo(services, PartKind.Jobs, Describe);
@@ -64,6 +67,7 @@ public static class JobRegistrationExtensions
             .AddRequest<ReadRuns, IReadOnlyList<JobRun>, RunReader>()
             .AddRequest<SearchRuns, IReadOnlyList<JobRun>, RunReader>()
             .AddRequest<ReadQueues, IReadOnlyList<QueueStatus>, RunReader>()
+            .AddRequest<ExchangeHandlers, IReadOnlyList<string>, HandlerDirectory>()
             .AddRequest<ExchangeRuns, ExchangedRuns, QueueDesk>()
             .AddRequest<Beat, IReadOnlyList<RunClaim>, QueueDesk>();
     }
@@ -119,6 +123,9 @@ public static class JobRegistrationExtensions
         .AddSingleton<QueueSurvey>()
         .AddSingleton<DeclaredJobWatch>()
         .AddSingleton<QueueKeeper>()
+        .AddSingleton<OwnJobs>()
+        .AddSingleton<HandlerDirectory>()
+        .AddSingleton<IDeliveryRuns, DeliveryRuns>()
         .AddSingleton<NewRuns>()
         .AddSingleton<EarlyJobs>()
         .AddSingleton<JobChangeHandler>()
@@ -143,6 +150,9 @@ public static class JobRegistrationExtensions
             .Validate(
                 static options => options.TotalQueueLimits.Values.All(limit => limit >= 1),
                 "Each of JobOptions.TotalQueueLimits must be at least 1.")
+            .Validate(
+                static options => options.MaxConcurrency is null or >= 1,
+                "JobOptions.MaxConcurrency must be at least 1.")
             .Validate(static options => options.MaxCommandBytes >= 1, "JobOptions.MaxCommandBytes must be at least 1.")
             .Validate(
                 static options => options.IdWindow is { Ticks: >= 0, TotalDays: <= 365 },

@@ -29,4 +29,7 @@ public sealed record QueueStatus
 
     /// <summary>Says why work that is due does not move; null if nothing is wrong.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Whether this process has no handler for any of the runs that are due.</summary>
+    internal bool IsForOthers { get; init; }
 }

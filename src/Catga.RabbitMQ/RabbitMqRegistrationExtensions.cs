@@ -62,7 +62,7 @@ public static class RabbitMqRegistrationExtensions
                 : ActivatorUtilities.CreateInstance<PlainFormat>(provider));
         services.AddSingleton<QueueTopology>();
         services.AddSingleton<Lanes>();
-        services.AddSingleton<OtherApplications>();
+        services.AddSingleton<OtherApplications>().AddSingleton<IBusQueues, BusQueues>();
         services.AddSingleton<ServiceNaming>();
         services.AddSingleton<IStartCheck, LaneCheck>();
         services.AddSingleton<IStartCheck, ExchangeNameCheck>();

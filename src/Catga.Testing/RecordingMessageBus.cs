@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Catga.Delivering;
+using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Testing.Messages;
@@ -122,9 +124,25 @@ public sealed class RecordingMessageBus : IMessageBus
             : [];
         if (pending.Count > 0)
             return $"{string.Join(", ", pending.Select(message => message.Name))} waits in the outbox.";
+        if (await FindRunAsync(cancellationToken).ConfigureAwait(false) is { } run)
+            return $"{run.Message} is {run.State} in its queue. {run.Error}";
+
         return before.Publishing > 0 || _history.Status.Version != before.Version
             ? "A handler is still running."
             : null;
+    }
+
+    private async ValueTask<JobRun?> FindRunAsync(CancellationToken cancellationToken)
+    {
+        if (_services?.GetService<IJobScheduler>() is not { } jobs
+            || !_services.GetRequiredService<EventTargets>().All.Any(handler => handler.IsBackground))
+        {
+            return null;
+        }
+
+        // The name of each run of an event has this sign.
+        return (await jobs.FindRunsAsync(new() { Text = "#", Max = int.MaxValue }, cancellationToken)
+            .ConfigureAwait(false)).GetValueOrThrow().FirstOrDefault(run => run is { IsDelivery: true, EndedAt: null });
     }
 
     private async ValueTask<string?> DescribeFailuresAsync(

@@ -18,4 +18,8 @@ public sealed class EventOptions
     /// <summary>Whether <c>[Transactional]</c> and <c>[UsesOutbox]</c> on a class also apply to its events.</summary>
     /// <value>Default: null, which means true.</value>
     public bool? UsesAttributes { get; set; }
+
+    /// <summary>Whether processes record their handlers, and keep the events for those that only others have.</summary>
+    /// <value>Default: null, which means true with <c>UseDatabase</c>, or with the defaults of version 2.</value>
+    public bool? RecordsHandlers { get; set; }
 }

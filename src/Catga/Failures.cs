@@ -24,6 +24,8 @@ internal static class Failures
         return thrown;
     }
 
+    internal static string? FindHandler(Exception thrown) => thrown.Data[HandlerKey] as string;
+
     /// <summary>Returns the name of a class without its namespace and the number of its type parameters.</summary>
     internal static string ShortName(Type type) => type.Name.Split('`')[0];
 

@@ -102,6 +102,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<CurrentTransaction>();
         services.AddSingleton<ReplyStatements>();
         services.AddSingleton<TransactionParts>();
+        services.AddSingleton(TransactionSlots.LimitBackground);
         services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionParts>());
         services.AddScoped<ITransactionRunner>(static provider => new TransactionRunner(
             provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionParts>(), provider));
@@ -145,6 +146,9 @@ public static class EntityFrameworkRegistrationExtensions
                 static options => options.ServiceName is null
                     or { Length: > 0 and <= EntityFrameworkOptions.LongestServiceName },
                 "EntityFrameworkOptions.ServiceName must have 1 to 200 characters.")
+            .Validate(
+                static options => options.BackgroundConnections is null or >= 1,
+                "EntityFrameworkOptions.BackgroundConnections must be at least 1.")
             .ValidateOnStart();
     }
 

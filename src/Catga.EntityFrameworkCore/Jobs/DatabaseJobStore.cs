@@ -65,6 +65,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
     public string? WhyNoQueues { get; }
 
+    public IHandlerStore Handlers => new DatabaseHandlers(_database);
+
     public IQueueStore Queues { get; }
 
     public bool IsInTransaction => _current.Transaction is not null;
@@ -186,7 +188,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
     public async ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken)
     {
-        bool checksOtherTable = run.HasOwnId && WhyNoQueues is null;
+        bool checksOtherTable = run is { HasOwnId: true, IsDelivery: false } && WhyNoQueues is null;
         if (run.Queue is null && _current.Transaction?.IsOfCaller != true && Transaction.Current is null)
         {
             if (!checksOtherTable)

@@ -123,6 +123,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         rows = line.IsOfHolders
             ? rows.Where(run => run.Stage == (int)RunStage.Ready || run.Stage == (int)RunStage.Running
                 || run.Stage == (int)RunStage.ReturnsKey)
+            : line.IsOfOpen ? rows.Where(run => run.Stage <= (int)RunStage.Running)
             : rows.Where(run => run.Stage == stage);
 
         // A key contains its queue. A condition on the queue would tempt the server to read all of it.

@@ -25,6 +25,7 @@ internal sealed class LeasedRelay(
 
     private bool _areNotified;
     private bool _hasWaited;
+    private bool _hasResigned;
 
     /// <summary>How long this process keeps the lease without a message, and waits while another one has it.</summary>
     private TimeSpan Pause => _areNotified || lease.RenewalInterval < options.Value.PollingInterval
@@ -35,6 +36,7 @@ internal sealed class LeasedRelay(
     {
         // Messages can wait until a lease ends, and nobody must be told then that a relay is missing.
         watch.StartRelay();
+        relay.CanResign = true;
         return new WorkRunner(
             Pause, (failure, pause) => DatabaseOutboxLog.RelayFailed(logger, failure, pause), clock, relay.Progress)
             .RunAsync(TakeAsync, RelayAsync, stoppingToken);
@@ -42,6 +44,10 @@ internal sealed class LeasedRelay(
 
     private async ValueTask<HeldLease?> TakeAsync(CancellationToken cancellationToken)
     {
+        // The others get the time to notice that the lease is free.
+        if (Interlocked.Exchange(ref _hasResigned, value: false))
+            await Task.Delay(lease.RenewalInterval * 2, clock.Real(), cancellationToken).ConfigureAwait(false);
+
         // After a failure, the health check must learn that the database is back, also if no message comes.
         _areNotified = await notifications.IsSupportedAsync(cancellationToken).ConfigureAwait(false);
         if (!_areNotified && relay.Progress?.Failure is null)
@@ -63,5 +69,7 @@ internal sealed class LeasedRelay(
         {
             DatabaseOutboxLog.Replaced(logger, error.Message);
         }
+
+        _hasResigned = relay.HasResigned;
     }
 }

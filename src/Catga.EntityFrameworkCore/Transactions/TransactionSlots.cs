@@ -2,8 +2,12 @@ using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using System.Globalization;
+using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -25,6 +29,19 @@ internal sealed class TransactionSlots
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, Pool?> _pools = new(StringComparer.Ordinal);
+
+    /// <summary>Gives background work its share of the pool.</summary>
+    internal static BackgroundConnections LimitBackground(IServiceProvider services) => new(() =>
+    {
+        ChosenDefaults defaults = services.GetRequiredService<ChosenDefaults>();
+        int? chosen = services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value.BackgroundConnections;
+        if (chosen is not null || !defaults.AreStrict)
+            return chosen;
+
+        // With the usual pool, two thirds have room for the 64 events that an older program handles at once.
+        using AsyncServiceScope scope = services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
+        return FindPoolSize(context) * 2 / (defaults.AreNew ? 4 : 3);
+    });
 
     /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>
     internal async ValueTask<SemaphoreSlim?> TakeAsync(DbContext context, CancellationToken cancellationToken)
@@ -57,22 +74,29 @@ internal sealed class TransactionSlots
         if (_pools.Count >= MostKnown)
             _pools.Clear();
 
-        bool hasPool = context.UsesPostgres() || context.UsesMariaDb()
-            || context.Database.ProviderName == DatabaseProviders.SqlServer;
-        return _pools.GetOrAdd(address, hasPool ? Create(new() { ConnectionString = address }) : null);
+        return _pools.GetOrAdd(address, FindPoolSize(context) is { } size
+            ? new Pool(new SemaphoreSlim(int.Max((size + 1) / 2, size - int.Max(size / 5, FewestSpare))))
+            : null);
     }
 
-    private static Pool? Create(DbConnectionStringBuilder settings)
+    private static int? FindPoolSize(DbContext context)
     {
+        if (!context.UsesPostgres() && !context.UsesMariaDb()
+            && context.Database.ProviderName != DatabaseProviders.SqlServer)
+        {
+            return null;
+        }
+
+        DbConnectionStringBuilder settings = new() { ConnectionString = context.Database.GetConnectionString() };
         string? Read(params string[] names) => settings.Keys.Cast<string>()
             .Where(key => names.Contains(key.Replace(" ", "", StringComparison.Ordinal), StringComparer.Ordinal))
             .Select(key => (string)settings[key]).FirstOrDefault();
 
         if (bool.TryParse(Read("pooling"), out bool isPooling) && !isPooling)
             return null;
-        if (!int.TryParse(Read("maxpoolsize", "maximumpoolsize"), CultureInfo.InvariantCulture, out int size))
-            size = UsualPoolSize;
-        return new(new SemaphoreSlim(int.Max((size + 1) / 2, size - int.Max(size / 5, FewestSpare))));
+        return int.TryParse(Read("maxpoolsize", "maximumpoolsize"), CultureInfo.InvariantCulture, out int size)
+            ? size
+            : UsualPoolSize;
     }
 
     private sealed record Pool(SemaphoreSlim Slots)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
 
 namespace Catga.Jobs.Operating;
@@ -22,6 +23,8 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(ExchangedRuns))]
 [JsonSerializable(typeof(Beat))]
 [JsonSerializable(typeof(IReadOnlyList<RunClaim>))]
+[JsonSerializable(typeof(ExchangeHandlers))]
+[JsonSerializable(typeof(IReadOnlyList<string>))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 

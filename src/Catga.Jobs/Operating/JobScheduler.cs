@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
@@ -17,6 +18,7 @@ internal sealed class JobScheduler(
     RunChangeHandler runs,
     RunReader reader,
     EarlyJobs early,
+    HandlerDirectory handlers,
     IServiceProvider services,
     TimeProvider clock,
     ILogger<JobScheduler> logger)
@@ -124,6 +126,21 @@ internal sealed class JobScheduler(
     public ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(
         CancellationToken cancellationToken = default) =>
         SendAsync<ReadQueues, IReadOnlyList<QueueStatus>>(reader, new(), cancellationToken);
+
+    public async ValueTask<CatgaResult<int>> RetireHandlerAsync(
+        string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        if (rules.Find(name) is not null)
+            return CatgaError.Conflict($"This process has the handler {name}. Deploy a version without it first.");
+
+        bool wasRecorded = await handlers.RemoveAsync(name, cancellationToken).ConfigureAwait(false);
+        CatgaResult<int> stopped = await StopRunsAsync(
+            new() { Name = name, State = JobRunState.Waiting }, cancellationToken).ConfigureAwait(false);
+        return !wasRecorded && stopped is { IsSuccess: true, Value: 0 }
+            ? CatgaError.NotFound($"There is no recorded handler with the name {name}.")
+            : stopped;
+    }
 
     private static RunSearch Limit(RunSearch search)
     {

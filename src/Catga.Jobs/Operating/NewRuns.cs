@@ -104,7 +104,7 @@ internal sealed class NewRuns(
     }
 
     // The runs of one process get different times, which keep their order in every store, also if the clock stands.
-    private DateTimeOffset NextStart(DateTimeOffset now)
+    internal DateTimeOffset NextStart(DateTimeOffset now)
     {
         lock (_lock)
         {

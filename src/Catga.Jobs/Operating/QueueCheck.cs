@@ -1,3 +1,4 @@
+using Catga.Delivering;
 using Catga.Jobs.Running;
 using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
@@ -14,13 +15,14 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         RunRule[] marked = [.. rules.All.Where(rule => rule.IsMarked)];
         foreach (RunRule rule in marked)
         {
-            if (FindMistake(rule.Settings) is { } mistake)
+            if (RunRules.FindMistake(rule.Settings) is { } mistake)
                 report.Refuse($"[Background] on {rule.Target.HandlerType.Name} is wrong: {mistake}.");
         }
 
         if (marked.Length > 0 && services.GetRequiredService<IRunStore>().WhyNoQueues is { } reason)
             report.Refuse($"{marked[0].Target.HandlerType.Name} has [Background]. {reason}");
 
+        CheckEvents(report, rules);
         JobOptions options = services.GetRequiredService<IOptions<JobOptions>>().Value;
         foreach (string unused in options.QueueLimits.Keys.Concat(options.TotalQueueLimits.Keys)
             .Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
@@ -33,13 +35,20 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         return default;
     }
 
-    private static string? FindMistake(BackgroundAttribute settings) => settings switch
+    private void CheckEvents(StartReport report, RunRules rules)
     {
-        _ when !RunRules.IsQueueName(settings.Queue) => "the name of a queue has 1 to 50 small letters, digits, "
-            + $"hyphens, underscores or dots, but is \"{settings.Queue}\"",
-        { MaxAttempts: < 1 } => "MaxAttempts must be at least 1",
-        { FirstPauseSeconds: < 0 } or { LongestPauseSeconds: < 0 } or { TimeLimitSeconds: < 0 } =>
-            "a number of seconds must not be negative",
-        _ => null,
-    };
+        string[] ignored =
+        [
+            .. from target in services.GetRequiredService<EventTargets>().All
+               where rules.Find(target.Name) is not { IsMarked: true }
+               from subscription in target.Subscriptions
+               where subscription.Handler?.Find<BackgroundAttribute>() is not null
+               select subscription.Handler!.Type.Name,
+        ];
+        if (ignored.Length > 0)
+        {
+            report.Warn($"[Background] does not apply to the events of these handlers: {StartReport.List(ignored)}. "
+                + (services.GetRequiredService<IRunStore>().WhyNoQueues ?? "It does with Catga:Defaults = 2."));
+        }
+    }
 }

@@ -41,7 +41,7 @@ internal sealed class RunChangeHandler(
                 : null;
             if (stored is not null && (stored.State != JobRunState.Cancelled || !ReplacesCancelled(run)))
             {
-                return IsRepeat(stored, run)
+                return run.IsDelivery || IsRepeat(stored, run)
                     ? Unit.Value
                     : CatgaError.Conflict(
                         $"The id {run.Id} belongs to another command, a {stored.Message}. Nothing was enqueued.");
@@ -140,6 +140,9 @@ internal sealed class RunChangeHandler(
     // Before a cancelled id could be used again, a repeated call of SendAtAsync left it cancelled.
     private bool ReplacesCancelled(JobRun run)
     {
+        if (run.IsDelivery)
+            return false;
+
         bool? chosen = options.Value.ReplacesCancelled ?? (run.Queue is null ? null : true);
         if (chosen is null && !defaults.AreStrict && !Interlocked.Exchange(ref _hasWarned, value: true))
             JobLog.ReplacesCancelled(logger, run.Message, run.Id);

@@ -12,6 +12,9 @@ internal static class RunKeys
 
     internal static string OfMember(string queue, string value) => Digest($"{queue} member {value}");
 
+    internal static string OfOrder(string queue, string handler, string key) =>
+        Digest($"{queue} order {handler} {key}");
+
     internal static string OfJob(string queue, string job) => Digest($"{queue} job {job}");
 
     internal static string OfContent(string queue, JobRun run) =>
@@ -23,7 +26,7 @@ internal static class RunKeys
     internal static string ContextOf(JobRun run) => string.Join(
         '\n',
         (run.Headers ?? MessageHeaders.None)
-            .Where(header => header.Key is not (MessageHeaders.CorrelationId or MessageHeaders.ConversationId))
+            .Where(header => !header.Key.StartsWith("catga-", StringComparison.Ordinal))
             .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value}")
             .Order(StringComparer.Ordinal));
 

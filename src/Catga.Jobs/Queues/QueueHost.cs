@@ -19,6 +19,7 @@ internal sealed class QueueHost(
     Heartbeat heartbeat,
     RunRescue rescue,
     QueueKeeper keeper,
+    OwnJobs jobs,
     IServiceProvider services,
     IOptions<JobOptions> options,
     ChosenDefaults defaults,
@@ -68,6 +69,9 @@ internal sealed class QueueHost(
         WorkRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
+            defaults.AreNew && store is ISharedJobStore && store.WhyNoQueues is null
+                ? runner.RunAsync(jobs.RunAsync, stoppingToken)
+                : Task.CompletedTask,
             runner.RunAsync(token => KeepAsync(queue => ServeLeftQueue(queue, stoppingToken), token), stoppingToken),
             store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -113,7 +117,10 @@ internal sealed class QueueHost(
             {
                 Volatile.Write(ref _mayRemoveWorkers, 1);
                 foreach (QueueStatus left in keeper.Queues.Where(queue => queue is { Due: > 0, Name.Length: > 0 }))
-                    serve(left.Name);
+                {
+                    if (!left.IsForOthers)
+                        serve(left.Name);
+                }
             }
         }
     }

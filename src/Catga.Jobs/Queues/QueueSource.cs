@@ -3,6 +3,7 @@ using Catga.Cluster;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Queues;
 
@@ -16,6 +17,7 @@ internal sealed class QueueSource(
     ActiveRuns process,
     JobSignals signals,
     WorkMonitor monitor,
+    IOptions<JobOptions> options,
     TimeProvider clock,
     ILogger<QueueSource> logger) : IRunSource
 {
@@ -31,11 +33,11 @@ internal sealed class QueueSource(
     // Without the attribute, a follower would ask the leader for work in applications that never enqueue any.
     private readonly string[] _ofLeader =
     [
-        .. rules.All.Where(rule => rule.NeedsLeader || (access.NeedsLeader && !rule.IsMarked))
-            .SelectMany(rule => rule.Target.FormerNames.Append(rule.Target.Name)),
+        .. rules.ByName.Where(rule => rule.Value.NeedsLeader || (access.NeedsLeader && !rule.Value.IsMarked))
+            .Select(rule => rule.Key),
     ];
 
-    private readonly int _commands = rules.All.Sum(rule => rule.Target.FormerNames.Count + 1);
+    private readonly int _commands = rules.ByName.Count();
     private readonly List<string> _unknown = [];
     private DateTimeOffset _nextLook;
     private DateTimeOffset _nextPoll;
@@ -67,6 +69,10 @@ internal sealed class QueueSource(
         DateTimeOffset now = clock.GetUtcNow();
         string[] except = access.Leadership is null ? _ofLeader : [];
         int free = int.Min(places - running.Count, MostTakenAtOnce);
+
+        // At the limit of the replica, each queue can still have one run, which waits for its turn.
+        if (options.Value.MaxConcurrency is { } most)
+            free = int.Min(free, int.Max(most - process.All.Count + ended.Count, 1 - running.Count));
         bool isWoken = Signal.TakeStoreChanged() || ended.Count > 0;
         if (free <= 0 || except.Length == _commands || (access.NeedsLeader && !access.KnowsLeader))
             return new([], now + PollingInterval);
@@ -103,7 +109,8 @@ internal sealed class QueueSource(
         foreach (JobRun run in returned.Where(run => !_unknown.Contains(run.Message)))
         {
             _unknown.Add(run.Message);
-            JobLog.UnknownCommand(logger, run.Message);
+            if (run is { IsDelivery: false, Job: "" })
+                JobLog.UnknownCommand(logger, run.Message);
         }
 
         await EndAsync([.. returned.Select(run => new AttemptOutcome(run, AttemptEnd.Interrupted))], cancellationToken)

@@ -5,6 +5,8 @@ namespace Catga.Jobs.Queues;
 /// <summary>Finds out how the work in all queues stands, and why it does not move.</summary>
 internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider clock)
 {
+    private const int MostUnknown = 10;
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PatienceWithHandlers = TimeSpan.FromMinutes(30);
 
@@ -42,38 +44,51 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
     private async Task<QueueStatus> ExplainAsync(
         QueueStatus queue, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        if (await FindNextAsync(queue.Name, now, cancellationToken).ConfigureAwait(false) is not { } next)
-            return queue;
-
         string subject = queue.Name.Length == 0 ? "the scheduler" : $"the queue {queue.Name}";
-        queue = queue with { OldestDue = RunMetrics.DueSince(next) };
-        if (rules.Find(next.Message) is null)
+        (List<string> unknown, List<string> problems) = ([], []);
+        JobRun? next = await FindNextAsync(queue.Name, [], now, cancellationToken).ConfigureAwait(false);
+        queue = queue with { OldestDue = next is null ? null : RunMetrics.DueSince(next) };
+        while (next is not null && rules.Find(next.Message) is null && unknown.Count < MostUnknown)
         {
-            return queue with
-            {
-                Problem = $"Runs of {next.Message} wait in {subject}, but this replica has no handler for it. If the "
-                    + "command was renamed, give it its old name with [MessageName]. Otherwise, stop these runs.",
-            };
+            // The events and the jobs of a worker are usual in a web process, as long as they move.
+            bool isUsual = next.IsDelivery || next is { Job: not "", Queue: not null };
+            if (!isUsual || await StandsAsync(next.Message, Patience).ConfigureAwait(false))
+                problems.Add(DescribeUnknown(next, subject));
+            unknown.Add(next.Message);
+            next = await FindNextAsync(queue.Name, [.. unknown], now, cancellationToken).ConfigureAwait(false);
         }
 
-        TimeSpan patience = queue.Running == 0 ? Patience : PatienceWithHandlers;
-        return now - queue.OldestDue < patience || now - _startedAt < Patience
-            || await HasMovedAsync(queue.Name, now - patience, cancellationToken).ConfigureAwait(false)
-            ? queue
-            : queue with
-            {
-                Problem = queue.Running == 0
-                    ? $"Runs are due in {subject}, and no replica takes them."
-                    : $"Runs are due in {subject}, and none has begun for {patience.TotalMinutes} minutes, because the "
-                        + "running ones do not end.",
-            };
+        TimeSpan longest = queue.Running == 0 ? Patience : PatienceWithHandlers;
+        if (next is not null && await StandsAsync(name: null, longest).ConfigureAwait(false))
+        {
+            problems.Add(queue.Running == 0
+                ? $"Runs are due in {subject}, and no replica takes them."
+                : $"Runs are due in {subject}, and none has begun for {longest.TotalMinutes} minutes, because the "
+                    + "running ones do not end.");
+        }
+
+        return queue with
+        {
+            Problem = problems.Count == 0 ? null : string.Join(' ', problems), IsForOthers = next is null,
+        };
+
+        async Task<bool> StandsAsync(string? name, TimeSpan patience) =>
+            now - RunMetrics.DueSince(next) >= patience && now - _startedAt >= Patience
+            && !await HasMovedAsync(queue.Name, name, now - patience, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<JobRun?> FindNextAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
+    private static string DescribeUnknown(JobRun run, string subject) =>
+        $"Runs of {run.Message} wait in {subject}, but this replica has no handler for it. " + (run.IsDelivery
+            ? "Start the process that has it. If it no longer exists, retire it on the dashboard, or with "
+                + "IJobScheduler.RetireHandlerAsync."
+            : "If the command was renamed, give it its old name with [MessageName]. Otherwise, stop these runs.");
+
+    private async Task<JobRun?> FindNextAsync(
+        string queue, string[] except, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (queue.Length == 0)
         {
-            RunSearch search = new() { State = JobRunState.Waiting, Queue = "", Until = now, Max = 1 };
+            RunSearch search = new() { State = JobRunState.Waiting, Queue = "", Until = now, Except = except, Max = 1 };
             return await store.SearchAsync(search, cancellationToken).ConfigureAwait(false) is [var run] ? run : null;
         }
 
@@ -81,21 +96,22 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
         foreach (RunStage stage in (RunStage[])[RunStage.Ready, RunStage.AsksForKey])
         {
             first.AddRange(
-                await store.Queues.FindAsync(new(queue, stage, 1) { Until = now }, cancellationToken)
+                await store.Queues.FindAsync(new(queue, stage, 1) { Until = now, Except = except }, cancellationToken)
                     .ConfigureAwait(false));
         }
 
         return first.MinBy(run => run.StartAt);
     }
 
-    private async Task<bool> HasMovedAsync(string queue, DateTimeOffset since, CancellationToken cancellationToken)
+    private async Task<bool> HasMovedAsync(
+        string queue, string? name, DateTimeOffset since, CancellationToken cancellationToken)
     {
         foreach (JobRunState state in (JobRunState[])[JobRunState.Running, JobRunState.Succeeded, JobRunState.Failed])
         {
             IReadOnlyList<JobRun> runs =
-                await store.SearchAsync(new() { State = state, Queue = queue }, cancellationToken)
+                await store.SearchAsync(new() { State = state, Queue = queue, Name = name }, cancellationToken)
                     .ConfigureAwait(false);
-            if (runs.Any(run => (run.EndedAt ?? run.BeganAt) > since))
+            if (runs.Any(run => (run.EndedAt ?? run.BeganAt) > since || (name is not null && run.EndedAt is null)))
                 return true;
         }
 

@@ -9,13 +9,14 @@ using Catga.Messaging;
 using Catga.Starting;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Running;
 
 /// <summary>Sends the command of a run to its handler.</summary>
 /// <remarks>
-/// The transaction of a handler ends its run, so that both are committed or neither. For a run of the scheduler, it
-/// also records the answer, because that is how earlier releases recognize a repeat.
+/// The transaction of a handler ends its run, so that both are committed or neither. For a run of the scheduler and for
+/// a message, it also records the answer, because that is how earlier releases and other deliveries know a repeat.
 /// </remarks>
 internal sealed class JobAttempt(
     RunRules rules,
@@ -25,8 +26,10 @@ internal sealed class JobAttempt(
     ActiveRuns process,
     HungHandlers hung,
     ChosenDefaults defaults,
+    IOptions<JobOptions> options,
     TimeProvider clock,
-    ILogger<JobAttempt> logger)
+    ILogger<JobAttempt> logger,
+    BackgroundConnections? connections = null)
 {
     private const int LongestError = 2_000;
     private const int LongestStackTrace = 6_000;
@@ -34,6 +37,8 @@ internal sealed class JobAttempt(
         "The only attempt was interrupted, and may have done its work. Check that, and retry or discard the run.";
 
     private static readonly TimeSpan TimeToIsolate = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrencyLimit _replica = new(() => options.Value.MaxConcurrency, servesEachOrigin: false);
 
     /// <summary>Makes one attempt, when the time of the run has come. It never throws.</summary>
     /// <param name="active">The run.</param>
@@ -58,11 +63,23 @@ internal sealed class JobAttempt(
             await Task.Delay(isSuspect ? TimeToIsolate : TimeSpan.Zero, clock.Real(), active.Cancelled)
                 .ConfigureAwait(false);
             await WaitForTimeAsync(run, active.Cancelled).ConfigureAwait(false);
-            return await MeasureAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
+            string origin = $"runs {run.Queue}";
+            using IDisposable? slot = await _replica.EnterAsync(origin, active.Cancelled).ConfigureAwait(false);
+            using IDisposable? connection = rule.Target.IsTransactional && connections is not null
+                ? await connections.EnterAsync(origin, active.Cancelled).ConfigureAwait(false)
+                : null;
+            return process.IsStopping
+                ? new(run, AttemptEnd.Interrupted)
+                : await MeasureAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             return new(run, AttemptEnd.Interrupted);
+        }
+        catch (Exception failure)
+        {
+            JobLog.Failed(logger, failure, run.Message, run.Id);
+            return new(run, AttemptEnd.Failed, Texts.Cut(Failures.Describe(failure), LongestError));
         }
         finally
         {
@@ -102,14 +119,14 @@ internal sealed class JobAttempt(
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
         bool hasSucceeded = false;
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, Describe(run, rule), content)
+            new(target, commands.Describe(run, rule, content), content)
             {
                 Leadership = leadership,
-                RecordedSince = run.CommitIndex,
-                MayHaveRun = run.Starts - run.Failures > 1,
+                RecordedSince = run.IsDelivery ? long.MaxValue : run.CommitIndex,
+                MayHaveRun = !run.IsDelivery && run.Starts - run.Failures > 1,
                 Run = active,
                 EndRun = run.Queue is not null || store.CanEndInTransaction(run) ? () => EndAsync(active, rule) : null,
-                KeepsReply = run.Queue is null,
+                KeepsReply = run.Queue is null || run.IsDelivery,
             },
             async (services, token) =>
             {
@@ -138,17 +155,6 @@ internal sealed class JobAttempt(
             ? new(run, AttemptEnd.Interrupted)
             : Describe(run, outcome, error);
     }
-
-    private static CommandContext Describe(JobRun run, RunRule rule) => new()
-    {
-        CommandId = RunIds.OfCommand(run),
-        Timeout = rule.Settings.TimeLimitSeconds > 0
-            ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
-            : Timeout.InfiniteTimeSpan,
-        Origin = run.Job.Length > 0 ? $"job {run.Job}" : run.Queue is null ? "delayed command" : "enqueued command",
-        Caller = run.Caller,
-        Headers = run.Headers is null ? null : ContextHeaders.Join(run.Headers),
-    };
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.
     private static void RequireFinished(RunRule rule, CancellationToken cancellationToken)

@@ -1,60 +1,63 @@
-using System.Collections.Frozen;
 using System.Reflection;
 using Catga.Background;
 using Catga.Cluster.Commands;
+using Catga.Delivering;
 using Catga.Dispatch;
 using Catga.Jobs.Planning;
 using Catga.Starting;
 using Catga.Turns;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Running;
 
-/// <summary>Knows how each command of this process runs in the background.</summary>
-internal sealed class RunRules
+/// <summary>Knows how each command, and each handler of an event, runs in the background.</summary>
+internal sealed class RunRules(
+    CommandTargets targets,
+    RouteCatalog catalog,
+    IRunStore store,
+    ChosenDefaults defaults,
+    IServiceProvider services,
+    OnlyLeaderWrites? onlyLeaderWrites = null)
 {
     private const int LongestQueue = 50;
 
     private static readonly BackgroundAttribute Defaults = new();
 
-    private readonly FrozenDictionary<string, RunRule> _rules;
-    private readonly bool _areNew;
+    private readonly bool _areNew = defaults.AreNew;
 
-    public RunRules(
-        CommandTargets targets,
-        RouteCatalog catalog,
-        IRunStore store,
-        ChosenDefaults defaults,
-        OnlyLeaderWrites? onlyLeaderWrites = null)
-    {
-        _areNew = defaults.AreNew;
-        _rules = targets.All.Where(target => !target.IsInternal).Select(target =>
-        {
-            BackgroundAttribute? own = target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
-            return new RunRule(target, own ?? Defaults)
-            {
-                IsMarked = own is not null,
-                IsQueued = own is not null || (_areNew && store.WhyNoQueues is null),
-                BeginsOnce = _areNew && own?.MaxAttempts == 1 && !target.IsTransactional,
-                NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
-                Member = new(() => target.HandlerType.IsDefined(typeof(OneAtATimeAttribute))
-                    ? TurnKey.OfRequest(catalog, target.Type)
-                    : null),
-            };
-        }).ToFrozenDictionary(rule => rule.Target.Name, StringComparer.Ordinal);
-    }
+    internal IEnumerable<RunRule> All => Commands.Values.Concat(Events.Values).DistinctBy(rule => rule.Target.Name);
 
-    internal IEnumerable<RunRule> All => _rules.Values;
+    /// <summary>The rules by each name that a stored run can have.</summary>
+    internal IEnumerable<KeyValuePair<string, RunRule>> ByName => Commands.Concat(Events);
 
     internal IEnumerable<string> Queues =>
         All.Select(rule => rule.Settings.Queue).Append(BackgroundAttribute.DefaultQueue)
             .Distinct(StringComparer.Ordinal);
 
+    private Dictionary<string, RunRule> Commands => field ??= Index(
+        targets.All.Where(target => !target.IsInternal), target => target.FormerNames.Prepend(target.Name));
+
+    // The handlers of events are known when the mediator exists, and its creation needs this class.
+    private Dictionary<string, RunRule> Events => field ??= Index(
+        services.GetRequiredService<EventTargets>().All.Where(target => target.IsSeparate),
+        target => MessageNames.FormerOf(target.Type).Append(MessageNames.Of(target.Type))
+            .SelectMany(_ => target.HandlerNames, (message, handler) => message + EventTarget.Separator + handler));
+
+    internal static string? FindMistake(BackgroundAttribute settings) => settings switch
+    {
+        _ when !IsQueueName(settings.Queue) => "the name of a queue has 1 to 50 small letters, digits, "
+            + $"hyphens, underscores or dots, but is \"{settings.Queue}\"",
+        { MaxAttempts: < 1 } => "MaxAttempts must be at least 1",
+        { FirstPauseSeconds: < 0 } or { LongestPauseSeconds: < 0 } or { TimeLimitSeconds: < 0 } =>
+            "a number of seconds must not be negative",
+        _ => null,
+    };
+
     // Databases and the configuration compare names in different ways, unless they are as plain as this.
     internal static bool IsQueueName(string? name) => name is { Length: > 0 and <= LongestQueue }
         && name.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_' or '.');
 
-    internal RunRule? Find(string message) => _rules.GetValueOrDefault(message)
-        ?? All.FirstOrDefault(rule => rule.Target.FormerNames.Contains(message, StringComparer.Ordinal));
+    internal RunRule? Find(string message) => Commands.GetValueOrDefault(message) ?? Events.GetValueOrDefault(message);
 
     /// <summary>The attempts and pauses of a run in a queue. A leader can lack the handler of a newer node.</summary>
     internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;
@@ -78,6 +81,44 @@ internal sealed class RunRules
             (Find(message)?.Settings ?? Defaults).MaxAttempts, 1, _areNew ? int.MaxValue : JobSchedule.DefaultAttempts);
         return JobRecords.Create(
             name, message, content, schedule with { MaxAttempts = schedule.ChosenAttempts ?? attempts });
+    }
+
+    private Dictionary<string, RunRule> Index<T>(IEnumerable<T> all, Func<T, IEnumerable<string>> findNames)
+        where T : CommandTarget
+    {
+        Dictionary<string, RunRule> rules = new(StringComparer.Ordinal);
+        foreach (T target in all.OrderBy(each => each.Name, StringComparer.Ordinal))
+        {
+            RunRule rule = rules[target.Name] = Create(target);
+            foreach (string name in findNames(target))
+                rules.TryAdd(name, rule);
+        }
+
+        return rules;
+    }
+
+    private RunRule Create(CommandTarget target)
+    {
+        BackgroundAttribute? own = target is EventTarget { IsBackground: false }
+            ? null
+            : target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
+
+        // The attribute on the handler of an event was once ignored, so its mistakes must not stop an older program.
+        if (own is not null && target.IsEvent && !_areNew && (store.WhyNoQueues ?? FindMistake(own)) is not null)
+            own = null;
+        return new(target, own ?? Defaults)
+        {
+            IsMarked = own is not null,
+            IsQueued = own is not null || (_areNew && store.WhyNoQueues is null),
+            BeginsOnce = _areNew && own?.MaxAttempts == 1 && !target.IsTransactional,
+            NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
+            Member = new(() => target switch
+            {
+                _ when !target.HandlerType.IsDefined(typeof(OneAtATimeAttribute)) => null,
+                EventTarget { Subscriptions: [var only] } => TurnKey.Of(only.Handler!, only.NotificationType),
+                _ => TurnKey.OfRequest(catalog, target.Type),
+            }),
+        };
     }
 }
 

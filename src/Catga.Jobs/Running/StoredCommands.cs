@@ -2,7 +2,10 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Cluster;
 using Catga.Cluster.Commands;
+using Catga.Cluster.Receiving;
+using Catga.Dispatch;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Catga.Starting;
@@ -17,14 +20,54 @@ internal sealed class StoredCommands(
     IOptions<MessageSerializerOptions> options,
     IOptions<JobOptions> jobs,
     ChosenDefaults defaults,
-    ILogger<StoredCommands> logger)
+    IMessageRegistry registry,
+    MessageReader reader,
+    ContextHeaders headers,
+    ILogger<StoredCommands> logger,
+    IdentifiedReader? ofBus = null)
 {
     private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
+
+    /// <summary>Returns what the handler learns of its command. A message has the id that it has come with.</summary>
+    internal CommandContext Describe(JobRun run, RunRule rule, byte[] content)
+    {
+        MessageEnvelope? envelope = run.IsDelivery ? RunMessages.Read(run, content) : null;
+        return new()
+        {
+            CommandId = envelope?.Id ?? RunIds.OfCommand(run),
+            Timeout = rule.Settings.TimeLimitSeconds > 0
+                ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
+                : Timeout.InfiniteTimeSpan,
+            Origin = run switch
+            {
+                { IsDelivery: true } => RunMessages.OriginOf(run),
+                { Job: not "" } => $"job {run.Job}",
+                _ => run.Queue is null ? "delayed command" : "enqueued command",
+            },
+            Caller = run.Caller,
+            Envelope = envelope,
+            Attempt = run.Failures + 1,
+            Headers = envelope is not null ? headers.Choose(envelope)
+                : run.Headers is null ? null
+                : ContextHeaders.Join(run.Headers),
+        };
+    }
 
     /// <summary>Reads the content, and gives the run of a job its own id for the inbox.</summary>
     /// <exception cref="JsonException">The command does not arrive as it was stored.</exception>
     internal object Read(JobRun run, CommandTarget target, byte[] content)
     {
+        if (run.IsDelivery)
+        {
+            // A later release can have sent the message under a name that this one does not know.
+            MessageEnvelope envelope = RunMessages.Read(run, content);
+            if (!registry.TryGetType(envelope.Name, out _))
+                envelope = envelope with { Name = MessageNames.Of(target.Type) };
+            return ofBus is null || RunMessages.OriginOf(run) == CommandContext.OutboxOrigin
+                ? reader.Read(envelope)
+                : ofBus.Read(envelope);
+        }
+
         object command = serializer.Deserialize(content, target.Type);
         JsonTypeInfo contract = options.Value.Json.GetTypeInfo(target.Type);
         byte[] again = run.Content == "{}" ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);

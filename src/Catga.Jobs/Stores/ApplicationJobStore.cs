@@ -13,6 +13,8 @@ internal sealed class ApplicationJobStore(IJobStore store, JobSignals signals) :
         $"The application has its own IJobStore, {store.GetType().Name}, which cannot keep queues. Use the store of "
         + "the database, or the replicated one.";
 
+    public IHandlerStore? Handlers => null;
+
     public IQueueStore Queues => throw new InvalidOperationException(WhyNoQueues);
 
     public ValueTask<IReadOnlyList<JobRecord>> ReadJobsAsync(

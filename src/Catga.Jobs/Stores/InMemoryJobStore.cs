@@ -13,6 +13,8 @@ internal sealed class InMemoryJobStore(JobSignals? signals = null) : OrderedJobS
 
     public override bool IsInTransaction => false;
 
+    public override IHandlerStore? Handlers => null;
+
     public override ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(changes);

@@ -8,7 +8,7 @@ namespace Catga.RabbitMQ.Receiving;
 /// <summary>Knows what the other applications of the service receive, also while they are down.</summary>
 internal sealed class OtherApplications(IMessageFormat format, IHostEnvironment environment, TimeProvider clock)
 {
-    private const string List = "binding";
+    internal const string List = "binding";
 
     private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(30);
 

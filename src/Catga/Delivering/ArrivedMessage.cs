@@ -36,3 +36,6 @@ internal sealed record ArrivedEvent(
     /// <summary>Whether the next attempt can be made by another process.</summary>
     internal required bool OutlivesProcess { get; init; }
 }
+
+/// <summary>Stands for a message that only other processes of the service can read.</summary>
+internal sealed record UnreadMessage : INotification;

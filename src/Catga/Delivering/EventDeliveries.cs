@@ -22,8 +22,28 @@ internal sealed class EventDeliveries(
     IOptions<OutboxRelayOptions> relay,
     ChosenDefaults defaults,
     TimeProvider clock,
+    BackgroundConnections? connections = null,
     ILogger<EventDeliveries>? logger = null)
 {
+    // The runs need the mediator, which can need a bus, and so this class.
+    private IDeliveryRuns? Runs => field ??= services.GetService<IDeliveryRuns>();
+
+    /// <summary>Whether another process has a handler for a message that this one does not know.</summary>
+    internal async ValueTask<bool> IsForOthersAsync(
+        MessageEnvelope envelope, string origin, CancellationToken cancellationToken) =>
+        Runs is not null
+        && await Runs.FindAbsentAsync(envelope, origin, content: null, cancellationToken).ConfigureAwait(false)
+            is not [];
+
+    /// <summary>Waits until some handlers may take a connection, if they need one.</summary>
+    internal ValueTask<IDisposable?> EnterAsync(
+        string origin, IReadOnlyList<CommandTarget> targets, CancellationToken cancellationToken) =>
+        connections is not null && !commands.Context.IsDelivery
+        && (targets.Count == 0
+            || targets.Any(each => each.IsTransactional || each is EventTarget { IsBackground: true }))
+            ? connections.EnterAsync(origin, cancellationToken)
+            : default;
+
     /// <summary>Calls the handlers one after the other. One that fails does not keep the others from running.</summary>
     /// <returns>A success, or the error that says that the time is over.</returns>
     /// <exception cref="AggregateException">Some handlers have failed.</exception>
@@ -31,14 +51,29 @@ internal sealed class EventDeliveries(
         ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken)
     {
         MessageDelivery delivery = arrived.Delivery;
-        bool usesRecords = delivery.Progress is null && targets.Length > 1;
+        RecordedHandler[] absent = arrived.OutlivesProcess && Runs is not null
+            ? await Runs.FindAbsentAsync(arrived.Envelope, delivery.Origin, arrived.Event.GetType(), cancellationToken)
+                .ConfigureAwait(false)
+            : [];
+        IEnumerable<string> names = targets.Select(each => each.Name).Concat(absent.Select(each => each.Name));
+        bool usesRecords = delivery.Progress is null && targets.Length + absent.Length > 1;
         HashSet<string> succeeded = delivery.Progress?.Succeeded
-            ?? (usesRecords ? await records.FindAsync(arrived, targets, cancellationToken).ConfigureAwait(false) : []);
+            ?? (usesRecords ? await records.FindAsync(arrived, names, cancellationToken).ConfigureAwait(false) : []);
         using TimeLimit limit = new(delivery.Timeout, clock, cancellationToken);
         bool isComplete = false;
         try
         {
+            if (arrived.OutlivesProcess && Runs is not null)
+                await LeaveRunsAsync(arrived, targets, absent, succeeded, limit.Token).ConfigureAwait(false);
             await RunAllAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
+            if (Array.Find(absent, handler => !succeeded.Contains(handler.Name)) is { } owed)
+            {
+                throw new BusUnavailableException(
+                    $"The message waits for the handler {owed.Name} of {owed.Application}, which this process lacks. "
+                    + "With AddCatgaModel(version: 2), it would wait in a queue. If the handler no longer exists, call "
+                    + "IJobScheduler.RetireHandlerAsync.");
+            }
+
             isComplete = true;
             return Unit.Value;
         }
@@ -60,6 +95,26 @@ internal sealed class EventDeliveries(
             targets, each => each.IsSeparate && each.Subscriptions[0].Order == targets[0].Subscriptions[0].Order);
         int first = isFree && targets.Length > 0 ? failedAttempts % targets.Length : 0;
         return first == 0 ? targets : [.. targets[first..], .. targets[..first]];
+    }
+
+    private async Task LeaveRunsAsync(
+        ArrivedEvent arrived,
+        EventTarget[] targets,
+        RecordedHandler[] absent,
+        HashSet<string> succeeded,
+        CancellationToken cancellationToken)
+    {
+        foreach (RecordedHandler handler in absent.Where(each => !succeeded.Contains(each.Name)))
+        {
+            if (await Runs!.TryLeaveAsync(arrived, handler, cancellationToken).ConfigureAwait(false))
+                succeeded.Add(handler.Name);
+        }
+
+        foreach (EventTarget target in targets.Where(each => each.IsSeparate && !succeeded.Contains(each.Name)))
+        {
+            if (await Runs!.TryLeaveAsync(arrived, target, cancellationToken).ConfigureAwait(false))
+                succeeded.Add(target.Name);
+        }
     }
 
     private async Task RunAllAsync(
@@ -85,7 +140,7 @@ internal sealed class EventDeliveries(
 
                 bool isCancelled = failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
                 if ((isCancelled && failures.Count == 0) || (target.UsesPublisher && targets.Length == 1))
-                    ExceptionDispatchInfo.Throw(failure);
+                    ExceptionDispatchInfo.Throw(isCancelled ? Failures.Of(target.HandlerType, failure) : failure);
 
                 failures.Add(target.Route.Subscriptions.Count > 1 ? Failures.Of(target.HandlerType, failure) : failure);
                 if (isCancelled)

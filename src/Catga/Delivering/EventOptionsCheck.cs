@@ -10,7 +10,6 @@ internal sealed class EventOptionsCheck(
     RouteCatalog catalog,
     MediatorRoot mediator,
     EventTargets events,
-    IMessageRegistry registry,
     IOptions<EventOptions> options,
     ChosenDefaults defaults) : IStartCheck
 {
@@ -19,13 +18,7 @@ internal sealed class EventOptionsCheck(
         if (!report.Has(PartKind.Queues) && catalog.Services.All(each => each.ServiceType != typeof(IMessageBus)))
             return default;
 
-        EventTarget[] targets =
-        [
-            .. registry.Names.SelectMany(name =>
-                registry.TryGetType(name, out Type? type) && type.IsAssignableTo(typeof(INotification))
-                    ? events.Of(type)
-                    : []),
-        ];
+        EventTarget[] targets = [.. events.All];
         if (targets.Length > 0 && mediator.Decoration is not null && options.Value.UsesMediator is null)
         {
             (string does, string other) = report.IsStrict ? ("do not pass", "true") : ("pass", "false");

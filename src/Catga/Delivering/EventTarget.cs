@@ -17,6 +17,12 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
     /// <summary>The name, and those of a group's handlers. The next version can deliver to each one apart.</summary>
     internal IReadOnlyList<string> Names { get; init; } = [Name];
 
+    /// <summary>The current and the former names of the handlers, without that of the event.</summary>
+    internal string[] HandlerNames { get; init; } = [];
+
+    /// <summary>Whether the handler asks to get the event through a queue.</summary>
+    internal bool IsBackground { get; init; }
+
     /// <summary>Whether the handler has a scope of its own. Otherwise, it shares one with its neighbours.</summary>
     internal bool IsSeparate { get; init; }
 

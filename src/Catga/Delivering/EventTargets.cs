@@ -16,6 +16,7 @@ internal sealed class EventTargets(
     MediatorRoot mediator,
     IMessageRegistry registry,
     IOptions<EventOptions> options,
+    ChosenDefaults defaults,
     ServiceSetup? setup = null,
     OnlyLeaderWrites? leader = null) : IEventTargets
 {
@@ -23,6 +24,9 @@ internal sealed class EventTargets(
 
     internal bool HasTransactions { get; } =
         catalog.Services.Any(static service => service.ServiceType == typeof(ITransactionRunner));
+
+    /// <summary>The handlers of all events that have a name in this process.</summary>
+    internal IEnumerable<EventTarget> All => registry.Names.SelectMany(Of);
 
     private MediatorDecoration? Decoration => options.Value.UsesMediator ?? setup is null ? mediator.Decoration : null;
 
@@ -39,9 +43,7 @@ internal sealed class EventTargets(
     public CommandTarget? Find(string name)
     {
         int end = name.LastIndexOf(EventTarget.Separator);
-        return end > 0 && registry.TryGetType(name[..end], out Type? type) && type.IsAssignableTo(typeof(INotification))
-            ? Array.Find(Of(type), target => target.IsSeparate && target.Name == name)
-            : null;
+        return end > 0 ? Array.Find(Of(name[..end]), target => target.IsSeparate && target.Name == name) : null;
     }
 
     /// <summary>Lists the handlers of an event, in their order.</summary>
@@ -52,15 +54,22 @@ internal sealed class EventTargets(
     internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
         (eventType, setup is not null && !isForEachNode), static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
+    /// <summary>Lists the handlers of the event with a name; none if this process knows no such event.</summary>
+    internal EventTarget[] Of(string name) =>
+        registry.TryGetType(name, out Type? type) && type.IsAssignableTo(typeof(INotification)) ? Of(type) : [];
+
     /// <summary>Returns the attribute that decides; null if the handler does not get the message from a bus.</summary>
     internal static FromBusAttribute? ChooseFromBus(FromBusAttribute? ofHandler, FromBusAttribute? ofMessage) =>
         ofHandler?.Queue is null ? ofMessage ?? ofHandler : ofHandler;
 
-    private static string NameOf(NotificationSubscription subscription) =>
-        subscription.Handler is { } handler
-            ? handler.Find<HandlerNameAttribute>()?.Name.Replace(EventTarget.Separator, '_')
-                ?? MessageNames.FullName(handler.Type)
-            : $"handlers of {MessageNames.FullName(subscription.NotificationType)}";
+    private static string NameOf(NotificationSubscription subscription) => NamesOf(subscription)[0];
+
+    private static string[] NamesOf(NotificationSubscription subscription) =>
+        subscription.Handler is not { } handler
+            ? [$"handlers of {MessageNames.FullName(subscription.NotificationType)}"]
+            : handler.Find<HandlerNameAttribute>() is { } named
+                ? [.. named.FormerNames.Append(named.Name).Select(name => name.Replace(EventTarget.Separator, '_'))]
+                : [MessageNames.FullName(handler.Type)];
 
     private static bool Has<TAttribute>(NotificationSubscription subscription)
         where TAttribute : Attribute => subscription.Handler?.Find<TAttribute>() is not null;
@@ -84,6 +93,7 @@ internal sealed class EventTargets(
             targets.Insert(first, new(name + "handlers", route, plain)
             {
                 Names = [name + "handlers", .. plain.Select(each => name + NameOf(each))],
+                HandlerNames = [.. plain.SelectMany(NamesOf)],
                 UsesPublisher = true,
                 IsCoupled = !isOrdered && plain.Length > 1,
                 Decoration = Decoration,
@@ -102,17 +112,27 @@ internal sealed class EventTargets(
     private bool Asks<TAttribute>(NotificationSubscription handler)
         where TAttribute : Attribute => options.Value.UsesAttributes != false && Has<TAttribute>(handler);
 
+    // In an older program, the attribute on a class with requests was meant for these alone.
+    private bool AsksForQueue(NotificationSubscription subscription) =>
+        subscription.Handler?.Type is { } handler
+        && handler.GetCustomAttributesData().Any(each => each.AttributeType.IsAssignableTo(typeof(IRunsInBackground)))
+        && (defaults.AreNew
+            || catalog.Routes.OfType<HandlerRoute>().SelectMany(catalog.HandlersOf).All(each => each.Type != handler));
+
     private EventTarget Describe(string name, BoundRoute route, NotificationSubscription handler, bool hasDefaults)
     {
         bool isTransactional = handler.TakesTurns || (HasTransactions
             && (Asks<TransactionalAttribute>(handler) || (hasDefaults && !Has<NotTransactionalAttribute>(handler))));
-        bool isSeparate =
-            hasDefaults || isTransactional || Has<FromBusAttribute>(handler) || Asks<UsesOutboxAttribute>(handler);
+        bool isBackground = AsksForQueue(handler);
+        bool isSeparate = hasDefaults || isTransactional || (isBackground && defaults.AreNew)
+            || Has<FromBusAttribute>(handler) || Asks<UsesOutboxAttribute>(handler);
         bool writes = isTransactional || handler.Handler?.Needs.Contains(typeof(IOutbox)) == true;
         bool asksForLeader = Has<ForwardToLeaderAttribute>(handler) || Has<LeaderOnlyAttribute>(handler);
         return new(name + NameOf(handler), route, [handler])
         {
+            HandlerNames = NamesOf(handler),
             IsSeparate = isSeparate,
+            IsBackground = isBackground && isSeparate,
             Decoration = Decoration,
             IsTransactional = isTransactional,
             NeedsLeader = isSeparate && ((leader is not null && writes)

@@ -22,7 +22,7 @@ internal sealed class HandlerRecords(
         new(() => new InMemoryInboxStore(Options.Create(new InMemoryInboxOptions()), messages, clock));
 
     internal async ValueTask<HashSet<string>> FindAsync(
-        ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken)
+        ArrivedEvent arrived, IEnumerable<string> handlers, CancellationToken cancellationToken)
     {
         HashSet<string> succeeded = new(StringComparer.Ordinal);
         if (!arrived.MayBeRepeat)
@@ -32,14 +32,14 @@ internal sealed class HandlerRecords(
         await using (scope.ConfigureAwait(false))
         {
             IInboxStore inbox = ChooseInbox(arrived, scope);
-            foreach (EventTarget target in targets)
+            foreach (string handler in handlers)
             {
-                InboxKey key = KeyOf(arrived, target.Name);
+                InboxKey key = KeyOf(arrived, handler);
                 InboxTurn<Unit> turn = await inbox.BeginAsync<Unit>(key, cancellationToken).ConfigureAwait(false);
                 if (turn.IsFirst)
                     await inbox.AbandonAsync(key, CancellationToken.None).ConfigureAwait(false);
                 else if (turn.Reply.IsSuccess)
-                    succeeded.Add(target.Name);
+                    succeeded.Add(handler);
             }
         }
 

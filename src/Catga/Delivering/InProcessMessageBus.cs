@@ -14,6 +14,7 @@ namespace Catga.Delivering;
 /// </remarks>
 internal sealed class InProcessMessageBus(
     MessageReader reader,
+    IMessageRegistry registry,
     EventTargets targets,
     EventDeliveries deliveries,
     ContextHeaders headers,
@@ -23,18 +24,24 @@ internal sealed class InProcessMessageBus(
     /// <summary>Whether other nodes can get the same messages, and run their own handlers for them.</summary>
     internal bool IsForEachNode { get; set; }
 
+    public ValueTask<IDisposable?> EnterAsync(MessageEnvelope envelope, CancellationToken cancellationToken) =>
+        deliveries.EnterAsync(CommandContext.OutboxOrigin, targets.Of(envelope.Name), cancellationToken);
+
     public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
     {
         using Activity? activity = MessageTrace.Start(envelope, "catga");
         try
         {
-            INotification notification = reader.Read(envelope) as INotification
+            bool isUnread = envelope is OutboxMessage && !IsForEachNode && !registry.TryGetType(envelope.Name, out _)
+                && await deliveries.IsForOthersAsync(envelope, CommandContext.OutboxOrigin, cancellationToken)
+                    .ConfigureAwait(false);
+            INotification notification = isUnread ? new UnreadMessage() : reader.Read(envelope) as INotification
                 ?? throw new UndeliverableMessageException(
                     envelope,
                     "It is a request, but this bus delivers only notifications. "
                     + "Send the request with IMediator.");
-            _ = await deliveries.DeliverAsync(
-                Describe(envelope, notification), targets.Of(notification.GetType(), IsForEachNode), cancellationToken)
+            EventTarget[] own = isUnread ? [] : targets.Of(notification.GetType(), IsForEachNode);
+            _ = await deliveries.DeliverAsync(Describe(envelope, notification), own, cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception failure)

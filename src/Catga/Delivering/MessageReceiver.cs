@@ -61,14 +61,16 @@ internal sealed class MessageReceiver(
             .Select(each => new IncomingMessage(name, type) { Queue = each.Queue }).Distinct();
     }
 
-    private static FromBusAttribute? FindFromBus(CommandTarget command) => EventTargets.ChooseFromBus(
+    internal static FromBusAttribute? FindFromBus(CommandTarget command) => EventTargets.ChooseFromBus(
         Attributes.Find<FromBusAttribute>(command.HandlerType),
         command.Type.GetCustomAttribute<FromBusAttribute>(inherit: false));
 
     private async ValueTask<CatgaResult<Unit>> HandleAsync(
         MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken)
     {
-        if (!Entries.Contains(envelope.Name))
+        bool isUnread = !Entries.Contains(envelope.Name);
+        if (isUnread
+            && !await deliveries.IsForOthersAsync(envelope, delivery.Origin, cancellationToken).ConfigureAwait(false))
         {
             throw new UndeliverableMessageException(
                 envelope,
@@ -79,14 +81,18 @@ internal sealed class MessageReceiver(
             };
         }
 
-        object message = reader.Read(envelope);
-        if (commands.Find(envelope.Name) is { } command)
+        object message = isUnread ? new UnreadMessage() : reader.Read(envelope);
+        if (!isUnread && commands.Find(envelope.Name) is { } command)
         {
+            using IDisposable? ofCommand =
+                await deliveries.EnterAsync(delivery.Origin, [command], cancellationToken).ConfigureAwait(false);
             ArrivedMessage received = new(envelope, delivery, headers.Choose(envelope));
             return await HandInAsync(command, message, received, cancellationToken).ConfigureAwait(false);
         }
 
-        EventTarget[] targets = Choose(events.Of(message.GetType()), envelope, delivery);
+        EventTarget[] targets = isUnread ? [] : Choose(events.Of(message.GetType()), envelope, delivery);
+        using IDisposable? ofEvent =
+            await deliveries.EnterAsync(delivery.Origin, targets, cancellationToken).ConfigureAwait(false);
         ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
         {
             MayBeRepeat = delivery.FailedAttempts > 0, OutlivesProcess = true,

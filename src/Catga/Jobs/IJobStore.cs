@@ -85,4 +85,7 @@ public sealed record JobChanges
     internal WorkMark? Mark { get; init; }
 
     internal WorkMark? RemovedMark { get; init; }
+
+    /// <summary>The entries of an <see cref="IHandlerStore"/> to add or to remove, if its keys are ordered.</summary>
+    internal IReadOnlyList<(string Entry, bool IsAdded)> Handlers { get; init; } = [];
 }

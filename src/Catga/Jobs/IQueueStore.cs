@@ -84,13 +84,18 @@ internal sealed record RunLine(string Queue, RunStage Stage, int Max)
     /// <summary>Whether the runs of the stage <see cref="RunStage.Ready"/> stand for all that hold their key.</summary>
     internal bool IsOfHolders { get; init; }
 
+    /// <summary>Whether they stand for all runs that have not ended.</summary>
+    internal bool IsOfOpen { get; init; }
+
     internal DateTimeOffset? Until { get; init; }
 
     /// <summary>The names of commands that are left out.</summary>
     internal IReadOnlyList<string> Except { get; init; } = [];
 
     internal IReadOnlyList<RunStage> Stages =>
-        IsOfHolders ? [RunStage.Ready, RunStage.Running, RunStage.ReturnsKey] : [Stage];
+        IsOfHolders ? [RunStage.Ready, RunStage.Running, RunStage.ReturnsKey]
+        : IsOfOpen ? [RunStage.Ready, RunStage.AsksForKey, RunStage.Blocked, RunStage.Running]
+        : [Stage];
 }
 
 /// <summary>A run that a worker has taken.</summary>

@@ -11,6 +11,9 @@ internal interface IRunStore : IJobStore
     /// <summary>The queues. They exist only if <see cref="WhyNoQueues"/> is null.</summary>
     IQueueStore Queues { get; }
 
+    /// <summary>The records of handlers; null if the store cannot keep them.</summary>
+    IHandlerStore? Handlers { get; }
+
     /// <summary>Makes a call of the scheduler in the transaction that the application has begun, if any.</summary>
     /// <param name="scope">The services of the caller; null if it has no scope.</param>
     /// <param name="isChange">False if the call only reads.</param>

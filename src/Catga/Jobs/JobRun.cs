@@ -2,13 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Catga.Jobs;
 
-/// <summary>A stored command: one run of a job, a delayed command, or a command that was enqueued.</summary>
+/// <summary>Stored work: a run of a job, a delayed or enqueued command, or an event for one handler.</summary>
 public sealed record JobRun
 {
     /// <summary>
     /// The <see cref="Error"/> of a run that has to stop. The first tables have no other place for it.
     /// </summary>
     internal const string StopRequested = "Somebody has asked the run to stop.";
+
+    /// <summary>The header that has the id of the message which a run delivers.</summary>
+    internal const string MessageIdHeader = "catga-run-message-id";
 
     /// <summary>
     /// The id of the run. Every node calculates the same one from the job and the time when it is due.
@@ -19,7 +22,7 @@ public sealed record JobRun
     /// <value>Empty for a command that was delayed or enqueued, which belongs to no job.</value>
     public required string Job { get; init; }
 
-    /// <summary>The name of the command.</summary>
+    /// <summary>The name of the command; or that of the event, <c>#</c>, and that of its handler.</summary>
     public required string Message { get; init; }
 
     /// <summary>The command as JSON.</summary>
@@ -116,6 +119,9 @@ public sealed record JobRun
     /// <summary>Whether the run has been asked to stop, and its handler has not ended yet.</summary>
     [JsonIgnore]
     public bool IsStopping => State == JobRunState.Running && Error == StopRequested;
+
+    /// <summary>Whether the run delivers a message of the outbox or of a bus.</summary>
+    internal bool IsDelivery => Headers?.ContainsKey(MessageIdHeader) == true;
 
     internal bool IsRetried => State == JobRunState.Waiting && Failures > 0;
 

@@ -13,6 +13,9 @@ internal sealed class MessagePublisher(
 
     internal bool HasJitter { get; init; }
 
+    /// <summary>Whether this process has shown that it lacks the broker or a handler. Another one may not.</summary>
+    internal bool IsUnable { get; set; }
+
     private AttemptPolicy Policy =>
         AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay)
             with { HasJitter = HasJitter };
@@ -25,9 +28,13 @@ internal sealed class MessagePublisher(
     internal async ValueTask<OutboxFailure?> PublishAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        using TimeLimit limit = new(options.Timeout, clock, cancellationToken);
+        TimeLimit? limit = null;
         try
         {
+            using IDisposable? slot = bus is IDeliversInProcess handlers
+                ? await handlers.EnterAsync(message, cancellationToken).ConfigureAwait(false)
+                : null;
+            limit = new(options.Timeout, clock, cancellationToken);
             await bus.PublishAsync(message, limit.Token).ConfigureAwait(false);
             return null;
         }
@@ -35,14 +42,23 @@ internal sealed class MessagePublisher(
         {
             throw new OperationCanceledException(cancellationToken);
         }
-        catch (OperationCanceledException) when (limit.HasPassed)
+        catch (OperationCanceledException cancelled) when (limit is { HasPassed: true })
         {
             return CreateFailure(message, new TimeoutException(
-                $"Publishing took longer than OutboxRelayOptions.Timeout ({options.Timeout})."));
+                $"Publishing took longer than OutboxRelayOptions.Timeout ({options.Timeout})."
+                + (Failures.FindHandler(cancelled) is { } handler
+                    ? $" {handler} was cancelled. Give a slow handler [Background], so that it has its own time."
+                    : "")));
         }
         catch (Exception failure)
         {
+            if (failure is BusUnavailableException && (message.Attempts > 0 || limit is { HasPassed: true }))
+                IsUnable = true;
             return CreateFailure(message, failure);
+        }
+        finally
+        {
+            limit?.Dispose();
         }
     }
 

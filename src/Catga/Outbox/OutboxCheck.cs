@@ -80,8 +80,9 @@ internal sealed class OutboxCheck(
         if (events.Length > 0)
         {
             report.Warn($"This process has no handlers for these events: {StartReport.List(events)}. While it "
-                + "publishes the outbox, it discards them, also those of other processes. Give each process all "
-                + "handlers, or add a broker.");
+                + "publishes the outbox, it discards them, " + (report.IsStrict
+                    ? "unless a process with a handler has started before. Start that one first."
+                    : "also those of other processes. Give each process all handlers, or add a broker."));
         }
     }
 

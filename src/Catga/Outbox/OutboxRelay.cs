@@ -30,6 +30,11 @@ public sealed class OutboxRelay(
 
     internal bool HasJitter { get; init; }
 
+    /// <summary>Whether the relay ends when it cannot publish, so that another process can try.</summary>
+    internal bool CanResign { get; set; }
+
+    internal bool HasResigned => CanResign && Publisher.IsUnable;
+
     private MessagePublisher Publisher => field ??= new(bus, _options, clock, logger) { HasJitter = HasJitter };
 
     /// <summary>Publishes messages until another relay takes over.</summary>
@@ -67,12 +72,23 @@ public sealed class OutboxRelay(
     {
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         RelayQueue queue = new(Publisher, _options, end.Token);
-        RelayLoop loop = new(store, queue, token, _options, clock, Progress);
+        RelayLoop loop = new(store, queue, token, _options, clock, Progress) { Resigns = () => HasResigned };
+        Publisher.IsUnable = false;
         var relayed = store as IRelayedOutbox;
         relayed?.Connect(queue);
         try
         {
-            return await loop.RunAsync(idleLimit, whenAccepted, end.Token).ConfigureAwait(false);
+            CatgaError? error = await loop.RunAsync(idleLimit, whenAccepted, end.Token).ConfigureAwait(false);
+
+            // Running handlers may finish. Messages that wait for a broker do better in another process.
+            if (HasResigned)
+            {
+                TimeSpan patience = bus is IDeliversInProcess ? _options.Timeout : TimeSpan.FromSeconds(1);
+                await queue.CloseAsync().WaitAsync(patience, clock.Real(), end.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            return error;
         }
         finally
         {

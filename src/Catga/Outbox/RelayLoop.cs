@@ -49,6 +49,9 @@ internal sealed class RelayLoop(
     private Task? _nextChange;
     private Task<CatgaResult<Unit>>? _nextMessage;
 
+    /// <summary>Says whether the relay has to end, as if nothing had happened for a while.</summary>
+    internal Func<bool>? Resigns { get; init; }
+
     // In real time, because a test that stops the clock must get its messages too. Timers count whole milliseconds.
     private int MillisecondsUntilReport => _lastReport is { } last
         ? (int)Math.Ceiling(double.Clamp(
@@ -72,7 +75,7 @@ internal sealed class RelayLoop(
         CatgaResult<bool> isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
         if (isIdle.IsSuccess)
             whenAccepted?.Invoke();
-        while (isIdle is { IsSuccess: true, Value: false })
+        while (isIdle is { IsSuccess: true, Value: false } && Resigns?.Invoke() != true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             Task finished = queue.Finished.Next;

@@ -49,7 +49,7 @@ internal sealed class Bank : IAsyncDisposable
     {
         Bank bank = new(setUp);
         if (setUp == SetUp.DatabaseAlone)
-            bank._alone = await Replica.StartAsync(bank._database!, bank.Script, AddInbox);
+            bank._alone = await Replica.StartAsync(bank._database!, bank.Script, AddMore);
         else
             bank._cluster = await TestCluster.StartAsync(AddNode, nodes: 3, TestContext.Current.CancellationToken);
         Assert.True(bank.Leader.GetRequiredService<IHostEnvironment>().IsProduction());
@@ -58,13 +58,14 @@ internal sealed class Bank : IAsyncDisposable
         void AddNode(IServiceCollection services)
         {
             _ = bank._database is null ? services.AddReplicatedStore() : Replica.AddDatabase(services, bank._database);
-            AddInbox(Replica.AddPayments(services, bank.Script)
+            AddMore(Replica.AddPayments(services, bank.Script)
                 .AddForwardToLeaderBehavior<Pay, Unit>()
                 .PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.Timeout = ForwardingTimeout));
         }
 
-        void AddInbox(IServiceCollection services)
+        void AddMore(IServiceCollection services)
         {
+            services.AddNotificationHandler<Paid, PaidHandler>().AddNotificationHandler<PaidLater, PaidLaterHandler>();
             if (isHandledOnce)
                 services.AddPipelineBehavior<Pay, Unit, InboxBehavior<Pay, Unit>>(BehaviorOrder.Inbox);
         }

@@ -6,7 +6,7 @@ namespace Catga.Commands.Tests.Applications;
 internal sealed class BankContext(DbContextOptions<BankContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaJobs().Entity<Booking>();
+        modelBuilder.AddCatgaTables().AddCatgaJobs().AddCatgaWork().Entity<Booking>();
 }
 
 internal sealed class Booking

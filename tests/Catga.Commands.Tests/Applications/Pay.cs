@@ -1,3 +1,5 @@
+using Catga.Cluster;
+using Catga.Jobs;
 using Catga.Store;
 
 namespace Catga.Commands.Tests.Applications;
@@ -20,6 +22,38 @@ internal sealed class PayHandler(Script script, BankContext? database = null, IS
         await script.RunAsync(cancellationToken);
         return Unit.Value;
     }
+}
+
+[FromBus]
+[MessageName(Name)]
+internal sealed record Paid(int Amount) : INotification
+{
+    internal const string Name = "bank.paid";
+}
+
+[FromBus]
+[MessageName(Name)]
+internal sealed record PaidLater(int Amount) : INotification
+{
+    internal const string Name = "bank.paid_later";
+}
+
+[Transactional]
+[ForwardToLeader]
+[HandlerName("books")]
+internal sealed class PaidHandler(PayHandler books) : INotificationHandler<Paid>
+{
+    public async ValueTask HandleAsync(Paid notification, CancellationToken cancellationToken) =>
+        _ = await books.HandleAsync(new(Guid.Empty, notification.Amount), cancellationToken);
+}
+
+[Transactional]
+[ForwardToLeader]
+[Background]
+internal sealed class PaidLaterHandler(PayHandler books) : INotificationHandler<PaidLater>
+{
+    public async ValueTask HandleAsync(PaidLater notification, CancellationToken cancellationToken) =>
+        _ = await books.HandleAsync(new(Guid.Empty, notification.Amount), cancellationToken);
 }
 
 /// <summary>What the handlers of all nodes do, and how often they have begun.</summary>

@@ -16,10 +16,10 @@ public sealed class CommandContract
 
     public static TheoryData<SetUp, Origin> InClusters => Cases((setUp, _) => setUp != SetUp.DatabaseAlone);
 
-    public static TheoryData<SetUp, Origin> OnFollowers =>
-        Cases((setUp, origin) => setUp != SetUp.DatabaseAlone && origin is not (Origin.Client or Origin.BusOnLeader));
+    public static TheoryData<SetUp, Origin> OnFollowers => Cases((setUp, origin) =>
+        setUp != SetUp.DatabaseAlone && origin is not (Origin.Client or Origin.BusOnLeader or Origin.Event or Origin.BackgroundEvent));
 
-    public static TheoryData<SetUp, Origin> Limited => Cases((_, origin) => origin is not (Origin.Client or Origin.Job));
+    public static TheoryData<SetUp, Origin> Limited => Cases((_, origin) => origin != Origin.Client && !origin.IsRun());
 
     public static TheoryData<SetUp, Origin> Patient => Cases((_, origin) => origin != Origin.Forwarded);
 
@@ -59,8 +59,15 @@ public sealed class CommandContract
 
         string? other = await bank.SendAsync(origin, _payment with { Amount = 7 }).InTimeAsync();
 
-        // The id of a delayed command says that one such command is enough, whatever it contains.
-        Assert.Equal(origin == Origin.Job ? null : ClusterErrors.IdReused(Pay.Name).ToString(), other);
+        // The id of a delayed command, or of an event that is a run already, says that one is enough, whatever it contains.
+        Assert.Equal(
+            origin switch
+            {
+                Origin.Job or Origin.BackgroundEvent => null,
+                Origin.Enqueued => CatgaErrorCodes.Conflict,
+                _ => ClusterErrors.IdReused(origin == Origin.Event ? $"{Paid.Name}#books" : Pay.Name).ToString(),
+            },
+            other);
         Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
     }
 
@@ -78,8 +85,8 @@ public sealed class CommandContract
             (origin, setUp) switch
             {
                 (Origin.Forwarded, _) => "catga.handler_failed: The handler failed. The reason is in the log of the leader.",
-                (Origin.Client, _) or (Origin.Bus, SetUp.DatabaseAlone) => "thrown IOException: The vault is locked.",
-                (Origin.Job, _) => "IOException: The vault is locked.",
+                (Origin.Client, _) or (Origin.Bus or Origin.Event, SetUp.DatabaseAlone) => "thrown IOException: The vault is locked.",
+                _ when origin.IsRun() => "IOException: The vault is locked.",
                 _ => "catga.handler_failed: IOException: The vault is locked.",
             },
             failure);
@@ -133,7 +140,7 @@ public sealed class CommandContract
         // A node of a cluster stops waiting at the same moment, and cannot know that nothing was committed.
         (string code, string limit) = (origin, setUp) switch
         {
-            (_, SetUp.DatabaseAlone) => (CatgaErrorCodes.TimedOut, "00:06:00"),
+            (_, SetUp.DatabaseAlone) or (Origin.Event, _) => (CatgaErrorCodes.TimedOut, "00:06:00"),
             (Origin.Forwarded, _) => (ClusterErrorCodes.OutcomeUnknown, "Cluster:Forwarding:Timeout"),
             (Origin.Import, _) => (ClusterErrorCodes.OutcomeUnknown, "the time limit of payments.csv"),
             _ => (ClusterErrorCodes.OutcomeUnknown, "the time limit of queue bank"),

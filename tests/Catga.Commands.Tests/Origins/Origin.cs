@@ -23,6 +23,14 @@ public enum Origin
 
     Job,
 
+    Enqueued,
+
+    /// <summary>An event that a bus delivers to a follower, or to the only process.</summary>
+    Event,
+
+    /// <summary>The same, for a handler with <c>[Background]</c>.</summary>
+    BackgroundEvent,
+
     /// <summary>An origin that Catga does not know: <see cref="FileImport"/>.</summary>
     Import,
 }
@@ -40,17 +48,23 @@ internal static class Sending
     /// <summary>The time that a bus or an import gives to a handler.</summary>
     internal static readonly TimeSpan OwnTime = TimeSpan.FromMinutes(6);
 
+    internal static bool IsRun(this Origin origin) => origin is Origin.Job or Origin.Enqueued or Origin.BackgroundEvent;
+
     /// <summary>Sends a command, and waits for the end of its first attempt.</summary>
     /// <returns>What the origin learns of a failure; null after a success.</returns>
     internal static Task<string?> SendAsync(this Bank bank, Origin origin, Pay command) => Task.Run(async () =>
     {
         try
         {
-            return origin == Origin.Job
-                ? await RunAsync(bank, command)
+            return origin.IsRun()
+                ? await RunAsync(bank, origin, command)
                 : (await HandInAsync(bank, origin, command)).Error?.ToString();
         }
-        catch (IOException failure)
+        catch (Exception thrown) when (thrown.GetBaseException() is CatgaException refusal)
+        {
+            return refusal.Error.ToString();
+        }
+        catch (Exception thrown) when (((thrown as AggregateException)?.InnerException ?? thrown) is IOException failure)
         {
             return $"thrown {failure.GetType().Name}: {failure.Message}";
         }
@@ -70,21 +84,29 @@ internal static class Sending
                 new()
                 {
                     Id = command.MessageId,
-                    Name = Pay.Name,
+                    Name = origin switch { Origin.Event => Paid.Name, Origin.BackgroundEvent => PaidLater.Name, _ => Pay.Name },
                     Payload = JsonSerializer.SerializeToUtf8Bytes(new { amount = command.Amount }),
                 },
                 new() { Origin = "queue bank", Timeout = OwnTime }),
         };
     }
 
-    private static async Task<string?> RunAsync(Bank bank, Pay command)
+    private static async Task<string?> RunAsync(Bank bank, Origin origin, Pay command)
     {
-        CatgaResult<Guid> id = await bank.Follower.GetRequiredService<IJobScheduler>()
-            .SendAtAsync(command, bank.Clock.GetUtcNow(), command.MessageId);
+        IJobScheduler jobs = bank.Follower.GetRequiredService<IJobScheduler>();
+        CatgaError? refusal = origin switch
+        {
+            Origin.Job => (await jobs.SendAtAsync(command, bank.Clock.GetUtcNow(), command.MessageId)).Error,
+            Origin.Enqueued => (await jobs.EnqueueAsync(command, command.MessageId)).Error,
+            _ => (await HandInAsync(bank, origin, command)).Error,
+        };
+        if (refusal is not null)
+            return refusal.Code;
+
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
         while (true)
         {
-            if (await bank.Follower.GetRequiredService<IJobStore>().FindRunsAsync([id.Value]) is [var run]
+            if (await jobs.FindRunsAsync(new()) is { IsSuccess: true, Value: [var run] }
                 && (run.State == JobRunState.Succeeded || run.Failures > 0))
             {
                 return run.Error;

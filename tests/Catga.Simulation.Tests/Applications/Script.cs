@@ -21,6 +21,10 @@ internal sealed class Script(Replica replica, IEffects effects)
             world.Require(
                 replica.Handlers.Values.Count(name => name == nameof(Limited)) <= Workshop.PerReplica,
                 "A replica has more runs of a queue than its limit.");
+            world.Require(
+                replica.Release.IsWorker
+                || replica.Handlers.Values.Count(name => !Listeners.Of(replica.Release).Contains(name)) <= Workshop.MaxConcurrency,
+                "A replica has more runs than its limit for all queues.");
             if (work?.KillsProcess == true)
                 replica.End($"is killed by {work}");
 

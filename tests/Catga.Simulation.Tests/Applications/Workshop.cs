@@ -11,6 +11,7 @@ internal static class Workshop
     internal const int Attempts = 3;
     internal const int PerReplica = 2;
     internal const int Total = 3;
+    internal const int MaxConcurrency = 4;
 
     internal static IServiceCollection AddWorkshop(this IServiceCollection services, Release release)
     {
@@ -36,6 +37,7 @@ internal static class Workshop
             .AddRequestHandler<Mail, Unit, MailHandler>()
             .AddListeners(release)
             .AddSchedule(new Tick(), TimeSpan.FromSeconds(4), Job)
+            .AddJobs(options => options.MaxConcurrency = release.IsWorker ? null : MaxConcurrency)
             .AddJobs(options => options.AddQueue(Queue, PerReplica, Total).StopTimeout = TimeSpan.FromSeconds(1));
     }
 

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Catga.Jobs.Handlers;
 using Catga.Simulation.Tests.Applications;
+using Microsoft.Extensions.Hosting;
 
 namespace Catga.Simulation.Tests.Scenarios;
 
@@ -94,6 +96,11 @@ internal sealed class Fleet
         try
         {
             await _deployment.StartAsync(replica);
+
+            // A process that cannot record its handlers logs a warning, and tries again.
+            HandlerRegistration handlers = replica.Services.GetServices<IHostedService>().OfType<HandlerRegistration>().Single();
+            while (handlers is { IsComplete: false, ExecuteTask: not null })
+                await replica.WaitAsync(TimeSpan.FromMilliseconds(100), CancellationToken.None);
             _world.Note($"{replica} has started with {replica.Release}");
             foreach (string handler in Listeners.Of(replica.Release))
                 StartedHandlers[handler] = true;

@@ -39,6 +39,14 @@ internal static class JobEntries
             Put(entries, job with { Version = job.Version + 1 });
         foreach (JobRun run in changes.Runs)
             Put(entries, run with { Version = run.Version + 1 });
+        foreach ((string entry, bool isAdded) in changes.Handlers)
+        {
+            if (isAdded)
+                entries.Put(JobKeys.Handlers + IHandlerStore.KeyOf(entry), entry);
+            else
+                entries.Delete(JobKeys.Handlers + IHandlerStore.KeyOf(entry));
+        }
+
         if (changes.Mark is { } kept)
             entries.Put(JobKeys.Marks + kept.Name, $"{kept.Version + 1} {kept.SilentMilliseconds} {kept.Progress}");
         else if (mark is not null)

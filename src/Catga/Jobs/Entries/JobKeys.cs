@@ -11,6 +11,7 @@ internal static class JobKeys
 {
     internal const string Jobs = Reserved + "job/";
     internal const string NextJobs = Reserved + "next-job/";
+    internal const string Handlers = Reserved + "handler/";
     internal const string Marks = Reserved + "work-mark/";
 
     private const string Reserved = "\0catga/";

@@ -1,7 +1,7 @@
 namespace Catga.Jobs.Entries;
 
 /// <summary>Stores jobs and runs as entries with ordered keys: in the replicated store, or in memory.</summary>
-internal abstract class OrderedJobStore : IRunStore
+internal abstract class OrderedJobStore : IRunStore, IHandlerStore
 {
     private const int LargeCommand = 16 * 1024;
 
@@ -11,6 +11,8 @@ internal abstract class OrderedJobStore : IRunStore
     public abstract bool IsInTransaction { get; }
 
     public string? WhyNoQueues => null;
+
+    public virtual IHandlerStore? Handlers => this;
 
     public IQueueStore Queues => field ??= new OrderedQueueStore(this);
 
@@ -67,6 +69,18 @@ internal abstract class OrderedJobStore : IRunStore
                     .Concat(History(entries, job, until: null, isQueued: true)))
                 .Where(run => run.EndedAt is null),
             cancellationToken);
+
+    public async Task<IReadOnlyList<string>> ExchangeAsync(
+        IReadOnlyList<string> added, IReadOnlyList<string> removed, CancellationToken cancellationToken)
+    {
+        JobChanges changes =
+            new() { Handlers = [.. added.Select(entry => (entry, true)), .. removed.Select(entry => (entry, false))] };
+        for (bool isSaved = changes.Handlers.Count == 0; !isSaved;)
+            isSaved = await SaveAsync(changes, cancellationToken).ConfigureAwait(false);
+        return await ReadAsync(
+            entries => entries.Scan<string>(JobKeys.Handlers).Select(entry => entry.Value), cancellationToken)
+            .ConfigureAwait(false);
+    }
 
     public abstract ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default);
 

@@ -48,11 +48,15 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
     {
         HashSet<string> except = new(line.Except, StringComparer.Ordinal);
         return line.Stages
-            .SelectMany(stage => line.Keys?.Select(key => JobKeys.OfLine(line.Queue, stage, key))
-                ?? [JobKeys.OfLine(line.Queue, stage)])
+            .SelectMany(stage => line.Keys is null || stage == RunStage.AsksForKey
+                ? [JobKeys.OfLine(line.Queue, stage)]
+                : line.Keys.Select(key => JobKeys.OfLine(line.Queue, stage, key)))
             .SelectMany(prefix =>
                 entries.Scan<string>(prefix).TakeWhile(entry => !(JobKeys.TimeIn(entry.Key) > line.Until)))
             .Where(entry => !except.Contains(entry.Value))
+
+            // The runs that ask for a key have no index of their keys.
+            .Where(entry => !line.IsOfOpen || line.Keys!.Contains(entries.RunOf(entry.Key, isQueued: true).Key))
             .Select(entry => entry.Key);
     }
 }

@@ -97,7 +97,6 @@ class Item { public Guid Id { get; set; } }
 
 record Store(IReadOnlyList<Parcel> Parcels, Func<Task> Save, ImmutableArray<Item> Extras = default) : ICommand;
 
-[NotValidated]
 class StoreHandler(Ledger ledger) : IRequestHandler<Store>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Store store, CancellationToken cancellationToken)

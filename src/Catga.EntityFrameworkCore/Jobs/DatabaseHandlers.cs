@@ -1,0 +1,53 @@
+using Catga.EntityFrameworkCore.Tables;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Jobs;
+
+/// <summary>Keeps the records of handlers in the table of fencing tokens, so that they need no migration.</summary>
+/// <remarks>
+/// An entry is split into rows with the names <c>handler/{key}/{part}</c>, and the number of the part in place of a
+/// token. Its key is its digest, so an entry that is not whole yet is recognized.
+/// </remarks>
+internal sealed class DatabaseHandlers(ApplicationDatabase database) : IHandlerStore
+{
+    private const string Prefix = "handler/";
+    private const int LongestPart = 220;
+
+    public Task<IReadOnlyList<string>> ExchangeAsync(
+        IReadOnlyList<string> added, IReadOnlyList<string> removed, CancellationToken cancellationToken) =>
+        database.RunAsync(
+            async (context, token) =>
+            {
+                foreach (FenceRow row in added.SelectMany(RowsOf))
+                    await context.TryInsertQuietlyAsync(row, token).ConfigureAwait(false);
+                foreach (string name in removed.SelectMany(RowsOf).Select(row => row.Resource))
+                {
+                    await context.Set<FenceRow>().Where(row => row.Resource == name).ExecuteDeleteAsync(token)
+                        .ConfigureAwait(false);
+                }
+
+                return await ReadAsync(context, token).ConfigureAwait(false);
+            },
+            cancellationToken);
+
+    private static IEnumerable<FenceRow> RowsOf(string entry) => entry.Chunk(LongestPart).Select((part, number) =>
+        new FenceRow { Resource = $"{Prefix}{IHandlerStore.KeyOf(entry)}/{new string(part)}", Token = number });
+
+    private static async Task<IReadOnlyList<string>> ReadAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string[]> rows = await context.ReadQuietlyAsync(
+            static each => each.Set<FenceRow>()
+                .Where(row => row.Resource.StartsWith(Prefix)).OrderBy(row => row.Token).Select(row => row.Resource),
+            static row => row.GetString(0).Split('/', 3),
+            cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. from row in rows
+               group row[^1] by row[1] into parts
+               let entry = string.Concat(parts)
+               where IHandlerStore.KeyOf(entry) == parts.Key
+               select entry,
+        ];
+    }
+}

@@ -1,0 +1,115 @@
+using Catga.Background;
+using Catga.Delivering;
+using Catga.Dispatch;
+using Catga.Jobs.Queues;
+using Catga.Jobs.Running;
+using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Handlers;
+
+/// <summary>Records the handlers of this process. With a database, the start waits for that.</summary>
+/// <remarks>
+/// With the defaults of version 2, only an operator removes a record. An older program can remove and rename handlers
+/// without a word, so there each start replaces the records of its application.
+/// </remarks>
+internal sealed class HandlerRegistration(
+    HandlerDirectory directory,
+    RunRules rules,
+    StoreAccess access,
+    ChosenDefaults defaults,
+    TimeProvider clock,
+    ILogger<HandlerRegistration> logger,
+    IHostEnvironment? environment = null,
+    IBusQueues? bus = null) : BackgroundService
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
+
+    private readonly string _application = environment?.ApplicationName ?? "";
+
+    internal bool IsComplete { get; private set; }
+
+    private RecordedHandler[] Own => field ??= [.. rules.All.Select(Describe).OfType<RecordedHandler>()];
+
+    // After a failure, the loop tries again and logs the reason.
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!directory.IsUsed)
+            return;
+
+        if (!access.NeedsLeader)
+            await RecordAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new WorkRunner(FirstPause, (failure, pause) => JobLog.HandlersNotRecorded(logger, failure, pause), clock)
+            .RunAsync(KeepAsync, stoppingToken);
+
+    private static bool ShareMessage(RecordedHandler one, RecordedHandler other) =>
+        one.Messages.Intersect(other.Messages).Any();
+
+    private static bool AreSame(RecordedHandler one, RecordedHandler other) =>
+        ShareMessage(one, other) && one.Handlers.Intersect(other.Handlers).Any();
+
+    private async Task KeepAsync(CancellationToken cancellationToken)
+    {
+        while (access.NeedsLeader && !access.KnowsLeader)
+            await Task.Delay(FirstPause, clock, cancellationToken).ConfigureAwait(false);
+        if (!IsComplete)
+            await RecordAsync(cancellationToken).ConfigureAwait(false);
+
+        // An operator can retire a handler by mistake.
+        while (defaults.AreNew && Own.Length > 0)
+        {
+            await Task.Delay(CheckInterval, clock, cancellationToken).ConfigureAwait(false);
+            HandlerList list = await directory.ExchangeAsync([], [], cancellationToken).ConfigureAwait(false);
+            RecordedHandler[] lost = [.. Own.Where(own => !list.Handlers.Any(each => AreSame(each.Handler, own)))];
+            await directory.ChangeAsync([.. lost.Select(HandlerList.Write)], [], cancellationToken)
+                .ConfigureAwait(false);
+            Array.ForEach(lost, handler => JobLog.RetiredTooEarly(logger, handler.Name));
+        }
+    }
+
+    private async Task RecordAsync(CancellationToken cancellationToken)
+    {
+        HandlerList list = await directory.ExchangeAsync([], [], cancellationToken).ConfigureAwait(false);
+        (string Entry, RecordedHandler Handler)[] before =
+            [.. list.Handlers.Where(each => each.Handler.Application == _application)];
+        RecordedHandler[] gone =
+            [.. before.Select(each => each.Handler).Where(old => !Own.Any(own => AreSame(old, own)))];
+        if (defaults.AreNew && gone.Length > 0)
+            JobLog.HandlersAreGone(logger, StartReport.List(gone.Select(handler => handler.Name)));
+
+        string[] current = [.. Own.Select(own => HandlerList.Write(own with { Replaces = FindReplaced(own) }))];
+        IEnumerable<string> outdated =
+            before.Where(each => !defaults.AreNew || !gone.Contains(each.Handler)).Select(each => each.Entry);
+        await directory.ChangeAsync([.. current.Except(list.Entries)], [.. outdated.Except(current)], cancellationToken)
+            .ConfigureAwait(false);
+        IsComplete = true;
+
+        string[]? FindReplaced(RecordedHandler own) => defaults.AreNew ? null
+            : Array.Find(before, each => AreSame(each.Handler, own)).Handler is { } known ? known.Replaces
+            : gone.Where(old => ShareMessage(old, own)).SelectMany(old => old.Handlers).ToArray() is [_, ..] names
+                ? names
+                : null;
+    }
+
+    private RecordedHandler? Describe(RunRule rule)
+    {
+        var handler = rule.Target as EventTarget;
+        FromBusAttribute? fromBus = handler is null ? MessageReceiver.FindFromBus(rule.Target) : handler.FromBus;
+        string? busQueue = fromBus is null ? null : bus?.Describe(fromBus.Queue);
+        return handler is null && busQueue is null ? null : new(
+            _application,
+            rule.Target.RecordedName,
+            [.. MessageNames.FormerOf(rule.Target.Type).Append(MessageNames.Of(rule.Target.Type)).Distinct()],
+            handler?.HandlerNames ?? [""],
+            rule.Settings.Queue,
+            busQueue,
+            rule.Target.IsTransactional);
+    }
+}

@@ -1,0 +1,149 @@
+using Catga.Cluster;
+using Catga.Delivering;
+using Catga.Dispatch;
+using Catga.Jobs.Handlers;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Queues;
+using Catga.Jobs.Running;
+using Catga.Messaging;
+using Catga.Starting;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Turns deliveries into runs.</summary>
+/// <remarks>
+/// The transaction of such a run records the same reply as a direct delivery. So the handler takes effect once, also
+/// if one process leaves a run, and another one, or an earlier release, calls the handler for the same message.
+/// </remarks>
+internal sealed class DeliveryRuns(
+    IRunStore store,
+    StoreAccess access,
+    HandlerDirectory directory,
+    RunRules rules,
+    NewRuns newRuns,
+    EventTargets events,
+    ChosenDefaults defaults,
+    TimeProvider clock,
+    IBusQueues? bus = null) : IDeliveryRuns
+{
+    public async ValueTask<RecordedHandler[]> FindAbsentAsync(
+        MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
+    {
+        HandlerList list = await ReadAsync(origin, cancellationToken).ConfigureAwait(false);
+        if (list.Handlers.Length == 0)
+            return [];
+
+        // The content can name a derived type, whose handlers include those of its base.
+        content = content == typeof(UnreadMessage) ? null : content;
+        RecordedHandler[] recorded =
+        [
+            .. content is null ? [] : list.ByMessage[MessageNames.RecordedOf(content)],
+            .. list.ByMessage[envelope.Name],
+        ];
+        HashSet<string> served = [.. content is null ? [] : events.Of(content).SelectMany(each => each.HandlerNames)];
+        served.UnionWith([.. recorded.Where(each => served.Overlaps(each.Handlers)).SelectMany(NamesOf)]);
+        List<RecordedHandler> absent = [];
+        foreach (RecordedHandler handler in recorded.Where(each => !served.Overlaps(NamesOf(each))))
+        {
+            if (origin == CommandContext.OutboxOrigin || (bus is not null && handler.BusQueue is { } queue
+                && await bus.IsSameAsync(origin, handler.Application, queue, cancellationToken).ConfigureAwait(false)))
+            {
+                absent.Add(handler);
+                served.UnionWith(NamesOf(handler));
+            }
+        }
+
+        return [.. absent];
+    }
+
+    public async ValueTask<bool> TryLeaveAsync(
+        ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken)
+    {
+        if (store.WhyNoQueues is not null)
+            return false;
+
+        string? line =
+            await FindLineAsync(arrived, handler.Name, handler.Queue, cancellationToken).ConfigureAwait(false);
+        JobRun run = Create(arrived, handler.Name, handler.IsTransactional) with { Queue = line ?? handler.Queue };
+        await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    public async ValueTask<bool> TryLeaveAsync(
+        ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
+    {
+        if (store.WhyNoQueues is not null || rules.Find(target.Name) is not { } rule)
+            return false;
+
+        string? usual = rule.IsMarked ? rule.Settings.Queue : null;
+        string? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false);
+        if ((line ?? usual) is not { } queue)
+            return false;
+
+        JobRun run = rule.Enqueue(Create(arrived, target.Name, target.IsTransactional), arrived.Event);
+        await AddAsync(arrived, run with { Queue = queue }, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    private static IEnumerable<string> NamesOf(RecordedHandler handler) =>
+        handler.Handlers.Concat(handler.Replaces ?? []);
+
+    // Without a transaction, only the id of the run tells that the message has come before.
+    private JobRun Create(ArrivedEvent arrived, string handler, bool isTransactional)
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        return RunMessages.Write(arrived, handler, now)
+            with { StartAt = newRuns.NextStart(now), HasOwnId = !isTransactional };
+    }
+
+    /// <summary>Finds another queue than the usual one, in which an earlier message with the same key waits.</summary>
+    private async ValueTask<string?> FindLineAsync(
+        ArrivedEvent arrived, string handler, string? usual, CancellationToken cancellationToken)
+    {
+        if (arrived.Envelope.Key is not { } key || !access.IsHere)
+            return null;
+
+        HandlerList list = await ReadAsync(arrived.Delivery.Origin, cancellationToken).ConfigureAwait(false);
+        foreach (string queue in list.OrderedQueuesOf(handler).Where(queue => queue != usual))
+        {
+            RunLine line =
+                new(queue, RunStage.Ready, Max: 1) { IsOfOpen = true, Keys = [RunKeys.OfOrder(queue, handler, key)] };
+            if (await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false) is not [])
+                return queue;
+        }
+
+        return null;
+    }
+
+    private async Task AddAsync(ArrivedEvent arrived, JobRun run, CancellationToken cancellationToken)
+    {
+        if (arrived.Envelope.Key is { } key)
+        {
+            run = run with { Key = RunKeys.OfOrder(run.Queue!, run.Message, key) };
+            string flag = HandlerList.OrderFlag(run.Message, run.Queue!);
+            if (directory.IsUsed && !directory.Last.Has(flag))
+                await directory.ChangeAsync([flag], [], cancellationToken).ConfigureAwait(false);
+        }
+
+        if (access.NeedsLeader)
+            await access.AskLeaderAsync(new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
+        else if (await store.TryAddAsync(run, cancellationToken).ConfigureAwait(false))
+            store.Announce(run.Queue!);
+    }
+
+    private async ValueTask<HandlerList> ReadAsync(string origin, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return directory.IsUsed
+                ? await directory.ReadAsync(cancellationToken).ConfigureAwait(false)
+                : directory.Last;
+        }
+        catch (Exception) when (!defaults.AreNew && origin != CommandContext.OutboxOrigin
+            && !cancellationToken.IsCancellationRequested)
+        {
+            // An older program can handle the messages of its broker while its database is away.
+            return directory.Last;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+namespace Catga.Background;
+
+/// <summary>Limits how much work runs at the same time. Work that has to wait begins in its order.</summary>
+/// <param name="findLimit">Returns the limit; null if there is none.</param>
+/// <param name="servesEachOrigin">Whether an origin without running work may exceed the limit by one.</param>
+internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
+{
+    private readonly Lock _lock = new();
+    private readonly Lazy<int?> _limit = new(findLimit, LazyThreadSafetyMode.PublicationOnly);
+    private readonly List<Slot> _waiting = [];
+    private readonly HashSet<Slot> _running = [];
+
+    /// <summary>Waits for a slot, which the caller disposes. Returns null if there is no limit.</summary>
+    internal async ValueTask<IDisposable?> EnterAsync(string origin, CancellationToken cancellationToken)
+    {
+        if (_limit.Value is null)
+            return null;
+
+        Slot slot = new(this, origin);
+        lock (_lock)
+        {
+            if (TryAdmit(slot))
+                return slot;
+
+            _waiting.Add(slot);
+        }
+
+        await slot.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!cancellationToken.IsCancellationRequested)
+            return slot;
+
+        slot.Dispose();
+        throw new OperationCanceledException(cancellationToken);
+    }
+
+    private bool TryAdmit(Slot slot) =>
+        (_running.Count < _limit.Value || (servesEachOrigin && _running.All(each => each.Origin != slot.Origin)))
+        && _running.Add(slot) && slot.TrySetResult();
+
+    private void Leave(Slot slot)
+    {
+        lock (_lock)
+        {
+            if (_running.Remove(slot))
+                _waiting.RemoveAll(TryAdmit);
+            else
+                _waiting.Remove(slot);
+        }
+    }
+
+    private sealed class Slot(ConcurrencyLimit limit, string origin)
+        : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IDisposable
+    {
+        internal string Origin => origin;
+
+        public void Dispose() => limit.Leave(this);
+    }
+}
+
+/// <summary>
+/// The share of the connection pool for the transactions of runs, events and messages. The work takes its slot before
+/// its time limit begins. Long handlers of one queue can slow the other origins down, but cannot stop them.
+/// </summary>
+internal sealed class BackgroundConnections(Func<int?> findLimit) : ConcurrencyLimit(findLimit, servesEachOrigin: true);
