@@ -1,6 +1,8 @@
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Jobs.Planning;
+using Catga.Jobs.Stores;
+using Catga.Starting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -22,17 +24,20 @@ internal sealed class Scheduler(
     JobSignals signals,
     WorkMonitor monitor,
     IOptions<JobOptions> options,
+    ChosenDefaults defaults,
     TimeProvider clock,
     ILogger<Scheduler> logger) : IRunSource
 {
     // Without PostgreSQL or a cluster, another process can store a delayed command without waking this one.
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan OrphanInterval = TimeSpan.FromSeconds(30);
 
     private JobNode _node = JobNode.Alone;
 
     /// <summary>The runs whose process has ended in the middle; null if the store has to be asked for them.</summary>
     private List<JobRun>? _interrupted;
 
+    private DateTimeOffset? _nextOrphanLook;
     private Guid _suspect;
     private (DateTimeOffset Next, bool HasToWait) _runs;
     private (DateTimeOffset Next, bool HasToWait) _jobs;
@@ -72,6 +77,8 @@ internal sealed class Scheduler(
     public async Task<TakenRuns> ExchangeAsync(
         IReadOnlyList<AttemptOutcome> ended, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
     {
+        PlanOrphanLook();
+
         // After an exception, runs can be stored as running that this process has not begun.
         bool isWoken = Signal.TakeStoreChanged() | _interrupted is null;
         List<JobRun> interrupted = _interrupted ?? await FindInterruptedAsync(
@@ -110,6 +117,17 @@ internal sealed class Scheduler(
 
     private static DateTimeOffset Limit(DateTimeOffset? next, DateTimeOffset now) =>
         next < now + LongestSleep ? next.Value : now + LongestSleep;
+
+    // The former scheduler can begin a run before it learns of this one, and then die. And a request that has failed
+    // can take effect late. With the individual calls, a second scheduler may be at work, so one more look must do.
+    private void PlanOrphanLook()
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        if (_interrupted is null && store is not ApplicationJobStore)
+            _nextOrphanLook = now + OrphanInterval;
+        else if (now >= _nextOrphanLook)
+            (_interrupted, _nextOrphanLook) = (null, defaults.AreStrict ? now + OrphanInterval : null);
+    }
 
     private async Task<List<JobRun>> FindInterruptedAsync(JobRun[] own, CancellationToken cancellationToken)
     {

@@ -30,7 +30,8 @@ internal sealed class SettingsReader
     public static bool CanRead(Type type) =>
         type.IsEnum || type == typeof(string) || type == typeof(bool) || type == typeof(int) || type == typeof(long)
         || type == typeof(TimeSpan) || type == typeof(Uri) || type == typeof(IReadOnlyList<TimeSpan>)
-        || type == typeof(IReadOnlyList<string>) || type == typeof(IDictionary<string, int>) || type == typeof(bool?);
+        || type == typeof(IReadOnlyList<string>) || type == typeof(IDictionary<string, int>) || type == typeof(bool?)
+        || type == typeof(int?);
 
     /// <summary>Leaves some names to other readers.</summary>
     public void Leave(params string[] names) => _names.UnionWith(names);
@@ -110,7 +111,7 @@ internal sealed class SettingsReader
         {
             null => null,
             _ when type == typeof(bool) || type == typeof(bool?) => Flag(name, value: false),
-            _ when type == typeof(int) => Number(name, 0),
+            _ when type == typeof(int) || type == typeof(int?) => Number(name, 0),
             _ when type == typeof(long) => Number(name, 0L),
             _ when type == typeof(TimeSpan) => Time(name, TimeSpan.Zero),
             { } text when type == typeof(Uri) => Address(name, text),

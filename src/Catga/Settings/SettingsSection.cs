@@ -63,7 +63,9 @@ internal sealed class SettingsSection(
     internal SettingsReader Read(IConfigurationSection section, object? options)
     {
         SettingsReader reader = new(section);
-        foreach (PropertyInfo property in Properties)
+
+        // Applications can have had this name in their own section since before it became a setting.
+        foreach (PropertyInfo property in Properties.Where(one => section.Path == path || one.Name != "MaxConcurrency"))
         {
             if (reader.Value(property.Name, property.PropertyType) is not { } value || options is null)
                 continue;
