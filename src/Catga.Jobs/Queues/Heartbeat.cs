@@ -29,7 +29,7 @@ internal sealed class Heartbeat(
         {
             for (bool hadProgress = false, hasFailed = false; ;)
             {
-                await Task.Delay(Interval, clock, cancellationToken).ConfigureAwait(false);
+                await access.PauseAsync(Interval, clock, cancellationToken).ConfigureAwait(false);
                 ActiveRun[] active = [.. process.All];
                 bool hasProgress = Array.Exists(active, each => each.Progress is not null);
                 bool beats = store.WhyNoQueues is null && (process.TakeHasUsedQueue() || hasProgress || hadProgress

@@ -6,7 +6,13 @@ namespace Catga.Jobs.Queues;
 /// <summary>Inserts the runs of those jobs of this process that the process with the scheduler does not know.</summary>
 /// <remarks>It needs no lease: of two processes that plan the same time, only one can store the job.</remarks>
 internal sealed class OwnJobs(
-    IRunStore store, DeclaredJobs declared, RunRules rules, JobOverlap overlap, JobWriter writer, TimeProvider clock)
+    IRunStore store,
+    StoreAccess access,
+    DeclaredJobs declared,
+    RunRules rules,
+    JobOverlap overlap,
+    JobWriter writer,
+    TimeProvider clock)
 {
     private const int MostAtOnce = 100;
 
@@ -15,7 +21,7 @@ internal sealed class OwnJobs(
 
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        await Task.Delay(TimeOfScheduler * 4, clock, cancellationToken).ConfigureAwait(false);
+        await access.PauseAsync(TimeOfScheduler * 4, clock, cancellationToken).ConfigureAwait(false);
         await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
         while (true)
         {
@@ -27,7 +33,7 @@ internal sealed class OwnJobs(
                 .ConfigureAwait(false);
             long untilDue = (own.Min(job => job.NextRun - now) ?? LongestSleep).Ticks;
             TimeSpan sleep = TimeOfScheduler + TimeSpan.FromTicks(long.Clamp(untilDue, 0, LongestSleep.Ticks));
-            await Task.Delay(sleep, clock, cancellationToken).ConfigureAwait(false);
+            await access.PauseAsync(sleep, clock, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -108,7 +108,7 @@ internal sealed class QueueHost(
     {
         while (true)
         {
-            await Task.Delay(Step, clock, cancellationToken).ConfigureAwait(false);
+            await access.PauseAsync(Step, clock, cancellationToken).ConfigureAwait(false);
             if (!access.IsHere)
             {
                 keeper.Forget();
@@ -141,7 +141,7 @@ internal sealed class QueueHost(
         rescue.Forget();
         for (long last = clock.GetTimestamp(); ;)
         {
-            await Task.Delay(Step, clock, cancellationToken).ConfigureAwait(false);
+            await access.PauseAsync(Step, clock, cancellationToken).ConfigureAwait(false);
             (TimeSpan elapsed, last) = (clock.GetElapsedTime(last), clock.GetTimestamp());
             if (!access.IsHere)
             {

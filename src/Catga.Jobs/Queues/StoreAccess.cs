@@ -22,6 +22,14 @@ internal sealed class StoreAccess(IRunStore store, IServiceProvider services, IC
     // The mediator collects the routes of all messages when it is created, and some of them need this class.
     internal ISender Sender => services.GetRequiredService<ISender>();
 
+    /// <summary>Waits. A write to SQLite blocks its thread, which must not be the one that moves a clock.</summary>
+    internal async Task PauseAsync(TimeSpan time, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        await Task.Delay(time, clock, cancellationToken).ConfigureAwait(false);
+        if (store.WhyNoQueues is null && store.Queues.WaitsForHandlers)
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    }
+
     /// <summary>Sends a request of a worker to the leader.</summary>
     /// <exception cref="CatgaException">The leader has not answered it.</exception>
     internal async Task<T> AskLeaderAsync<T>(IRequest<T> request, CancellationToken cancellationToken)
