@@ -30,7 +30,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
         (_database, _heartbeat) = (database, heartbeat);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireLeases(context);
-        _lock = context.Database.ProviderName == DatabaseProviders.Sqlite ? FileLock : RowLock;
+        _lock = context.Dialect().HasOneWriter ? FileLock : RowLock;
         Own = ProcessMark.IsPossible(context) ? database.Process : null;
         DbConnection connection = context.Database.GetDbConnection();
         string? schema = context.Model.FindEntityType(typeof(LeaseRow))!.GetSchema();

@@ -50,11 +50,11 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
         _insertion = new(database, current, served);
-        bool isSqlite = context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite";
+        bool hasOneWriter = context.Dialect().HasOneWriter;
         Queues = new DatabaseQueues(database, current)
         {
-            WaitsForHandlers = isSqlite,
-            Heartbeats = isSqlite ? null : WorkerBeat.Join(heartbeat, context, defaults, options.Value, clock),
+            WaitsForHandlers = hasOneWriter,
+            Heartbeats = hasOneWriter ? null : WorkerBeat.Join(heartbeat, context, defaults, options.Value, clock),
         };
         WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
             ? null

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
@@ -35,20 +36,23 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
 
     public async ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
         RunLine line, string worker, string node, CancellationToken cancellationToken) => await database.RunAsync(
-            async (context, token) => context.UsesPostgres()
-                ? await PostgresClaim.RunAsync(context, line, worker, node, token).ConfigureAwait(false)
+            async (context, token) => context.Dialect() is IBatches
+                ? await ClaimAsync(context, line, worker, node, token).ConfigureAwait(false)
                 : null,
             cancellationToken).ConfigureAwait(false);
 
     public async ValueTask<bool> TryEndAsync(JobRun ended)
     {
         HandlerTransaction transaction = current.Transaction!;
-        DbCommand update =
-            ended.Queue is null ? EndScheduled(transaction.Context, ended) : EndQueued(transaction.Context, ended);
+        (Type table, (string, object?)[] values, (string, object?)[] where) =
+            ended.Queue is null ? EndScheduled(ended) : EndQueued(ended);
         if (transaction.RowsOfCommit is null)
-            return await update.RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
+        {
+            return await new TableStatements(transaction.Context, table).Update(values, where)
+                .RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
+        }
 
-        transaction.ConditionOfCommit = update;
+        transaction.ConditionOfCommit = BatchTable.Find(transaction.Context, table)!.Update(values, where);
         return true;
     }
 
@@ -89,32 +93,52 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
             rows.Select(run => (DateTime?)run.StartAt).FirstOrDefaultAsync(cancellationToken);
     }
 
-    private static DbCommand EndScheduled(DbContext context, JobRun ended) =>
-        new TableStatements(context, typeof(JobRunRow)).Update(
-            [
-                (nameof(JobRunRow.State), ended.State),
-                (nameof(JobRunRow.EndedAt), ended.EndedAt?.UtcDateTime),
-                (nameof(JobRunRow.Error), null),
-                (nameof(JobRunRow.Version), ended.Version + 1),
-            ],
-            (nameof(JobRunRow.Id), ended.Id),
-            (nameof(JobRunRow.Version), ended.Version));
+    private static async Task<IReadOnlyList<JobRun>> ClaimAsync(
+        DbContext context, RunLine line, string worker, string node, CancellationToken cancellationToken)
+    {
+        BatchTable table = BatchTable.Find(context, typeof(WorkRow))!;
+        Statement claim = table.Create(
+            ((IBatches)context.Dialect()).Claim,
+            (null, line.Queue),
+            (nameof(WorkRow.StartAt), line.Until!.Value.UtcDateTime),
+            (null, line.Except.ToArray()),
+            (null, line.Max),
+            (null, worker),
+            (null, node));
+        IReadOnlyList<JobRun> runs = await context.RunQuietlyAsync(
+            () => claim.CreateCommand(context),
+            (command, token) => command.ReadAsync(row => WorkRow.Read(table, row).ToRun(), token),
+            cancellationToken).ConfigureAwait(false);
+        return [.. runs.OrderBy(run => run.StartAt)];
+    }
 
-    private static DbCommand EndQueued(DbContext context, JobRun ended) =>
-        new TableStatements(context, typeof(WorkRow)).Update(
-            [
-                (nameof(WorkRow.State), (int)ended.State),
-                (nameof(WorkRow.Stage), (int)ended.Stage),
-                (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
-                (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
-                (nameof(WorkRow.Version), ended.Version + 1),
-                .. ended.Starts > 1 || ended.Failures > 0
-                    ? [(nameof(WorkRow.Error), null), (nameof(WorkRow.StackTrace), null)]
-                    : ((string, object?)[])[],
-            ],
+    private static RunEnd EndScheduled(JobRun ended) => new(
+        typeof(JobRunRow),
+        [
+            (nameof(JobRunRow.State), ended.State),
+            (nameof(JobRunRow.EndedAt), ended.EndedAt?.UtcDateTime),
+            (nameof(JobRunRow.Error), null),
+            (nameof(JobRunRow.Version), ended.Version + 1),
+        ],
+        [(nameof(JobRunRow.Id), ended.Id), (nameof(JobRunRow.Version), ended.Version)]);
+
+    private static RunEnd EndQueued(JobRun ended) => new(
+        typeof(WorkRow),
+        [
+            (nameof(WorkRow.State), (int)ended.State),
+            (nameof(WorkRow.Stage), (int)ended.Stage),
+            (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
+            (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
+            (nameof(WorkRow.Version), ended.Version + 1),
+            .. ended.Starts > 1 || ended.Failures > 0
+                ? [(nameof(WorkRow.Error), null), (nameof(WorkRow.StackTrace), null)]
+                : ((string, object?)[])[],
+        ],
+        [
             (nameof(WorkRow.Id), ended.Id),
             (nameof(WorkRow.Version), ended.Version),
-            (nameof(WorkRow.Worker), ended.Worker));
+            (nameof(WorkRow.Worker), ended.Worker),
+        ]);
 
     private static IQueryable<WorkRow> Rows(DbContext context, RunLine line)
     {
@@ -142,4 +166,6 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         Func<DbContext, IQueryable> query, Func<DbDataReader, T> read, CancellationToken cancellationToken) =>
         await database.RunAsync((context, token) => context.ReadQuietlyAsync(query, read, token), cancellationToken)
             .ConfigureAwait(false);
+
+    private sealed record RunEnd(Type Table, (string, object?)[] Values, (string, object?)[] Where);
 }

@@ -1,12 +1,14 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
 using System.Threading.Channels;
 using Catga.Background;
 using Catga.Cluster;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Npgsql;
 
 namespace Catga.EntityFrameworkCore.Outboxes;
 
@@ -15,8 +17,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// </summary>
 /// <remarks>
 /// A notification is sent after the commit, because it would make all commits of the database wait for each other. If
-/// it is lost, the relay finds the message when it looks the next time. The project uses Npgsql only while it is built:
-/// applications on PostgreSQL have it, and the others never load it.
+/// it is lost, the relay finds the message when it looks the next time.
 /// </remarks>
 internal sealed class RelayNotifications(
     ApplicationDatabase database,
@@ -42,6 +43,9 @@ internal sealed class RelayNotifications(
     // A message can be stored before the service runs.
     private Task _stored = watch.StoredForOthers.Next;
 
+    /// <summary>For each queue, the session whose notification has not come back yet.</summary>
+    private readonly ConcurrentDictionary<string, int> _sent = new(StringComparer.Ordinal);
+
     private readonly Channel<string> _queues = Channel.CreateBounded<string>(
         new BoundedChannelOptions(capacity: 1_000) { FullMode = BoundedChannelFullMode.DropOldest });
 
@@ -54,7 +58,7 @@ internal sealed class RelayNotifications(
 
     /// <summary>Whether the database can notify processes.</summary>
     internal Task<bool> IsSupportedAsync(CancellationToken cancellationToken) => database.RunAsync(
-        static (context, _) => Task.FromResult(context.UsesPostgres()), cancellationToken);
+        static (context, _) => Task.FromResult(context.Dialect() is INotifications), cancellationToken);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -86,20 +90,22 @@ internal sealed class RelayNotifications(
     }
 
     private Task NotifyAllAsync(CancellationToken cancellationToken) => database.RunAsync(
-        static (context, token) => context.ExecuteQuietlyAsync($"NOTIFY {OutboxChannel}", token), cancellationToken);
+        static (context, token) => context.ExecuteQuietlyAsync(DialectOf(context).Notify(OutboxChannel, ""), token),
+        cancellationToken);
 
-    // The name of a queue has only letters, digits and a few signs without a meaning in SQL.
     private async Task NotifyWorkersAsync(CancellationToken cancellationToken)
     {
         while (await _queues.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
         {
             HashSet<string> queues = new(StringComparer.Ordinal);
             while (_queues.Reader.TryRead(out string? queue))
-                queues.Add(queue.Replace("'", "", StringComparison.Ordinal));
-            string statements = string.Join("; ", queues.Select(queue => $"NOTIFY {WorkChannel}, '{queue}'"));
+                queues.Add(queue);
             await database.RunAsync(
-                (context, token) => context.ExecuteQuietlyAsync(statements, token), cancellationToken)
-                .ConfigureAwait(false);
+                (context, token) => context.RunQuietlyAsync(
+                    () => CreateNotification(context, queues),
+                    static (command, token) => command.ExecuteNonQueryAsync(token),
+                    token),
+                cancellationToken).ConfigureAwait(false);
             await Task.Delay(WorkPause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -129,40 +135,40 @@ internal sealed class RelayNotifications(
         await database.RunAsync<bool>(
             async (context, token) =>
             {
+                INotifications dialect = DialectOf(context);
+                string listen = $"{dialect.Listen(OutboxChannel)}; {dialect.Listen(WorkChannel)}";
                 await context.Database.OpenConnectionAsync(token).ConfigureAwait(false);
                 while (true)
                 {
                     // Repeated after a silence, so that a broken connection is noticed.
-                    await context.ExecuteQuietlyAsync($"LISTEN {OutboxChannel}; LISTEN {WorkChannel}", token)
-                        .ConfigureAwait(false);
+                    await context.ExecuteQuietlyAsync(listen, token).ConfigureAwait(false);
                     watch.Changed.Fire();
                     jobs?.WakeAll();
-                    await WaitForSilenceAsync((NpgsqlConnection)context.Database.GetDbConnection(), token)
+                    await dialect.ReceiveAsync(context.Database.GetDbConnection(), Wake, LongestSilence, token)
                         .ConfigureAwait(false);
                 }
             },
             cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task WaitForSilenceAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    private DbCommand CreateNotification(DbContext context, HashSet<string> queues)
     {
-        connection.Notification += Wake;
-        try
-        {
-            while (await connection.WaitAsync(LongestSilence, cancellationToken).ConfigureAwait(false))
-                cancellationToken.ThrowIfCancellationRequested();
-        }
-        finally
-        {
-            connection.Notification -= Wake;
-        }
-
-        void Wake(object sender, NpgsqlNotificationEventArgs notification)
-        {
-            if (notification.Channel == WorkChannel)
-                jobs?.Wake(notification.Payload);
-            else
-                watch.Changed.Fire();
-        }
+        DbConnection connection = context.Database.GetDbConnection();
+        foreach (string queue in queues)
+            _sent[queue] = DialectOf(context).SessionOf(connection);
+        DbCommand command = connection.CreateCommand();
+        command.CommandText = string.Join("; ", queues.Select(queue => DialectOf(context).Notify(WorkChannel, queue)));
+        return command;
     }
+
+    // This process has woken its own workers already. It skips only one, because hosts can share a pool.
+    private void Wake(string channel, string queue, int sender)
+    {
+        if (channel != WorkChannel)
+            watch.Changed.Fire();
+        else if (!_sent.TryRemove(KeyValuePair.Create(queue, sender)))
+            jobs?.Wake(queue);
+    }
+
+    private static INotifications DialectOf(DbContext context) => (INotifications)context.Dialect();
 }

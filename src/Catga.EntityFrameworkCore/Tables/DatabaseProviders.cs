@@ -1,14 +1,11 @@
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>Recognizes a database without a reference to the package of its provider.</summary>
+/// <summary>Finds the dialect of a context.</summary>
 internal static class DatabaseProviders
 {
-    internal const string Postgres = "Npgsql.EntityFrameworkCore.PostgreSQL";
-    internal const string Sqlite = "Microsoft.EntityFrameworkCore.Sqlite";
-    internal const string SqlServer = "Microsoft.EntityFrameworkCore.SqlServer";
-
     internal const string RemedyForTests =
         "Give each test a SQLite file of its own, with UseSqlite(\"Data Source=…\").";
 
@@ -18,12 +15,12 @@ internal static class DatabaseProviders
         : $"Catga needs transactions and SQL, which {context.Database.ProviderName} lacks. {RemedyForTests}";
 
     // The model remembers the answer, because Entity Framework reads the name from an assembly each time.
-    internal static bool UsesPostgres(this DbContext context) => context.Model.GetOrAddRuntimeAnnotationValue(
-        "Catga:UsesPostgres", static context => context!.Database.ProviderName == Postgres, context);
+    internal static Dialect Dialect(this DbContext context) => context.Model.GetOrAddRuntimeAnnotationValue(
+        "Catga:Dialect", static context => Dialects.Dialect.Of(context!.Database.ProviderName), context);
 
-    // The providers for MariaDB are those for MySQL.
-    internal static bool UsesMariaDb(this DbContext context) => context.Model.GetOrAddRuntimeAnnotationValue(
-        "Catga:UsesMariaDb",
-        static context => context!.Database.ProviderName?.Contains("MySql", StringComparison.Ordinal) == true,
-        context);
+    /// <summary>Whether a key exists already; null for a database whose errors Catga does not know.</summary>
+    internal static bool? IsDuplicateKey(this DbContext context, Exception failure) =>
+        context.Dialect().Classify(failure) is not DatabaseError.Unknown and var error
+            ? error == DatabaseError.Duplicate
+            : null;
 }

@@ -18,20 +18,8 @@ internal static class ExactText
         this IQueryable<TRow> rows, DbContext context, string column, string value)
     {
         IQueryable<TRow> similar = rows.Where(row => EF.Property<string>(row!, column) == value);
-        string complete = value + ".";
-
-        // Entity Framework accepts the name of a collation only as a constant.
-        return context.Database.ProviderName switch
-        {
-            DatabaseProviders.Sqlite => similar.Where(row =>
-                EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "BINARY")),
-            DatabaseProviders.Postgres => similar.Where(row =>
-                EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "C")),
-            DatabaseProviders.SqlServer => similar.Where(row =>
-                EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "Latin1_General_BIN2")),
-            { } name when name.EndsWith("EntityFrameworkCore.MySql", StringComparison.Ordinal) => similar.Where(row =>
-                EF.Property<string>(row!, column) + "." == EF.Functions.Collate(complete, "utf8mb4_bin")),
-            _ => similar,
-        };
+        return context.Dialect().CompareExactly<TRow>(column, value + ".") is { } isSame
+            ? similar.Where(isSame)
+            : similar;
     }
 }

@@ -21,27 +21,15 @@ internal sealed class IdleLimit(DbContext context) : IAsyncDisposable
     /// <returns>Statements that end with a semicolon; empty if the database has no such limit.</returns>
     internal async ValueTask<string> PrepareAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        // The second setting counts while the server cannot send an answer, because the process does not read it.
-        if (context.UsesPostgres())
-        {
-            long milliseconds = (long)limit.TotalMilliseconds;
-            return $"SET LOCAL idle_in_transaction_session_timeout = {milliseconds}; "
-                + $"SET LOCAL tcp_user_timeout = {milliseconds}; ";
-        }
-
-        if (!context.UsesMariaDb())
-            return "";
-
-        // These settings outlive the transaction, so the connection must stay open until they are taken back.
-        if (_changed is null)
+        // If the settings outlive the transaction, the connection must stay open until they are taken back.
+        if (_changed is null && context.Dialect().ResetIdleTime is not null)
         {
             IRelationalConnection connection = context.GetService<IRelationalConnection>();
             await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
             _changed = connection;
         }
 
-        long seconds = (long)Math.Ceiling(limit.TotalSeconds);
-        return $"SET SESSION wait_timeout = {seconds}, net_write_timeout = {seconds}; ";
+        return string.Concat(context.Dialect().LimitIdleTime(limit).Select(statement => $"{statement}; "));
     }
 
     public async ValueTask DisposeAsync()
@@ -52,8 +40,7 @@ internal sealed class IdleLimit(DbContext context) : IAsyncDisposable
         if (connection.DbConnection is { State: ConnectionState.Open } open)
         {
             // If this fails, the session has ended, and its settings with it. The transaction keeps its result.
-            const string Reset = "SET SESSION wait_timeout = DEFAULT, net_write_timeout = DEFAULT";
-            Task resetting = open.AskAsync(Reset, transaction: null, CancellationToken.None);
+            Task resetting = open.AskAsync(context.Dialect().ResetIdleTime!, transaction: null, CancellationToken.None);
             await resetting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

@@ -38,8 +38,7 @@ internal static class OwnRows
     internal static async Task InsertAsync(
         this DbContext context, IReadOnlyCollection<TableRow> rows, CancellationToken cancellationToken)
     {
-        // Entity Framework adds several rows with one MERGE statement to SQL Server, which numbers them in any order.
-        bool isAddedOneByOne = rows.Count > 1 && context.Database.ProviderName == DatabaseProviders.SqlServer;
+        bool isAddedOneByOne = !context.Dialect().NumbersRowsInOrder;
         foreach (RowChange[] part in rows.Select(row => new RowChange(row)).Chunk(isAddedOneByOne ? 1 : int.MaxValue))
             await context.SaveRowsAsync(part, cancellationToken).ConfigureAwait(false);
     }

@@ -3,6 +3,7 @@ using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using System.Security.Cryptography;
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -11,17 +12,11 @@ namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>Marks the transactions of this process, so that they can be ended if it freezes or loses them.</summary>
 /// <remarks>
-/// The mark is a named lock that nobody waits for. On PostgreSQL, it belongs to the transaction, so it also works
-/// behind a pooler. A server shows the locks of all its databases, and a restored copy names the processes of the
-/// original, so each search is limited to the own database.
+/// The mark is a named lock that nobody waits for. A server shows the locks of all its databases, and a restored copy
+/// names the processes of the original, so each search is limited to the own database.
 /// </remarks>
 internal sealed class ProcessMark(TimeProvider clock)
 {
-    /// <summary>The sessions of the own database. The list would ignore the case of its name.</summary>
-    internal const string SessionsOfMariaDb = "information_schema.PROCESSLIST WHERE HEX(DB) = HEX(DATABASE())";
-
-    private const int UnknownSession = 1094;
-
     private readonly ConcurrentDictionary<DbConnection, Marked> _open = [];
     private readonly ConcurrentDictionary<(string Server, long Number), bool> _givenUp = [];
     private long _validUntil = long.MinValue;
@@ -34,20 +29,18 @@ internal sealed class ProcessMark(TimeProvider clock)
         Volatile.Read(ref _validUntil) is not long.MinValue and var until && clock.GetElapsedTime(0).Ticks < until;
 
     /// <summary>Whether the database has named locks.</summary>
-    internal static bool IsPossible(DbContext context) => context.UsesPostgres() || context.UsesMariaDb();
+    internal static bool IsPossible(DbContext context) => context.Dialect() is INamedLocks;
 
     /// <summary>Marks the transactions for a while, because the others know that this process runs.</summary>
     internal void UseFor(TimeSpan duration) =>
         Volatile.Write(ref _validUntil, (clock.GetElapsedTime(0) + duration).Ticks);
 
     /// <summary>Returns the statement that marks a transaction; empty while this process looks frozen.</summary>
-    internal string Prepare(DbContext context) => IsInUse && IsPossible(context) ? $"SELECT {Lock(context)}" : "";
+    internal string Prepare(DbContext context) => IsInUse && IsPossible(context) ? LocksOf(context).Mark(Id) : "";
 
     /// <summary>Tries the mark on the connection of the heartbeat.</summary>
-    /// <remarks>MariaDB hides the sessions of other users. The second lock tells them that there are some.</remarks>
-    internal Task IntroduceAsync(DbContext context, CancellationToken cancellationToken) => context.AskSessionAsync(
-        $"SELECT {Lock(context)}" + (context.UsesMariaDb() ? $", GET_LOCK({HeartbeatLock(Id)}, 0)" : ""),
-        cancellationToken);
+    internal Task IntroduceAsync(DbContext context, CancellationToken cancellationToken) =>
+        context.AskSessionAsync(LocksOf(context).Introduce(Id), cancellationToken);
 
     /// <summary>Marks the transaction of a context, and notices if its connection is lost before its end.</summary>
     internal async Task MarkAsync(DbContext context, CancellationToken cancellationToken)
@@ -55,12 +48,8 @@ internal sealed class ProcessMark(TimeProvider clock)
         if (!IsInUse || !IsPossible(context))
             return;
 
-        // Behind a pooler, a session of PostgreSQL serves others next, so a second lock names the transaction itself.
-        long serial = (Interlocked.Increment(ref _transactions) % int.MaxValue) + 1;
-        string naming = context.UsesPostgres()
-            ? $"{-serial & uint.MaxValue}, pg_advisory_xact_lock_shared({High(Id)}, -{serial})"
-            : "CONNECTION_ID()";
-        object? answer = await context.AskSessionAsync($"SELECT {naming}, {Lock(context)}", cancellationToken)
+        int serial = (int)(Interlocked.Increment(ref _transactions) % int.MaxValue) + 1;
+        object? answer = await context.AskSessionAsync(LocksOf(context).Mark(Id, serial), cancellationToken)
             .ConfigureAwait(false);
         (string, long) name = (ServerOf(context), Convert.ToInt64(answer, CultureInfo.InvariantCulture));
 
@@ -91,10 +80,8 @@ internal sealed class ProcessMark(TimeProvider clock)
     internal static async Task<int> EndSessionsAsync(
         DbContext context, long process, CancellationToken cancellationToken)
     {
-        string holder = $"IS_USED_LOCK({HeartbeatLock(process)})";
-        if (context.UsesMariaDb() && await context.AskSessionAsync(
-            $"SELECT {holder} NOT IN (SELECT ID FROM information_schema.PROCESSLIST)", cancellationToken)
-            .ConfigureAwait(false) is 1 or 1L)
+        if (LocksOf(context).HasHiddenSessions(process) is { } question
+            && await context.AskSessionAsync(question, cancellationToken).ConfigureAwait(false) is 1 or 1L)
         {
             throw new UnauthorizedAccessException("The sessions belong to another user, and this one cannot see them.");
         }
@@ -105,27 +92,17 @@ internal sealed class ProcessMark(TimeProvider clock)
     private static async Task<int> EndAsync(
         DbContext context, long process, string? only, CancellationToken cancellationToken)
     {
-        if (context.UsesPostgres())
-        {
-            return (int)(long)(await context.AskSessionAsync(
-                "SELECT COUNT(pg_terminate_backend(pid)) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 "
-                + "AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) "
-                + $"AND classid = {High(process)} AND objid::bigint IN ({only ?? $"{Low(process)}"})",
-                cancellationToken).ConfigureAwait(false))!;
-        }
-
         DbCommand marked = context.Database.GetDbConnection().CreateCommand();
-        marked.CommandText = $"SELECT ID FROM {SessionsOfMariaDb} AND ID <> CONNECTION_ID() "
-            + $"AND IS_USED_LOCK(CONCAT('catga/{process}/', ID)) = ID" + (only is null ? "" : $" AND ID IN ({only})");
+        marked.CommandText = LocksOf(context).FindMarked(process, only);
         IReadOnlyList<long> sessions =
             await marked.ReadAsync(static row => row.GetInt64(0), cancellationToken).ConfigureAwait(false);
-        foreach (long session in sessions)
+        foreach (string ending in sessions.Select(LocksOf(context).EndSession).OfType<string>())
         {
             try
             {
-                await context.AskSessionAsync($"KILL CONNECTION {session}", cancellationToken).ConfigureAwait(false);
+                await context.AskSessionAsync(ending, cancellationToken).ConfigureAwait(false);
             }
-            catch (DbException gone) when (gone.Data["Server Error Code"] is UnknownSession)
+            catch (DbException gone) when (context.Dialect().Classify(gone) == DatabaseError.MissingSession)
             {
                 // A third process has ended it at the same time.
             }
@@ -146,21 +123,10 @@ internal sealed class ProcessMark(TimeProvider clock)
             _givenUp[marked.Name] = true;
     }
 
-    private string Lock(DbContext context) => context.UsesPostgres()
-        ? $"pg_advisory_xact_lock_shared({High(Id)}, {Low(Id)})"
-        : $"GET_LOCK(CONCAT('catga/{Id}/', CONNECTION_ID()), 0)";
+    private static INamedLocks LocksOf(DbContext context) => (INamedLocks)context.Dialect();
 
-    private static string HeartbeatLock(long process) => $"CONCAT('catga/{process}/in/', CRC32(DATABASE()))";
-
-    // The database of a tenant can be on another server, whose sessions have the same numbers.
     private static string ServerOf(DbContext context) =>
-        context.UsesMariaDb() && context.Database.GetDbConnection() is var connection
-            ? $"{connection.DataSource}/{connection.Database}"
-            : "";
-
-    private static long High(long id) => id >> 32;
-
-    private static long Low(long id) => id & int.MaxValue;
+        LocksOf(context).ScopeOfNumbers(context.Database.GetDbConnection());
 
     private sealed record Marked((string, long) Name, IRelationalConnection Owner, IDbContextTransaction? Transaction);
 }

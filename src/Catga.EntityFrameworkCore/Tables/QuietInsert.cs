@@ -23,13 +23,13 @@ internal static class QuietInsert
         TableStatements table = new(context, row.GetType());
         try
         {
-            // Only PostgreSQL ends a transaction after a refused statement.
             return await context.RunQuietlyAsync(
-                () => context.UsesPostgres() ? table.TryInsert(values) : table.Insert(values),
+                () => table.TryInsert(values),
                 static (command, token) => command.ExecuteNonQueryAsync(token),
                 cancellationToken).ConfigureAwait(false) != 0;
         }
-        catch (DbException failure) when (!context.UsesPostgres() && context.IsDuplicateKey(failure) != false)
+        catch (DbException failure)
+            when (context.Dialect().SkipDuplicate is null && context.IsDuplicateKey(failure) != false)
         {
             if (await context.Entry(row).GetDatabaseValuesAsync(cancellationToken).ConfigureAwait(false) is null)
                 throw;

@@ -1,5 +1,5 @@
-using System.Data.Common;
 using System.Diagnostics;
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Tables;
@@ -11,8 +11,6 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// </remarks>
 internal sealed class ReadOnlySessions
 {
-    private const string ReadOnlyTransaction = "25006";
-
     // The server may really be read-only. Then not each failure must cost all connections.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -22,7 +20,7 @@ internal sealed class ReadOnlySessions
     internal bool MustEnd(Exception failure)
     {
         long last = Volatile.Read(ref _lastEnd);
-        return failure.GetBaseException() is DbException { SqlState: ReadOnlyTransaction }
+        return Dialect.IsReadOnly(failure)
             && Stopwatch.GetElapsedTime(last) >= Pause
             && Interlocked.CompareExchange(ref _lastEnd, Stopwatch.GetTimestamp(), last) == last;
     }
@@ -30,11 +28,10 @@ internal sealed class ReadOnlySessions
     /// <summary>Ends a session. The statement that does this always fails.</summary>
     internal static async Task EndAsync(DbContext context, CancellationToken cancellationToken)
     {
-        if (!context.UsesPostgres())
+        if (context.Dialect().EndOwnSession is not { } ending)
             return;
 
         await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
-        await context.AskSessionAsync("SELECT pg_terminate_backend(pg_backend_pid())", cancellationToken)
-            .ConfigureAwait(false);
+        await context.AskSessionAsync(ending, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -72,7 +72,7 @@ internal sealed class ReplyStatements(
                 if (earlier is not null && await FindHiddenAsync().ConfigureAwait(false) is { } replacement)
                     return replacement;
             }
-            catch (DbUpdateException failure) when (!DatabaseErrors.EndsTransactionSilently(failure))
+            catch (DbUpdateException failure) when (!context.Dialect().EndsTransactionSilently(failure))
             {
                 if (await FindHiddenAsync().ConfigureAwait(false) is not { } committed)
                     throw;
@@ -94,7 +94,7 @@ internal sealed class ReplyStatements(
         DbContext context, ReplyRow reply, CancellationToken cancellationToken)
     {
         // With a stricter isolation level, the statement could end the transaction.
-        if (!context.UsesPostgres()
+        if (context.Dialect().SkipDuplicate is null
             || context.Database.CurrentTransaction?.GetDbTransaction().IsolationLevel != IsolationLevel.ReadCommitted)
         {
             return false;

@@ -1,48 +1,51 @@
 using System.Data.Common;
 using System.Globalization;
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>Lets SQL Server say how many rows a statement has changed. Leases and fences depend on it.</summary>
-/// <remarks>A server can have the option NOCOUNT for all sessions, and then each answer is -1.</remarks>
+/// <summary>Lets each session say how many rows a statement has changed. Leases and fences depend on it.</summary>
 internal sealed class RowCounts : DbConnectionInterceptor
 {
-    private const string AskAndShow = "SELECT @@OPTIONS & 512; SET NOCOUNT OFF";
-
-    // Only servers with the option pay for a statement on each connection.
+    // Only servers that hide the counts pay for a statement on each connection.
     private volatile bool _areShown;
     private volatile bool _wereHidden;
 
     /// <summary>Prepares a connection that was opened without Entity Framework.</summary>
     internal static Task ShowAsync(DbContext context, CancellationToken cancellationToken) =>
-        context.Database.ProviderName == DatabaseProviders.SqlServer
-            ? context.AskSessionAsync(AskAndShow, cancellationToken)
+        context.Dialect().ShowRowCounts is { } show
+            ? context.AskSessionAsync(show, cancellationToken)
             : Task.CompletedTask;
 
     public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData)
     {
-        if (!MayBeHidden(eventData.Context))
+        if (FindStatement(eventData.Context) is not { } show)
             return;
 
         using DbCommand command = connection.CreateCommand();
-        command.CommandText = AskAndShow;
+        command.CommandText = show;
         Note(command.ExecuteScalar());
     }
 
-    public override Task ConnectionOpenedAsync(
-        DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
-        MayBeHidden(eventData.Context) ? AskAsync(connection, cancellationToken) : Task.CompletedTask;
-
-    private async Task AskAsync(DbConnection connection, CancellationToken cancellationToken) => Note(
-        await connection.AskAsync(AskAndShow, transaction: null, cancellationToken).ConfigureAwait(false));
-
-    private bool MayBeHidden(DbContext? context)
+    public override async Task ConnectionOpenedAsync(
+        DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default)
     {
-        if (!_areShown && context is not null && context.Database.ProviderName != DatabaseProviders.SqlServer)
+        if (FindStatement(eventData.Context) is { } show)
+            Note(await connection.AskAsync(show, transaction: null, cancellationToken).ConfigureAwait(false));
+    }
+
+    // A connection can be opened while the model is built, so the dialect does not come from the model.
+    private string? FindStatement(DbContext? context)
+    {
+        if (_areShown || context is null)
+            return null;
+
+        string? show = Dialect.Of(context.Database.ProviderName).ShowRowCounts;
+        if (show is null)
             _areShown = true;
-        return !_areShown;
+        return show;
     }
 
     // A later answer can come from a session that this class has changed.

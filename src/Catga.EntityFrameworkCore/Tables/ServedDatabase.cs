@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -103,12 +104,7 @@ internal sealed class ServedDatabase(
     private static (string?, IModel) PlaceOf(DbContext context) =>
         (context.Database.GetConnectionString(), context.Model);
 
-    // The answer is remembered, so a database that is only busy must not count. SQLite and SQL Server have no SqlState.
-    private static bool IsMissingTable(DbException failure) =>
-        failure.SqlState is "42P01" or "42S02"
-        || failure.Message.Contains("no such table", StringComparison.Ordinal)
-        || failure.Message.Contains("Invalid object name", StringComparison.Ordinal);
-
+    // The answer is remembered, so a database that is only busy must not count.
     private static async Task<bool> SeesAsync(DbContext reader, DbContext writer, CancellationToken cancellationToken)
     {
         string probe = $"probe/{Guid.NewGuid():N}";
@@ -118,7 +114,7 @@ internal sealed class ServedDatabase(
         {
             return await FenceTable.FindAsync(reader, probe, cancellationToken).ConfigureAwait(false) is not null;
         }
-        catch (DbException failure) when (IsMissingTable(failure))
+        catch (DbException failure) when (reader.Dialect().Classify(failure) == DatabaseError.MissingTable)
         {
             // The database of a tenant need not have the tables of Catga, as long as nothing is stored in them.
             return false;

@@ -32,11 +32,11 @@ internal sealed class TableStatements(DbContext context, Type row)
         return command;
     }
 
-    /// <summary>Inserts a row, unless there is one with the same key. Not all databases know this statement.</summary>
+    /// <summary>Inserts a row, unless there is one with the same key. Some databases report an error then.</summary>
     internal DbCommand TryInsert(params (string Column, object? Value)[] values)
     {
         DbCommand command = Insert(values);
-        command.CommandText += " ON CONFLICT DO NOTHING";
+        command.CommandText += context.Dialect().SkipDuplicate;
         return command;
     }
 
@@ -69,8 +69,7 @@ internal sealed class TableStatements(DbContext context, Type row)
     internal DbCommand SelectForShare(string column, params (string Column, object? Value)[] where)
     {
         DbCommand command = Select(column);
-        string share = context.UsesMariaDb() ? "LOCK IN SHARE MODE" : "FOR SHARE";
-        command.CommandText += $" WHERE {Condition(command, where)} {share}";
+        command.CommandText += $" WHERE {Condition(command, where)} {context.Dialect().ForShare}";
         return command;
     }
 

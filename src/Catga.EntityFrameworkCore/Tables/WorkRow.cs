@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Text.Json;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
@@ -119,6 +120,35 @@ public class WorkRow : TableRow
         Error = run.Error is null ? null : StorableText.Clean(run.Error),
         StackTrace = run.StackTrace is null ? null : StorableText.Clean(run.StackTrace),
         Version = run.Version + 1,
+    };
+
+    internal static WorkRow Read(BatchTable table, DbDataReader row) => new()
+    {
+        Id = table.Read<Guid>(row, nameof(Id)),
+        Queue = table.Read<string>(row, nameof(Queue)),
+        Stage = table.Read<int>(row, nameof(Stage)),
+        State = table.Read<int>(row, nameof(State)),
+        Retried = table.Read<int>(row, nameof(Retried)),
+        Job = table.Read<string?>(row, nameof(Job)),
+        Message = table.Read<string>(row, nameof(Message)),
+        Content = table.Read<string>(row, nameof(Content)),
+        Headers = table.Read<string?>(row, nameof(Headers)),
+        Caller = table.Read<string?>(row, nameof(Caller)),
+        TraceParent = table.Read<string?>(row, nameof(TraceParent)),
+        Key = table.Read<string?>(row, nameof(Key)),
+        HoldsKey = table.Read<bool>(row, nameof(HoldsKey)),
+        HasOwnId = table.Read<bool>(row, nameof(HasOwnId)),
+        DueAt = table.Read<DateTime>(row, nameof(DueAt)),
+        StartAt = table.Read<DateTime>(row, nameof(StartAt)),
+        Starts = table.Read<int>(row, nameof(Starts)),
+        Failures = table.Read<int>(row, nameof(Failures)),
+        Worker = table.Read<string?>(row, nameof(Worker)),
+        Node = table.Read<string?>(row, nameof(Node)),
+        BeganAt = table.Read<DateTime?>(row, nameof(BeganAt)),
+        EndedAt = table.Read<DateTime?>(row, nameof(EndedAt)),
+        Error = table.Read<string?>(row, nameof(Error)),
+        StackTrace = table.Read<string?>(row, nameof(StackTrace)),
+        Version = table.Read<long>(row, nameof(Version)),
     };
 
     internal JobRun ToRun() => new()

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
@@ -68,11 +67,11 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     /// </summary>
     internal Type? FailedRequest { get; private set; }
 
-    /// <summary>The rows that <see cref="PostgresCommit"/> inserts; null if it leaves the commit alone.</summary>
+    /// <summary>The rows that <see cref="BatchedCommit"/> inserts; null if it leaves the commit alone.</summary>
     internal IReadOnlyList<TableRow>? RowsOfCommit { get; private set; }
 
-    /// <summary>A statement that <see cref="PostgresCommit"/> sends with the commit. It must change one row.</summary>
-    internal DbCommand? ConditionOfCommit { get; set; }
+    /// <summary>A statement that <see cref="BatchedCommit"/> sends with the commit. It must change one row.</summary>
+    internal Statement? ConditionOfCommit { get; set; }
 
     /// <summary>Whether that statement has found no row, so that the transaction was undone instead.</summary>
     internal bool IsCommitRefused { get; set; }
@@ -114,7 +113,7 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     /// <summary>Takes note of an error of the database, which the handler may catch.</summary>
     internal void Note(Exception failure)
     {
-        if (DatabaseErrors.EndsTransactionSilently(failure))
+        if (context.Dialect().EndsTransactionSilently(failure))
             Broken ??= failure;
     }
 
@@ -163,10 +162,10 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     {
         // An error now ends the transaction, so nothing returns to a savepoint.
         using SavepointScope savepoints = new(context, isEnabled: false);
-        bool joinsCommit = !IsOfCaller && PostgresCommit.IsPossible(context);
+        bool joinsCommit = !IsOfCaller && BatchedCommit.IsPossible(context);
         HasWritten |= replies.Count > 0 || IsOfCaller;
-        if (!joinsCommit && context.UsesPostgres())
-            await PostgresCommit.RequireNoErrorAsync(this, cancellationToken).ConfigureAwait(false);
+        if (!joinsCommit)
+            await BatchedCommit.RequireNoErrorAsync(this, cancellationToken).ConfigureAwait(false);
 
         await SaveChangesAsync(cancellationToken).ConfigureAwait(false);
         OutboxRow[] messages = await Messages.TakeAsync(context, cancellationToken).ConfigureAwait(false);
@@ -176,9 +175,9 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
             return;
         }
 
-        // On MariaDB, a statement of the relay can wait for a message that is not committed. If no other process would
-        // end this transaction, the database has to.
-        if (messages.Length > 0 && !IsOfCaller && context.UsesMariaDb() && !parts.Options.EndsFrozenTransactions)
+        // If the relay can wait for this transaction, and no other process would end it, the database has to.
+        if (messages.Length > 0 && !IsOfCaller && context.Dialect().RelayWaitsForWriters
+            && !parts.Options.EndsFrozenTransactions)
         {
             string set = await limit.PrepareAsync(parts.Options.RelayLease, cancellationToken).ConfigureAwait(false);
             await context.AskSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);

@@ -26,9 +26,8 @@ internal sealed class Savepoint(DbContext context)
         await ReleaseAsync().ConfigureAwait(false);
     }
 
-    // Other databases have no such statement.
     internal Task ReleaseAsync() =>
-        context.UsesPostgres() || context.UsesMariaDb() || context.Database.ProviderName == DatabaseProviders.Sqlite
+        context.Dialect().ReleasesSavepoints
             ? context.AskSessionAsync(_sql.GenerateReleaseSavepointStatement(_name), CancellationToken.None)
             : Task.CompletedTask;
 }

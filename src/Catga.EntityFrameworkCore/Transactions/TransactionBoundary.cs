@@ -45,7 +45,7 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
             await parts.Database.MarkAsync(_context, cancellationToken).ConfigureAwait(false);
 
             // A savepoint ends with its transaction. Nothing else shows a deadlock that Dapper has met on MariaDB.
-            if (parts.Defaults.AreNew && _context.UsesMariaDb())
+            if (parts.Defaults.AreNew && _context.Dialect().LosesTransactions)
                 _witness = await CreateSavepointAsync(cancellationToken).ConfigureAwait(false);
         }
 

@@ -26,7 +26,7 @@ internal sealed class TransactionGuard(CurrentTransaction current, CallerTransac
         InterceptionResult result,
         CancellationToken cancellationToken = default) =>
         Find(eventData) is { IsCommitting: true, RowsOfCommit: { } rows } own
-            ? PostgresCommit.CommitAsync(own, rows, transaction, cancellationToken)
+            ? BatchedCommit.CommitAsync(own, rows, transaction, cancellationToken)
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>

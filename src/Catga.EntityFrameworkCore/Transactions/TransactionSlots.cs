@@ -18,8 +18,6 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </remarks>
 internal sealed class TransactionSlots
 {
-    private const int UsualPoolSize = 100;
-
     // A password in a connection string can change again and again.
     private const int MostKnown = 10_000;
 
@@ -81,11 +79,8 @@ internal sealed class TransactionSlots
 
     private static int? FindPoolSize(DbContext context)
     {
-        if (!context.UsesPostgres() && !context.UsesMariaDb()
-            && context.Database.ProviderName != DatabaseProviders.SqlServer)
-        {
+        if (context.Dialect().UsualPoolSize is not { } usual)
             return null;
-        }
 
         DbConnectionStringBuilder settings = new() { ConnectionString = context.Database.GetConnectionString() };
         string? Read(params string[] names) => settings.Keys.Cast<string>()
@@ -96,7 +91,7 @@ internal sealed class TransactionSlots
             return null;
         return int.TryParse(Read("maxpoolsize", "maximumpoolsize"), CultureInfo.InvariantCulture, out int size)
             ? size
-            : UsualPoolSize;
+            : usual;
     }
 
     private sealed record Pool(SemaphoreSlim Slots)

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -7,37 +8,31 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>Sends the messages and the reply of a handler to PostgreSQL in the round trip of its commit.</summary>
+/// <summary>Sends the messages and the reply of a handler in the round trip of its commit.</summary>
 /// <remarks>
 /// They then follow all changes of the handler, as the order of messages demands, and Entity Framework need not track
 /// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing. The end of
 /// a run goes the same way, so a process that freezes never keeps the lock on that row.
 /// </remarks>
-internal static class PostgresCommit
+internal static class BatchedCommit
 {
-    // After an error, PostgreSQL refuses every statement but COMMIT, which undoes the transaction and reports success.
-    private const string AnyStatement = "SELECT 1";
-    private const string InFailedTransaction = "25P02";
-
-    // Plain SQL has no statement that raises an error, so this text is converted to a number.
-    private const string Refusal = "Catga: the run was stopped or has moved. Rows: ";
-
     /// <summary>Whether the commit of a context can insert rows.</summary>
     internal static bool IsPossible(DbContext context) =>
-        context.UsesPostgres()
+        context.Dialect() is IBatches
         && context.Database.GetDbConnection() is { State: ConnectionState.Open, CanCreateBatch: true }
         && !HasOtherInterceptors(context.GetService<IInterceptors>())
-        && PostgresInsert.Find(context, typeof(OutboxRow)) is not null
-        && PostgresInsert.Find(context, typeof(ReplyRow)) is not null;
+        && BatchTable.Find(context, typeof(OutboxRow)) is { IsPlain: true }
+        && BatchTable.Find(context, typeof(ReplyRow)) is { IsPlain: true };
 
     /// <summary>Throws an exception if a commit would undo the transaction.</summary>
     internal static async Task RequireNoErrorAsync(HandlerTransaction own, CancellationToken cancellationToken)
     {
         try
         {
-            await own.Context.ExecuteQuietlyAsync(AnyStatement, cancellationToken).ConfigureAwait(false);
+            if (own.Context.Dialect().CheckTransaction is { } check)
+                await own.Context.ExecuteQuietlyAsync(check, cancellationToken).ConfigureAwait(false);
         }
-        catch (DbException refusal) when (refusal.SqlState == InFailedTransaction)
+        catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
             if (!own.ToleratesRollback())
                 throw CaughtError(refusal);
@@ -56,20 +51,20 @@ internal static class PostgresCommit
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
         _ = transaction.IsolationLevel;
         DbConnection connection = context.Database.GetDbConnection();
-        using DbCommand? condition = own.ConditionOfCommit;
-        using DbBatch batch = CreateBatch(context, connection, rows, condition);
+        Statement? condition = own.ConditionOfCommit;
+        using DbBatch batch = Statement.CreateBatch(context, ListStatements(own, rows));
         try
         {
             await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
             return InterceptionResult.Suppress();
         }
-        catch (DbException refusal) when (refusal.SqlState == InFailedTransaction)
+        catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
             return rows.Count == 0 && condition is null && own.ToleratesRollback()
                 ? default
                 : throw CaughtError(refusal);
         }
-        catch (DbException refusal) when (refusal.Message.Contains(Refusal, StringComparison.Ordinal))
+        catch (DbException refusal) when (((IBatches)context.Dialect()).HasMissedRow(refusal))
         {
             await transaction.RollbackAsync(cancellationToken).ConfigureAwait(false);
             own.IsCommitRefused = true;
@@ -93,34 +88,15 @@ internal static class PostgresCommit
         interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionGuard
         || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementGuard;
 
-    private static DbBatch CreateBatch(
-        DbContext context, DbConnection connection, IReadOnlyList<TableRow> rows, DbCommand? condition)
+    private static List<Statement> ListStatements(HandlerTransaction own, IReadOnlyList<TableRow> rows)
     {
-        using DbCommand parameters = connection.CreateCommand();
-        DbBatch batch = connection.CreateBatch();
-        batch.Timeout = context.Database.GetCommandTimeout() ?? parameters.CommandTimeout;
-        foreach (TableRow row in rows)
-            PostgresInsert.Find(context, row.GetType())!.AddTo(batch, row, parameters);
-        if (condition is not null)
-        {
-            DbParameter[] values = [.. condition.Parameters.Cast<DbParameter>()];
-            condition.Parameters.Clear();
-            string checking = $"WITH changed AS ({condition.CommandText} RETURNING 1) "
-                + $"SELECT ('{Refusal}' || COUNT(*))::int FROM changed HAVING COUNT(*) <> 1";
-            Add(batch, checking).Parameters.AddRange(values);
-        }
-
-        if (batch.BatchCommands.Count == 0)
-            Add(batch, AnyStatement);
-        Add(batch, "COMMIT");
-        return batch;
-    }
-
-    private static DbBatchCommand Add(DbBatch batch, string statement)
-    {
-        DbBatchCommand command = batch.CreateBatchCommand();
-        command.CommandText = statement;
-        batch.BatchCommands.Add(command);
-        return command;
+        var dialect = (IBatches)own.Context.Dialect();
+        List<Statement> statements = [.. rows.Select(row => BatchTable.Find(own.Context, row.GetType())!.Insert(row))];
+        if (own.ConditionOfCommit is { } condition)
+            statements.Add(condition with { Text = dialect.RequireOneRow(condition.Text) });
+        if (statements.Count == 0 && own.Context.Dialect().CheckTransaction is { } check)
+            statements.Add(new(check));
+        statements.Add(new(dialect.Commit));
+        return statements;
     }
 }

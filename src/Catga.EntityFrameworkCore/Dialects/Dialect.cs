@@ -1,0 +1,92 @@
+using System.Data.Common;
+using System.Linq.Expressions;
+
+namespace Catga.EntityFrameworkCore.Dialects;
+
+/// <summary>The statements of one database, and the meaning of its errors.</summary>
+/// <remarks>
+/// This class serves the providers that Catga does not know, with what Entity Framework can do everywhere. A dialect
+/// with more abilities implements <see cref="INamedLocks"/>, <see cref="IBatches"/> or <see cref="INotifications"/>.
+/// </remarks>
+internal class Dialect
+{
+    /// <summary>Where the drivers for MySQL and its relatives put the number of an error.</summary>
+    protected const string ServerErrorCode = "Server Error Code";
+
+    protected const int MySqlDeadlock = 1213;
+
+    /// <summary>Whether a transaction that writes holds up all other writers.</summary>
+    internal virtual bool HasOneWriter => false;
+
+    /// <summary>The size of the driver's pool, unless the connection string sets one; null for no limit.</summary>
+    internal virtual int? UsualPoolSize => null;
+
+    /// <summary>Whether rows that are saved together get their numbers in their order.</summary>
+    internal virtual bool NumbersRowsInOrder => true;
+
+    internal virtual bool ReleasesSavepoints => false;
+
+    /// <summary>Whether a transaction can end unnoticed, so that each further statement commits by itself.</summary>
+    internal virtual bool LosesTransactions => false;
+
+    /// <summary>Whether a statement of the relay can wait for a message that is not committed.</summary>
+    internal virtual bool RelayWaitsForWriters => false;
+
+    /// <summary>Fails if an error has ended the transaction; null if the commit would fail then too.</summary>
+    internal virtual string? CheckTransaction => null;
+
+    /// <summary>The end of an insertion that skips a duplicate; null if the error has to be caught.</summary>
+    internal virtual string? SkipDuplicate => null;
+
+    /// <summary>The end of a query that takes shared locks on its rows; null if there is none.</summary>
+    internal virtual string? ForShare => null;
+
+    /// <summary>Lets a session report row counts, and answers 0 if it did so; null if all sessions do.</summary>
+    internal virtual string? ShowRowCounts => null;
+
+    /// <summary>Ends the own session, after which the driver empties its pool; null if it would not.</summary>
+    internal virtual string? EndOwnSession => null;
+
+    /// <summary>Takes <see cref="LimitIdleTime"/> back; null if the limit ends with its transaction.</summary>
+    internal virtual string? ResetIdleTime => null;
+
+    /// <summary>Chooses by the name of a provider, so that its package need not be referenced.</summary>
+    internal static Dialect Of(string? provider) => provider switch
+    {
+        "Npgsql.EntityFrameworkCore.PostgreSQL" => new PostgresDialect(),
+        "Microsoft.EntityFrameworkCore.Sqlite" => new SqliteDialect(),
+        "Microsoft.EntityFrameworkCore.SqlServer" => new SqlServerDialect(),
+        not null when provider.Contains("MySql", StringComparison.Ordinal) => new MySqlDialect(provider),
+        _ => new Dialect(),
+    };
+
+    /// <summary>Whether a session may not write. The code is that of the SQL standard.</summary>
+    internal static bool IsReadOnly(Exception failure) =>
+        failure.GetBaseException() is DbException { SqlState: "25006" };
+
+    /// <summary>Whether the transaction is undone, and the driver would not refuse the next statement.</summary>
+    internal virtual bool EndsTransactionSilently(Exception failure) =>
+        Find(failure)?.Data[ServerErrorCode] is MySqlDeadlock;
+
+    /// <summary>Says what the error of the database in an exception or its causes means.</summary>
+    internal DatabaseError Classify(Exception failure) =>
+        Find(failure) is { } error ? Interpret(error) : DatabaseError.Other;
+
+    /// <summary>The statements that let the database end a transaction whose client stays silent.</summary>
+    internal virtual string[] LimitIdleTime(TimeSpan limit) => [];
+
+    /// <summary>Compares a column, followed by a dot, byte for byte; null if the collation is not known.</summary>
+    /// <remarks>Entity Framework accepts the name of a collation only as a constant.</remarks>
+    internal virtual Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) => null;
+
+    // An unknown provider often serves a relative of a known database.
+    protected virtual DatabaseError Interpret(DbException error) =>
+        error.SqlState is "42P01" or "42S02"
+        || error.Message.Contains("no such table", StringComparison.Ordinal)
+        || error.Message.Contains("Invalid object name", StringComparison.Ordinal)
+            ? DatabaseError.MissingTable
+            : DatabaseError.Unknown;
+
+    private static DbException? Find(Exception? failure) =>
+        failure as DbException ?? (failure is null ? null : Find(failure.InnerException));
+}

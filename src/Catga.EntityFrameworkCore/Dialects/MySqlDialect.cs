@@ -1,0 +1,76 @@
+using System.Data.Common;
+using System.Linq.Expressions;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Dialects;
+
+/// <summary>MySQL and MariaDB, which have the same providers.</summary>
+/// <remarks>Named locks belong to sessions, and their names to the whole server.</remarks>
+internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
+{
+    // The list would ignore the case of the database's name.
+    private const string OwnSessions = "information_schema.PROCESSLIST WHERE HEX(DB) = HEX(DATABASE())";
+
+    internal override int? UsualPoolSize => 100;
+
+    internal override bool ReleasesSavepoints => true;
+
+    internal override bool LosesTransactions => true;
+
+    internal override bool RelayWaitsForWriters => true;
+
+    internal override string ForShare => "LOCK IN SHARE MODE";
+
+    internal override string ResetIdleTime => "SET SESSION wait_timeout = DEFAULT, net_write_timeout = DEFAULT";
+
+    public string Mark(long process) => $"SELECT {Lock(process)}";
+
+    public string Mark(long process, int serial) => $"SELECT CONNECTION_ID(), {Lock(process)}";
+
+    // The server hides the sessions of other users. The second lock tells them that there are some.
+    public string Introduce(long process) => $"{Mark(process)}, GET_LOCK({HeartbeatLock(process)}, 0)";
+
+    // The database of a tenant can be on another server, whose sessions have the same numbers.
+    public string ScopeOfNumbers(DbConnection connection) => $"{connection.DataSource}/{connection.Database}";
+
+    public string HasHiddenSessions(long process) =>
+        $"SELECT IS_USED_LOCK({HeartbeatLock(process)}) NOT IN (SELECT ID FROM information_schema.PROCESSLIST)";
+
+    public string FindMarked(long process, string? only) =>
+        $"SELECT ID FROM {OwnSessions} AND ID <> CONNECTION_ID() "
+        + $"AND IS_USED_LOCK(CONCAT('catga/{process}/', ID)) = ID" + (only is null ? "" : $" AND ID IN ({only})");
+
+    public string EndSession(long session) => $"KILL CONNECTION {session}";
+
+    public string TryHold(DbConnection connection, long key) =>
+        $"SELECT IF(IS_USED_LOCK('catga/{key}') = CONNECTION_ID(), 1, GET_LOCK('catga/{key}', 0))";
+
+    public string IsFree(long key) => $"SELECT IS_FREE_LOCK('catga/{key}')";
+
+    public string IsHeldHere(long key) => $"SELECT COUNT(*) FROM {OwnSessions} AND ID = IS_USED_LOCK('catga/{key}')";
+
+    internal override string[] LimitIdleTime(TimeSpan limit)
+    {
+        long seconds = (long)Math.Ceiling(limit.TotalSeconds);
+        return [$"SET SESSION wait_timeout = {seconds}, net_write_timeout = {seconds}"];
+    }
+
+    internal override Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) =>
+        provider.EndsWith("EntityFrameworkCore.MySql", StringComparison.Ordinal)
+            ? row => EF.Property<string>(row!, column) + "." == EF.Functions.Collate(valueWithDot, "utf8mb4_bin")
+            : null;
+
+    protected override DatabaseError Interpret(DbException error) => error.Data[ServerErrorCode] switch
+    {
+        1062 => DatabaseError.Duplicate,
+        MySqlDeadlock => DatabaseError.Deadlock,
+        1146 => DatabaseError.MissingTable,
+        1094 => DatabaseError.MissingSession,
+        1205 => DatabaseError.Transient,
+        _ => error.IsTransient ? DatabaseError.Transient : DatabaseError.Other,
+    };
+
+    private static string Lock(long process) => $"GET_LOCK(CONCAT('catga/{process}/', CONNECTION_ID()), 0)";
+
+    private static string HeartbeatLock(long process) => $"CONCAT('catga/{process}/in/', CRC32(DATABASE()))";
+}

@@ -1,0 +1,131 @@
+using System.Data.Common;
+using System.Linq.Expressions;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+using Npgsql;
+
+namespace Catga.EntityFrameworkCore.Dialects;
+
+/// <summary>PostgreSQL.</summary>
+/// <remarks>
+/// The project uses Npgsql only while it is built: applications on PostgreSQL have it, and the others never load it.
+/// </remarks>
+internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotifications
+{
+    // Plain SQL has no statement that raises an error, so this text is converted to a number.
+    private const string MissedRow = "Catga: the run was stopped or has moved. Rows: ";
+
+    public string Commit => "COMMIT";
+
+    // With IN instead of an array, the server can run the inner query several times, and take more than the limit.
+    public string Claim { get; } = $"""
+        UPDATE [] SET [Stage] = {RunStage.Running:D}, [State] = {JobRunState.Running:D}, [Retried] = 0,
+            [Starts] = [Starts] + 1, [Version] = [Version] + 1, [Worker] = $5, [Node] = $6, [BeganAt] = $2
+        WHERE [Id] = ANY (ARRAY(
+            SELECT [Id] FROM []
+            WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] <= $2 AND [Message] <> ALL ($3)
+            ORDER BY [StartAt] LIMIT $4 FOR UPDATE SKIP LOCKED))
+        RETURNING [*]
+        """;
+
+    internal override int? UsualPoolSize => 100;
+
+    internal override bool ReleasesSavepoints => true;
+
+    // After an error, the server refuses every statement but COMMIT, which undoes the transaction and reports success.
+    internal override string CheckTransaction => "SELECT 1";
+
+    internal override string SkipDuplicate => " ON CONFLICT DO NOTHING";
+
+    internal override string ForShare => "FOR SHARE";
+
+    internal override string EndOwnSession => "SELECT pg_terminate_backend(pg_backend_pid())";
+
+    public string RequireOneRow(string change) => $"WITH changed AS ({change} RETURNING 1) "
+        + $"SELECT ('{MissedRow}' || COUNT(*))::int FROM changed HAVING COUNT(*) <> 1";
+
+    public bool HasMissedRow(DbException error) => error.Message.Contains(MissedRow, StringComparison.Ordinal);
+
+    // The lock belongs to the transaction, so it also works behind a pooler.
+    public string Mark(long process) => $"SELECT pg_advisory_xact_lock_shared({High(process)}, {Low(process)})";
+
+    // A query keeps its snapshot until the next statement, and would hold vacuum back while the handler waits.
+    public string Mark(long process, int serial) => $"{MarkAndName(process, serial)}; SHOW transaction_isolation";
+
+    // Behind a pooler, a session serves others next, so it is ended in the same statement.
+    public string FindMarked(long process, string? only) =>
+        "SELECT pid::bigint, pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 "
+        + "AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND pid IS NOT NULL "
+        + $"AND classid = {High(process)} AND objid::bigint IN ({only ?? $"{Low(process)}"})";
+
+    // Behind a pooler, the lock would stay with a session that others use next, and outlive this process.
+    public string TryHold(DbConnection connection, long key) =>
+        $"SELECT CASE WHEN {IsOwnSession(connection)} THEN pg_try_advisory_lock({key})::int ELSE 0 END";
+
+    public string IsFree(long key) => $"SELECT pg_try_advisory_xact_lock_shared({key})::int";
+
+    public string IsHeldHere(long key) => $"SELECT (NOT pg_try_advisory_xact_lock_shared({key}))::int";
+
+    // The name of a queue has only letters, digits and a few signs without a meaning in SQL.
+    public string Notify(string channel, string payload) =>
+        $"NOTIFY {channel}, '{payload.Replace("'", "", StringComparison.Ordinal)}'";
+
+    public string Listen(string channel) => $"LISTEN {channel}";
+
+    public int SessionOf(DbConnection connection) => (connection as NpgsqlConnection)?.ProcessID ?? 0;
+
+    public async Task ReceiveAsync(
+        DbConnection connection,
+        Action<string, string, int> receive,
+        TimeSpan longestSilence,
+        CancellationToken cancellationToken)
+    {
+        var session = (NpgsqlConnection)connection;
+        session.Notification += PassOn;
+        try
+        {
+            while (await session.WaitAsync(longestSilence, cancellationToken).ConfigureAwait(false))
+                cancellationToken.ThrowIfCancellationRequested();
+        }
+        finally
+        {
+            session.Notification -= PassOn;
+        }
+
+        void PassOn(object sender, NpgsqlNotificationEventArgs sent) => receive(sent.Channel, sent.Payload, sent.PID);
+    }
+
+    // The second setting counts while the server cannot send an answer, because the process does not read it.
+    internal override string[] LimitIdleTime(TimeSpan limit) =>
+    [
+        $"SET LOCAL idle_in_transaction_session_timeout = {(long)limit.TotalMilliseconds}",
+        $"SET LOCAL tcp_user_timeout = {(long)limit.TotalMilliseconds}",
+    ];
+
+    internal override Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) =>
+        row => EF.Property<string>(row!, column) + "." == EF.Functions.Collate(valueWithDot, "C");
+
+    protected override DatabaseError Interpret(DbException error) => error.SqlState switch
+    {
+        "23505" => DatabaseError.Duplicate,
+        "40P01" => DatabaseError.Deadlock,
+        "25P02" => DatabaseError.TransactionEnded,
+        "42P01" => DatabaseError.MissingTable,
+        _ => error.IsTransient ? DatabaseError.Transient : DatabaseError.Other,
+    };
+
+    // The second lock names the transaction itself, because the number of its session means nothing behind a pooler.
+    private static string MarkAndName(long process, int serial) =>
+        $"SELECT {NumberOf(serial)}, pg_advisory_xact_lock_shared({High(process)}, {Low(process)}), "
+        + $"pg_advisory_xact_lock_shared({High(process)}, -{serial})";
+
+    private static long NumberOf(int serial) => -serial & uint.MaxValue;
+
+    private static long High(long process) => process >> 32;
+
+    private static long Low(long process) => process & int.MaxValue;
+
+    // A pooler tells its clients another number than that of the server's process.
+    private string IsOwnSession(DbConnection connection) =>
+        FormattableString.Invariant($"pg_backend_pid() = {SessionOf(connection)}");
+}

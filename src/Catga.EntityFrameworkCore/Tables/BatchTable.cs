@@ -1,0 +1,117 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.EntityFrameworkCore.ValueGeneration;
+
+namespace Catga.EntityFrameworkCore.Tables;
+
+/// <summary>Writes statements for batches with the names and types of one table. Each text is written once.</summary>
+internal sealed partial class BatchTable
+{
+    private readonly IEntityType _table;
+    private readonly ISqlGenerationHelper _sql;
+    private readonly IProperty[] _columns;
+    private readonly Dictionary<string, int> _places;
+    private readonly ConcurrentDictionary<string, string> _texts = new(StringComparer.Ordinal);
+
+    // The number has a bit for each column with a value. The server needs time for every parameter, also for null.
+    private readonly ConcurrentDictionary<(int Filled, string? End), string> _insertions = [];
+
+    private BatchTable(DbContext context, IEntityType table)
+    {
+        (_table, _sql) = (table, context.GetService<ISqlGenerationHelper>());
+        _columns = [.. table.GetProperties().Where(column => !IsNumberedByDatabase(context, column))];
+        _places = _columns.Index().ToDictionary(each => each.Item.Name, each => each.Index, StringComparer.Ordinal);
+        IsPlain = !_columns.Any(column => column.IsShadowProperty() || column.ValueGenerated != ValueGenerated.Never);
+    }
+
+    /// <summary>False if the application has added columns, or lets Entity Framework generate values.</summary>
+    internal bool IsPlain { get; }
+
+    [GeneratedRegex(@"\[[\w*]*\]")]
+    private static partial Regex Names { get; }
+
+    /// <summary>Finds the table for a type of row; null if the model has none.</summary>
+    internal static BatchTable? Find(DbContext context, Type row) =>
+        context.Model.FindEntityType(row) is { } table
+            ? table.GetOrAddRuntimeAnnotationValue(
+                "Catga:BatchTable", static state => new BatchTable(state.context, state.table), (context, table))
+            : null;
+
+    /// <summary>Fills in a text of the dialect. A value without a column gets the type that the driver picks.</summary>
+    internal Statement Create(string text, params (string? Column, object? Value)[] values) => new(
+        _texts.GetOrAdd(text, static (text, self) => self.Write(text), this),
+        Array.ConvertAll(values, each => (each.Column is null ? null : TypeOf(each.Column), each.Value)));
+
+    /// <summary>Inserts a row into a table that <see cref="IsPlain"/>. The statement can get a further end.</summary>
+    internal Statement Insert(TableRow row, string? end = null)
+    {
+        List<(RelationalTypeMapping?, object?)> values = new(_columns.Length);
+        int filled = 0;
+        for (int index = 0; index < _columns.Length; index++)
+        {
+            if (_columns[index].GetGetter().GetClrValue(row) is not { } value)
+                continue;
+
+            filled |= 1 << index;
+            values.Add((_columns[index].GetRelationalTypeMapping(), value));
+        }
+
+        return new(
+            _insertions.GetOrAdd((filled, end), static (key, self) => self.WriteInsertion(key.Filled) + key.End, this),
+            [.. values]);
+    }
+
+    internal Statement Update((string Column, object? Value)[] values, params (string Column, object? Value)[] where) =>
+        Create($"UPDATE [] SET {Pair(values, ", ", 1)} WHERE {Pair(where, " AND ", values.Length + 1)}",
+            [.. values, .. where]);
+
+    /// <summary>Reads a property from a row that has all columns.</summary>
+    internal T Read<T>(DbDataReader row, string column)
+    {
+        int place = _places[column];
+        if (row.IsDBNull(place))
+            return default!;
+
+        // A plug-in of the driver can have another type for times.
+        RelationalTypeMapping type = _columns[place].GetRelationalTypeMapping();
+        object value = (type.Converter?.ProviderClrType ?? type.ClrType) == typeof(DateTime)
+            ? row.GetDateTime(place)
+            : row.GetValue(place);
+        return (T)(type.Converter is { } converter ? converter.ConvertFromProvider(value)! : value);
+    }
+
+    private static string Pair((string Column, object? Value)[] values, string separator, int first) =>
+        string.Join(separator, values.Select((each, index) => $"[{each.Column}] = ${first + index}"));
+
+    private RelationalTypeMapping TypeOf(string column) => _columns[_places[column]].GetRelationalTypeMapping();
+
+    private string WriteInsertion(int filled)
+    {
+        IProperty[] written = [.. _columns.Where((_, index) => (filled & (1 << index)) != 0)];
+        string values = string.Join(", ", written.Select((_, index) => $"${index + 1}"));
+        return $"INSERT INTO {Write("[]")} ({List(written)}) VALUES ({values})";
+    }
+
+    private string Write(string text) => Names.Replace(text, name => name.Value switch
+    {
+        "[]" => _sql.DelimitIdentifier(_table.GetTableName()!, _table.GetSchema()),
+        "[*]" => List(_columns),
+        var column => List([_table.FindProperty(column[1..^1])!]),
+    });
+
+    private string List(IProperty[] columns) =>
+        string.Join(", ", columns.Select(column => _sql.DelimitIdentifier(column.GetColumnName())));
+
+    private static bool IsNumberedByDatabase(DbContext context, IProperty column) =>
+        column.IsPrimaryKey()
+        && column.ValueGenerated == ValueGenerated.OnAdd
+        && column.DeclaringType.ClrType == typeof(OutboxRow)
+        && context.GetService<IValueGeneratorSelector>()
+            .TrySelect(column, column.DeclaringType, out ValueGenerator? generator)
+        && generator is { GeneratesTemporaryValues: true };
+}

@@ -1,0 +1,157 @@
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.EntityFrameworkCore.Tests.Dialects;
+
+/// <summary>What each dialect must do on its database.</summary>
+public sealed class DialectContract(TestServers servers)
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [EveryDatabase]
+    public Task A_duplicate_and_a_missing_table_are_told_from_other_errors(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
+    {
+        Assert.Equal(DatabaseError.Duplicate, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], Cancelled)));
+        Assert.Equal(DatabaseError.MissingTable, await ErrorOfAsync(own, () => own.AskSessionAsync("SELECT 1 FROM missing", Cancelled)));
+        Assert.Equal(DatabaseError.Other, await ErrorOfAsync(own, () => own.AskSessionAsync("SELECT FROM WHERE", Cancelled)));
+    });
+
+    [Theory]
+    [EveryDatabase]
+    public Task A_transaction_goes_on_after_a_skipped_duplicate(DatabaseKind kind) => RunAsync(kind, SkipDuplicateAsync);
+
+    [Theory]
+    [EveryDatabase]
+    public Task After_an_error_a_transaction_goes_on_or_its_check_fails(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
+    {
+        await own.Database.BeginTransactionAsync(Cancelled);
+        await ChangeAsync(own, "a");
+
+        await Assert.ThrowsAnyAsync<DbException>(() => own.AskSessionAsync("SELECT 1 FROM missing", Cancelled));
+
+        if (own.Dialect().CheckTransaction is { } check)
+            Assert.Equal(DatabaseError.TransactionEnded, await ErrorOfAsync(own, () => own.AskSessionAsync(check, Cancelled)));
+        else
+            Assert.Equal(2, await FenceTable.FindAsync(own, "a", Cancelled));
+    });
+
+    [Theory]
+    [EveryDatabase]
+    public Task Two_writers_that_wait_for_each_other_get_one_error(DatabaseKind kind) => RunAsync(kind, async (own, other) =>
+    {
+        await own.Database.BeginTransactionAsync(Cancelled);
+        await ChangeAsync(own, "a");
+        if (own.Dialect().HasOneWriter)
+        {
+            other.Database.SetCommandTimeout(1);
+            Assert.Equal(DatabaseError.Transient, await ErrorOfAsync(other, () => ChangeAsync(other, "b")));
+            return;
+        }
+
+        await other.Database.BeginTransactionAsync(Cancelled);
+        await ChangeAsync(other, "b");
+
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(ChangeAsync(own, "b"), ChangeAsync(other, "a")));
+
+        Assert.Equal(DatabaseError.Deadlock, own.Dialect().Classify(failure));
+        Assert.Equal(own.Dialect().LosesTransactions, own.Dialect().EndsTransactionSilently(failure));
+    });
+
+    [Theory]
+    [EveryDatabase]
+    public Task Texts_are_compared_exactly_and_fences_hold(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
+    {
+        await using IdleLimit limit = new(own);
+        await using IDbContextTransaction transaction = await own.Database.BeginTransactionAsync(Cancelled);
+
+        Assert.True(await FenceTable.HoldsAsync(own, "a", new(1), await limit.PrepareAsync(TimeSpan.FromMinutes(1), Cancelled), Cancelled));
+        Assert.False(await FenceTable.HoldsAsync(own, "a", new(2), "", Cancelled));
+        Assert.Null(await FenceTable.FindAsync(own, "A", Cancelled));
+        Assert.Null(await FenceTable.FindAsync(own, "a ", Cancelled));
+    });
+
+    [Theory]
+    [EveryDatabase]
+    public Task With_named_locks_a_process_is_seen_and_its_transaction_is_ended(DatabaseKind kind) => RunAsync(kind, async (own, other) =>
+    {
+        ProcessMark mark = new(TimeProvider.System);
+        mark.UseFor(TimeSpan.FromHours(1));
+        bool hasLocks = own.Dialect() is INamedLocks;
+
+        Assert.Equal(hasLocks, await SessionLock.IsFreeAsync(other, mark.Id, Cancelled));
+        Assert.Equal(hasLocks, await SessionLock.TryHoldAsync(own, mark.Id, Cancelled));
+        Assert.Equal(hasLocks, await SessionLock.IsHeldHereAsync(other, mark.Id, Cancelled));
+        if (!hasLocks)
+            return;
+
+        await own.Database.BeginTransactionAsync(Cancelled);
+        await mark.MarkAsync(own, Cancelled);
+        await ChangeAsync(own, "a");
+        Assert.Equal(0, await ProcessMark.EndSessionsAsync(other, mark.Id ^ 1, Cancelled));
+        Assert.Equal(1, await ProcessMark.EndSessionsAsync(other, mark.Id, Cancelled));
+        Assert.Equal(1, await ChangeAsync(other, "a"));
+        await Assert.ThrowsAnyAsync<Exception>(() => ChangeAsync(own, "b"));
+    });
+
+    [Fact]
+    public async Task An_unknown_provider_skips_a_duplicate_without_knowing_its_error()
+    {
+        string file = TestDatabase.NewConnection(servers, DatabaseKind.Sqlite);
+        await using UnknownContext own = new(file), other = new(file);
+        await own.Database.EnsureCreatedAsync(Cancelled);
+        await own.InsertAsync([Row("a")], Cancelled);
+
+        Assert.Equal(DatabaseError.Unknown, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], Cancelled)));
+        await SkipDuplicateAsync(own, other);
+    }
+
+    private static async Task SkipDuplicateAsync(DbContext own, DbContext other)
+    {
+        await own.Database.BeginTransactionAsync(Cancelled);
+
+        Assert.False(await own.TryInsertQuietlyAsync(Row("a"), Cancelled));
+        Assert.True(await own.TryInsertQuietlyAsync(Row("c"), Cancelled));
+        await own.Database.CommitTransactionAsync(Cancelled);
+
+        Assert.Equal(1, await FenceTable.FindAsync(other, "c", Cancelled));
+    }
+
+    private static FenceRow Row(string name) => new() { Resource = name, Token = 1 };
+
+    private static Task<int> ChangeAsync(DbContext context, string name) => context.Set<FenceRow>()
+        .Where(row => row.Resource == name).ExecuteUpdateAsync(row => row.SetProperty(to => to.Token, 2), Cancelled);
+
+    private static async Task<DatabaseError> ErrorOfAsync(DbContext context, Func<Task> work) =>
+        context.Dialect().Classify(await Assert.ThrowsAnyAsync<Exception>(work));
+
+    /// <summary>Gives a test two sessions of a database with the rows "a" and "b".</summary>
+    private async Task RunAsync(DatabaseKind kind, Func<DbContext, DbContext, Task> test)
+    {
+        await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
+        await using AsyncServiceScope first = database.Get<ApplicationDatabase>().Open(out DbContext own);
+        await using AsyncServiceScope second = database.Get<ApplicationDatabase>().Open(out DbContext other);
+        await own.Database.OpenConnectionAsync(Cancelled);
+        await other.Database.OpenConnectionAsync(Cancelled);
+        await own.InsertAsync([Row("a"), Row("b")], Cancelled);
+        await test(own, other);
+    }
+
+    private sealed class UnknownContext(string file) : DbContext(new DbContextOptionsBuilder().UseSqlite(file).Options)
+    {
+        public override DatabaseFacade Database => field ??= new UnknownFacade(this);
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+    }
+
+    private sealed class UnknownFacade(DbContext context) : DatabaseFacade(context)
+    {
+        public override string ProviderName => "Another.Provider";
+    }
+}
