@@ -10,8 +10,6 @@ namespace Catga.Simulation.Tests;
 /// <summary>Runs the tests; or, when asked to simulate, as many seeds as wanted (see eng/simulate).</summary>
 internal static class Program
 {
-    private const int MostFailures = 20;
-
     public static async Task<int> Main(string[] args) => args switch
     {
         ["simulate", .. string[] options] => await OnOneThreadAsync(options),
@@ -34,7 +32,7 @@ internal static class Program
         int? only = options.GetValue<int?>("seed");
         (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
-        for (; done < count && failures < MostFailures; done++)
+        for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
             World world = new(first + done);
             await using (MemoryDeployment deployment = new(world))

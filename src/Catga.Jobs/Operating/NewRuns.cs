@@ -37,14 +37,17 @@ internal sealed class NewRuns(
     /// <summary>Returns the services of a caller if they are those of a scope; otherwise null.</summary>
     internal IServiceProvider? ScopeOf(IServiceProvider services) => ReferenceEquals(services, root) ? null : services;
 
-    internal (RunRule Rule, string Content) Write(object command)
+    internal (RunRule Rule, string Content) Write(object command) =>
+        (Find(command), Encoding.UTF8.GetString(serializer.Serialize(command)));
+
+    private RunRule Find(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
         if (_checked.TryAdd(command.GetType(), true) && HiddenMembers.DescribeLost(command.GetType()) is { } lost)
             StartLog.Problem(logger, lost);
 
         return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
-            ? (rule, Encoding.UTF8.GetString(serializer.Serialize(command)))
+            ? rule
             : throw new InvalidOperationException(
                 $"{command.GetType()} has no handler in this process, so it cannot be sent later.");
     }
@@ -56,18 +59,29 @@ internal sealed class NewRuns(
     /// <param name="services">The services of the caller.</param>
     internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
     {
-        (RunRule rule, string content) = Write(command);
+        RunRule rule = Find(command);
+        bool isQueued = time is null || rule.IsQueued;
+        int limit = options.Value.MaxCommandBytes;
+        if ((isQueued ? serializer.SerializeWithin(command, limit) : serializer.Serialize(command)) is not { } content)
+        {
+            return new CatgaError(
+                ClusterErrorCodes.TooLarge,
+                $"{rule.Target.Name} is larger than JobOptions.MaxCommandBytes ({limit}) or "
+                + "MessageSerializerOptions.MaxPayloadBytes allows. Nothing was enqueued. Store large values "
+                + "elsewhere, and give the command their id.");
+        }
+
         DateTimeOffset now = clock.GetUtcNow();
         JobRun run = new()
         {
             Id = id ?? Guid.CreateVersion7(now),
             Job = "",
             Message = rule.Target.Name,
-            Content = content,
+            Content = Encoding.UTF8.GetString(content),
             DueAt = time?.ToUniversalTime() ?? now,
             StartAt = time?.ToUniversalTime() ?? NextStart(now),
         };
-        if (time is not null && !rule.IsQueued)
+        if (!isQueued)
         {
             bool hasHeaders = RunKeys.ContextOf(run with { Headers = commands.Headers }).Length > 0;
             if (hasHeaders && _warned.TryAdd(run.Message, true))
@@ -79,15 +93,6 @@ internal sealed class NewRuns(
             throw new InvalidOperationException($"{run.Message} cannot be enqueued. {reason}");
         if (id == Guid.Empty)
             return CatgaError.Invalid("The id of a run must not be empty. Pass null to get a new one.");
-        if (Encoding.UTF8.GetByteCount(content) is var size && size > options.Value.MaxCommandBytes)
-        {
-            return new CatgaError(
-                ClusterErrorCodes.TooLarge,
-                $"{run.Message} has {size} bytes, and JobOptions.MaxCommandBytes allows "
-                + $"{options.Value.MaxCommandBytes}. Nothing was enqueued. Store large values elsewhere, and give the "
-                + "command their id.");
-        }
-
         return rule.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
     }
 
