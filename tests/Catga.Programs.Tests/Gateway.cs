@@ -36,6 +36,9 @@ public sealed class Gateway : IDisposable
     /// <summary>Whether new connections get no answer either.</summary>
     public bool IsCutOff { get; set; }
 
+    /// <summary>The next request with this text loses its last five bytes, and its connection is forgotten.</summary>
+    public string? CutsShort { get; set; }
+
     /// <summary>Forgets open connections, chosen by their last request, and returns their number.</summary>
     public int Drop(Func<string, bool> isMeant, int most = int.MaxValue)
     {
@@ -102,6 +105,8 @@ public sealed class Gateway : IDisposable
             else if (link.IsAnswered)
                 Requests.Enqueue(link.Request = text);
             link.IsAnswered = from == link.Server;
+            if (CutsShort is { } meant && text.Contains(meant, StringComparison.Ordinal))
+                (CutsShort, link.IsSound, count) = (null, false, count - 5);
             await to.SendAsync(buffer[..count]);
         }
     }

@@ -83,7 +83,7 @@ internal sealed class ApplicationDatabase(
 
     /// <summary>Lets a heartbeat end the transaction of a context if this process freezes or loses it.</summary>
     internal Task MarkAsync(DbContext context, CancellationToken cancellationToken) =>
-        mark.MarkAsync(context, cancellationToken);
+        mark.MarkAsync(context, limits: "", cancellationToken);
 
     private async Task<T> RunAttemptAsync<T>(
         DbContext context,
@@ -97,10 +97,9 @@ internal sealed class ApplicationDatabase(
             await state.Context.Database.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
-            string guards = await limit.PrepareAsync(options.Value.RelayLease, cancellationToken).ConfigureAwait(false)
-                + mark.Prepare(state.Context);
-            if (guards.Length > 0)
-                await state.Context.AskSessionAsync(guards.TrimEnd(), cancellationToken).ConfigureAwait(false);
+            // The limit alone is not enough, because a session that has received half a batch is not idle.
+            string limits = await limit.PrepareAsync(options.Value.RelayLease, cancellationToken).ConfigureAwait(false);
+            await mark.MarkAsync(state.Context, limits, cancellationToken).ConfigureAwait(false);
 
             T result = await state.Work(state.Context, cancellationToken).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);

@@ -35,21 +35,26 @@ internal sealed class ProcessMark(TimeProvider clock)
     internal void UseFor(TimeSpan duration) =>
         Volatile.Write(ref _validUntil, (clock.GetElapsedTime(0) + duration).Ticks);
 
-    /// <summary>Returns the statement that marks a transaction; empty while this process looks frozen.</summary>
-    internal string Prepare(DbContext context) => IsInUse && IsPossible(context) ? LocksOf(context).Mark(Id) : "";
-
     /// <summary>Tries the mark on the connection of the heartbeat.</summary>
     internal Task IntroduceAsync(DbContext context, CancellationToken cancellationToken) =>
         context.AskSessionAsync(LocksOf(context).Introduce(Id), cancellationToken);
 
     /// <summary>Marks the transaction of a context, and notices if its connection is lost before its end.</summary>
-    internal async Task MarkAsync(DbContext context, CancellationToken cancellationToken)
+    /// <param name="context">The context.</param>
+    /// <param name="limits">Statements of <see cref="IdleLimit"/>, which share the round trip.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    internal async Task MarkAsync(DbContext context, string limits, CancellationToken cancellationToken)
     {
         if (!IsInUse || !IsPossible(context))
+        {
+            if (limits.Length > 0)
+                await context.AskSessionAsync(limits.TrimEnd(), cancellationToken).ConfigureAwait(false);
             return;
+        }
 
         int serial = (int)(Interlocked.Increment(ref _transactions) % int.MaxValue) + 1;
-        object? answer = await context.AskSessionAsync(LocksOf(context).Mark(Id, serial), cancellationToken)
+        object? answer = await context
+            .AskSessionAsync($"{LocksOf(context).Mark(Id, serial)}; {limits}".TrimEnd(), cancellationToken)
             .ConfigureAwait(false);
         (string, long) name = (ServerOf(context), Convert.ToInt64(answer, CultureInfo.InvariantCulture));
 
