@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
 namespace Catga.Background;
@@ -56,6 +57,7 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
 }
 
 /// <summary>What follows an attempt, and after which time.</summary>
+[StructLayout(LayoutKind.Auto)]
 internal readonly record struct AttemptDecision(NextStep Step, TimeSpan Delay = default)
 {
     /// <summary>The time until the next attempt; null if there is none.</summary>

@@ -17,9 +17,13 @@ internal static class WaitingRule
         && (LastName(owner), method) switch
         {
             ("Thread", "Sleep") => true,
-            ("Task", "Delay") => !LastsUntilCancelled(call),
+            ("Task", "Delay") => !LastsUntilCancelled(call) && !IsVirtual(call),
             _ => false,
         };
+
+    // A clock of a test can wait for itself.
+    private static bool IsVirtual(InvocationExpressionSyntax call) =>
+        call.ArgumentList.Arguments is [_, { Expression: ThisExpressionSyntax }, ..];
 
     // An infinite delay is allowed, because fakes use it to wait for a cancellation.
     private static bool LastsUntilCancelled(InvocationExpressionSyntax call) =>

@@ -47,7 +47,7 @@ internal sealed class Replica(World world, string name, Release release)
 
     internal async Task WaitAsync(TimeSpan time, CancellationToken cancellationToken)
     {
-        Task delay = Task.Delay(time, Clock, cancellationToken);
+        Task delay = Clock.PassAsync(time, cancellationToken);
         if (Unwinds && await Task.WhenAny(Ended, delay) == Ended)
             throw new IOException("The process has ended.");
 

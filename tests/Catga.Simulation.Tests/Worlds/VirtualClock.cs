@@ -24,6 +24,8 @@ internal sealed class VirtualClock(Timeline time) : TimeProvider, IRunsByItself
         return timer;
     }
 
+    internal Task PassAsync(TimeSpan duration, CancellationToken cancellationToken) => Task.Delay(duration, this, cancellationToken);
+
     private sealed class VirtualTimer(VirtualClock clock, Timeline time, TimerCallback callback, object? state) : ITimer
     {
         private int _version;

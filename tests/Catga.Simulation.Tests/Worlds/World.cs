@@ -48,7 +48,7 @@ internal sealed class World
 
     internal Guid NewId() => new(Next(int.MaxValue), 1, 1, BitConverter.GetBytes(Moment()));
 
-    internal Task PassAsync(TimeSpan time) => Task.Delay(time, Clock);
+    internal Task PassAsync(TimeSpan time) => Clock.PassAsync(time, CancellationToken.None);
 
     internal void Note(string text) => _history.Enqueue((Time.Now, text));
 
