@@ -34,7 +34,7 @@ internal static class Program
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
         for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
-            World world = new(first + done);
+            World world = new(first + (done * options.GetValue("step", 1)));
             await using (MemoryDeployment deployment = new(world))
                 await new Scenario(world, deployment).RunAsync();
             if (only is not null || (world.Violation is not null && failures == 0))

@@ -6,6 +6,7 @@ using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
 using Catga.Messaging;
+using Catga.Outbox;
 using Catga.Starting;
 
 namespace Catga.Jobs.Operating;
@@ -64,7 +65,10 @@ internal sealed class DeliveryRuns(
 
         string? line =
             await FindLineAsync(arrived, handler.Name, handler.Queue, cancellationToken).ConfigureAwait(false);
-        JobRun run = Create(arrived, handler.Name, handler.IsTransactional) with { Queue = line ?? handler.Queue };
+        JobRun run = Create(arrived, handler.Name, handler.IsTransactional) with
+        {
+            Queue = line ?? handler.Queue, Starts = MayBePoison(arrived) && handler.IsTransactional ? 1 : 0,
+        };
         await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -75,18 +79,23 @@ internal sealed class DeliveryRuns(
         if (store.WhyNoQueues is not null || rules.Find(target.Name) is not { } rule)
             return false;
 
-        string? usual = rule.IsMarked ? rule.Settings.Queue : null;
+        string? usual = rule.IsMarked || MayBePoison(arrived) ? rule.Settings.Queue : null;
         string? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false);
         if ((line ?? usual) is not { } queue)
             return false;
 
         JobRun run = rule.Enqueue(Create(arrived, target.Name, target.IsTransactional), arrived.Event);
-        await AddAsync(arrived, run with { Queue = queue }, cancellationToken).ConfigureAwait(false);
+        run = run with { Queue = queue, Starts = MayBePoison(arrived) && !rule.BeginsOnce ? 1 : 0 };
+        await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
     private static IEnumerable<string> NamesOf(RecordedHandler handler) =>
         handler.Handlers.Concat(handler.Replaces ?? []);
+
+    // The outbox does not count crashes, but runs do. In a queue, only the handler that kills its process fails.
+    private bool MayBePoison(ArrivedEvent arrived) =>
+        defaults.AreNew && arrived.Envelope is OutboxMessage { IsInherited: true };
 
     // Without a transaction, only the id of the run tells that the message has come before.
     private JobRun Create(ArrivedEvent arrived, string handler, bool isTransactional)
@@ -121,7 +130,8 @@ internal sealed class DeliveryRuns(
         {
             run = run with { Key = RunKeys.OfOrder(run.Queue!, run.Message, key) };
             string flag = HandlerList.OrderFlag(run.Message, run.Queue!);
-            if (directory.IsUsed && !directory.Last.Has(flag))
+            HandlerList list = await ReadAsync(arrived.Delivery.Origin, cancellationToken).ConfigureAwait(false);
+            if (directory.IsUsed && !list.Has(flag))
                 await directory.ChangeAsync([flag], [], cancellationToken).ConfigureAwait(false);
         }
 

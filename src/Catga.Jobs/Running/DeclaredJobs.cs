@@ -43,7 +43,7 @@ internal sealed class DeclaredJobs
             }
 
             string content = Encoding.UTF8.GetString(serializer.Serialize(schedule.Command));
-            Add(rules.CreateJob(schedule.Name ?? command.Name, command.Name, content, schedule.Schedule));
+            Add(rules.CreateJob(schedule.Name ?? command.RecordedName, command.Name, content, schedule.Schedule));
         }
     }
 
@@ -85,7 +85,8 @@ internal sealed class DeclaredJobs
                 + "the attribute, and call AddSchedule with the command and its values.");
         }
 
-        return rules.CreateJob(schedule.Name ?? command.Name, command.Name, "{}", new JobSchedule(schedule.Schedule)
+        string name = schedule.Name ?? command.RecordedName;
+        return rules.CreateJob(name, command.Name, "{}", new JobSchedule(schedule.Schedule)
         {
             TimeZone = schedule.TimeZone,
             CatchUpWithin = TimeSpan.FromMinutes(schedule.CatchUpMinutes),

@@ -16,6 +16,9 @@ internal sealed class MessagePublisher(
     /// <summary>Whether this process has shown that it lacks the broker or a handler. Another one may not.</summary>
     internal bool IsUnable { get; set; }
 
+    /// <summary>When the running relay has begun.</summary>
+    internal DateTimeOffset Since { get; set; }
+
     private AttemptPolicy Policy =>
         AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay)
             with { HasJitter = HasJitter };
@@ -28,6 +31,13 @@ internal sealed class MessagePublisher(
     internal async ValueTask<OutboxFailure?> PublishAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (bus is IDeliversInProcess && message.Attempts == 0 && message.CreatedAt < Since
+            && message.Headers.ContainsKey(MessageHeaders.Redelivered)
+            && !message.Headers.ContainsKey(MessageHeaders.Replayed))
+        {
+            message = message with { IsInherited = true };
+        }
+
         TimeLimit? limit = null;
         try
         {

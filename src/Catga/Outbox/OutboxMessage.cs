@@ -34,4 +34,7 @@ public sealed record OutboxMessage : MessageEnvelope
 
     /// <summary>Why the last attempt failed; null when none has failed.</summary>
     public string? LastError { get; init; }
+
+    /// <summary>Whether an earlier relay has taken the message, and has ended without an outcome for it.</summary>
+    internal bool IsInherited { get; init; }
 }

@@ -73,7 +73,7 @@ public sealed class OutboxRelay(
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         RelayQueue queue = new(Publisher, _options, end.Token);
         RelayLoop loop = new(store, queue, token, _options, clock, Progress) { Resigns = () => HasResigned };
-        Publisher.IsUnable = false;
+        (Publisher.IsUnable, Publisher.Since) = (false, clock.GetUtcNow());
         var relayed = store as IRelayedOutbox;
         relayed?.Connect(queue);
         try

@@ -25,7 +25,7 @@ internal sealed class Script(Replica replica, IEffects effects)
                 replica.Release.IsWorker
                 || replica.Handlers.Values.Count(name => !Listeners.Of(replica.Release).Contains(name)) <= Workshop.MaxConcurrency,
                 "A replica has more runs than its limit for all queues.");
-            if (work?.KillsProcess == true)
+            if (work?.KillsProcess == true && handler is nameof(Plain) or "Invoice")
                 replica.End($"is killed by {work}");
 
             // Half of the handlers are in a call that takes no token, so only a fence keeps them from committing.

@@ -62,7 +62,7 @@ internal sealed class Callers(World world, Fleet fleet)
         {
             int number = world.Assignments.Count + 1;
             bool kills = HasPoison && number == 5;
-            Assignment work = world.Assignments[number] = new(number, kills ? Kind.Plain : kind)
+            Assignment work = world.Assignments[number] = new(number, !kills ? kind : fleet.HasNewDefaults ? Kind.Event : Kind.Plain)
             {
                 Key = world.Choose("x", "y"),
                 Duration = world.UpTo(kind == Kind.Event ? 0.7 : world.Choose(0.2, 4)),

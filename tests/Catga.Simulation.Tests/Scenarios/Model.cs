@@ -58,9 +58,12 @@ internal sealed class Model(World world, Fleet fleet)
 
         world.Require(
             !HasOnlyPoison || runs.All(run => run.State != JobRunState.Failed || run.Starts - run.Failures < 3
-                || world.Assignments.Values.Any(work => work.KillsProcess && work.Id == run.Id)),
+                || world.Assignments.Values.Any(work => work.KillsProcess && (work.Id == run.Id || Delivers(run, work, "Invoice")))),
             "A run has failed because another one kills its process.");
     }
+
+    private static bool Delivers(JobRun run, Assignment work, string handler) =>
+        run.Message == $"noted#{handler}" && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal);
 
     private static bool IsUntouched(Assignment work) =>
         !work.Calls.Any(call => call is { Verb: Verb.Stop or Verb.Retry, IsAccepted: not false });
@@ -105,8 +108,7 @@ internal sealed class Model(World world, Fleet fleet)
         foreach (string handler in work.CallsOf(Verb.Add).Any(call => call.IsAccepted == true) ? work.DueHandlers : [])
         {
             world.Require(
-                effects.Any(effect => effect.Handler == handler) || runs.Any(run => run.Message == $"noted#{handler}"
-                    && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal)
+                effects.Any(effect => effect.Handler == handler) || runs.Any(run => Delivers(run, work, handler)
                     && run.State is JobRunState.Failed or JobRunState.Waiting),
                 $"{work} has not reached {handler}.");
         }
