@@ -3,6 +3,12 @@ using BenchmarkDotNet.Running;
 using Catga.Benchmarks.Reporting;
 
 // eng/bench runs this, and hands on what it is given: --quick, and whatever BenchmarkDotNet takes (--filter '*Scope*').
+if (args is ["--alternate"])
+{
+    Alternation.Run();
+    return 0;
+}
+
 bool isQuick = args.Contains("--quick");
 string[] arguments = [.. args.Where(argument => argument != "--quick")];
 if (arguments.Length == 0)
