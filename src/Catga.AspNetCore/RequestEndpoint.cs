@@ -98,7 +98,7 @@ internal sealed class RequestEndpoint<TRequest>
                 binder,
                 (request, received) =>
                     send(EndpointFilterInvocationContext.Create(received, (TRequest)request, received)),
-                _throwsOnBadRequest),
+                _throwsOnBadRequest) { Request = typeof(TRequest) },
             .. protection,
             .. EndpointDescription.OfInput(
                 typeof(TRequest), binder, endpoint.RoutePattern, OptionsOf<JsonOptions>().SerializerOptions),

@@ -9,6 +9,8 @@ namespace Catga.AspNetCore;
 internal sealed class RequestPipeline(
     RequestBinder binder, Func<object, HttpContext, ValueTask<object?>> send, bool throwsOnBadRequest)
 {
+    internal required Type Request { get; init; }
+
     internal async Task InvokeAsync(HttpContext context)
     {
         RequestKeyOwner.EnterIfGiven(context);

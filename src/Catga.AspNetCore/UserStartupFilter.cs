@@ -1,6 +1,8 @@
 using System.Reflection;
 using Catga.AspNetCore.Binding;
 using Catga.Dispatch;
+using Catga.Starting;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc.Controllers;
 
 namespace Catga.AspNetCore;
@@ -17,7 +19,27 @@ internal sealed class UserStartupFilter(IOptions<CatgaHttpOptions> options, Rout
         next(application);
         if (catalog?.Routes.Any(route => UserSource.MarkedIn(route.MessageType).Any()) == true)
             RefuseOpenClaims(application.ApplicationServices.GetService<EndpointDataSource>()?.Endpoints ?? []);
+        if (catalog is not null && options.Value.Attributes != EndpointAttributeMode.Ignore)
+            NameUnchecked(catalog, application.ApplicationServices);
     };
+
+    private static void NameUnchecked(RouteCatalog catalog, IServiceProvider services)
+    {
+        string names = StartReport.List(
+            from route in catalog.Routes.OfType<HandlerRoute>()
+            where route.MessageType.IsDefined(typeof(AuthorizeAttribute))
+                || route.Handler.Type.IsDefined(typeof(AuthorizeAttribute))
+            where !catalog.BehaviorsOf(route).Any(part => part.Type.Name.Contains("Auth", StringComparison.Ordinal))
+            where services.GetService<EndpointDataSource>()?.Endpoints
+                .Any(each => each.Metadata.GetMetadata<RequestPipeline>()?.Request == route.MessageType) != true
+            select route.MessageType.Name);
+        if (names.Length > 0)
+        {
+            services.GetService<Pitfalls>()?.Warn(
+                $"Nothing checks [Authorize] on these requests, because it protects only a mapped endpoint: {names}. "
+                + "Map them with MapPost<T>() or one of its siblings, or protect the endpoints that send them.");
+        }
+    }
 
     private static async Task EnterAsync(HttpContext context, RequestDelegate following)
     {

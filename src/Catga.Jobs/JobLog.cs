@@ -33,11 +33,11 @@ internal static partial class JobLog
     internal static partial void ReturnedError(ILogger logger, string message, Guid runId, string error);
 
     [LoggerMessage(EventId = 4507, Level = LogLevel.Error,
-        Message = "The run {RunId} of {Message} has failed for good, after {Attempts} attempts: {Error}")]
+        Message = "The run {RunId} of {Message} has failed permanently, after {Attempts} attempts: {Error}")]
     internal static partial void GivenUp(ILogger logger, string message, Guid runId, int attempts, string? error);
 
     [LoggerMessage(EventId = 4508, Level = LogLevel.Warning,
-        Message = "The run of the job {Job} that was due at {DueAt:u} does not take place. {Reason}")]
+        Message = "The run of the job {Job} that was due at {DueAt:u} is skipped. {Reason}")]
     internal static partial void NotRun(ILogger logger, string job, DateTimeOffset dueAt, string? reason);
 
     [LoggerMessage(EventId = 4509, Level = LogLevel.Warning,
@@ -59,16 +59,16 @@ internal static partial class JobLog
     internal static partial void LosesHeaders(ILogger logger, string message);
 
     [LoggerMessage(EventId = 4513, Level = LogLevel.Warning,
-        Message = "This process cannot confirm that it still has its runs")]
+        Message = "This process cannot store the heartbeat of its runs")]
     internal static partial void HeartbeatFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(EventId = 4514, Level = LogLevel.Error,
-        Message = "This process cannot confirm that it still has its runs, so another one may take them. It cancels "
+        Message = "This process cannot store the heartbeat of its runs, so another one may take them. It cancels "
             + "{Count} handlers")]
     internal static partial void CancelsRuns(ILogger logger, int count);
 
     [LoggerMessage(EventId = 4515, Level = LogLevel.Warning,
-        Message = "The replica {Node} has been silent for 10 seconds. Its {Count} runs go back to their queues")]
+        Message = "The replica {Node} has missed its heartbeats. Its {Count} runs go back to their queues")]
     internal static partial void Rescued(ILogger logger, string? node, int count);
 
     [LoggerMessage(EventId = 4516, Level = LogLevel.Warning,
@@ -76,7 +76,7 @@ internal static partial class JobLog
     internal static partial void StandsStill(ILogger logger, string problems);
 
     [LoggerMessage(EventId = 4517, Level = LogLevel.Warning,
-        Message = "This process cannot look after the queues and the history. The next attempt is in {Pause}")]
+        Message = "This process cannot maintain the queues and the history. The next attempt is in {Pause}")]
     internal static partial void UpkeepFailed(ILogger logger, Exception exception, TimeSpan pause);
 
     [LoggerMessage(EventId = 4518, Level = LogLevel.Warning,

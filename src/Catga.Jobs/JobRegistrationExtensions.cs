@@ -180,7 +180,7 @@ public static class JobRegistrationExtensions
             : provider.GetRequiredService<IJobStore>() is ISharedJobStore ? "in the process that holds their lease"
             : "in this process";
         RunRules rules = provider.GetRequiredService<RunRules>();
-        return $"{place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
+        return $"planned {place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
             + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartReport.List(rules.Queues)}" : "");
     }
 

@@ -24,7 +24,7 @@ internal static partial class RabbitMqLog
         ILogger logger, Exception? exception, string name, Guid messageId, string reason, string queue);
 
     [LoggerMessage(EventId = 4604, Level = LogLevel.Error,
-        Message = "A message in the queue {Queue} cannot be read, and was put aside. {Reason}")]
+        Message = "A message in the queue {Queue} cannot be read, and is a dead letter. {Reason}")]
     internal static partial void Unreadable(ILogger logger, string queue, string reason);
 
     [LoggerMessage(EventId = 4605, Level = LogLevel.Warning,

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Leases;
 internal static partial class WorkLeaseLog
 {
     [LoggerMessage(EventId = 4700, Level = LogLevel.Warning,
-        Message = "This process cannot confirm to the database that it still does the work '{Work}'")]
+        Message = "This process cannot renew the lease of the work '{Work}'")]
     internal static partial void RenewalFailed(ILogger logger, Exception exception, string work);
 
     [LoggerMessage(EventId = 4701, Level = LogLevel.Warning,
@@ -16,7 +16,7 @@ internal static partial class WorkLeaseLog
 
     [LoggerMessage(EventId = 4750, Level = LogLevel.Warning,
         Message = "This process has ended {Count} database sessions of another one, which has been silent for "
-            + "{Silence}. Their transactions are undone. That process is frozen, or cut off from the database")]
+            + "{Silence}. Their transactions are rolled back. That process is frozen, or cut off from the database")]
     internal static partial void SessionsEnded(ILogger logger, int count, TimeSpan silence);
 
     [LoggerMessage(EventId = 4751, Level = LogLevel.Warning, Message = "{Problem} The heartbeat keeps trying")]

@@ -27,6 +27,7 @@ internal sealed class OwnershipCheck(
         await using (scope.ConfigureAwait(false))
         {
             CheckInterceptors(report, own);
+            CheckPositions(report, own);
             if (rules.Options.SharesTransaction && own.Database.IsRelational())
                 CheckOtherContexts(report, parts, scope.ServiceProvider, own);
         }
@@ -39,6 +40,18 @@ internal sealed class OwnershipCheck(
         CheckHandlers(report, unmarked);
         CheckConnections(report, unmarked);
         CheckCookies(report);
+    }
+
+    private static void CheckPositions(StartReport report, DbContext own)
+    {
+        if (own.Model.FindEntityType(typeof(OutboxRow))?.FindProperty(nameof(OutboxRow.Position)) is { } position
+            && position.GetAnnotations().Concat(own.Model.GetAnnotations())
+                .FirstOrDefault(each => each.Name.EndsWith(":ValueGenerationStrategy", StringComparison.Ordinal))
+                ?.Value?.ToString() == "SequenceHiLo")
+        {
+            report.Warn("UseHiLo() applies to the outbox, so the messages of several processes lose their order. Call "
+                + "it on the keys of your own entities, and not on the model.");
+        }
     }
 
     private static void Warn(StartReport report, IEnumerable<Part> parts, string problem, string remedy)

@@ -27,6 +27,8 @@ internal sealed class JobScheduler(
     private const int MostRecords = 1_000;
     private const int MostSkipped = 10_000;
 
+    private bool _hasEnqueued;
+
     private bool IsDirect => store.IsInTransaction || store is ISharedJobStore;
 
     public ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
@@ -187,7 +189,13 @@ internal sealed class JobScheduler(
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
                 isChange: handler is not RunReader,
-                () => handler.HandleAsync(request, cancellationToken),
+                () =>
+                {
+                    // To detect changes takes time for each entity, and a loop can enqueue a command for each.
+                    if (request is EnqueueRun added && !Interlocked.Exchange(ref _hasEnqueued, value: true))
+                        newRuns.CheckUnsaved(added.Run, services);
+                    return handler.HandleAsync(request, cancellationToken);
+                },
                 cancellationToken)
             : access.Sender.SendAsync(request, cancellationToken);
 }

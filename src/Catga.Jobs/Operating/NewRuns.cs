@@ -7,6 +7,7 @@ using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Catga.Messaging;
 using Catga.Starting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -22,6 +23,8 @@ internal sealed class NewRuns(
     CommandCaller caller,
     IServiceProvider root,
     IOptions<JobOptions> options,
+    ChosenDefaults defaults,
+    Pitfalls pitfalls,
     TimeProvider clock,
     ILogger<NewRuns> logger)
 {
@@ -94,6 +97,24 @@ internal sealed class NewRuns(
         if (id == Guid.Empty)
             return CatgaError.Invalid("The id of a run must not be empty. Pass null to get a new one.");
         return rule.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
+    }
+
+    /// <summary>Warns if a run is stored by itself, before the changes that it probably needs.</summary>
+    internal void CheckUnsaved(JobRun run, IServiceProvider services)
+    {
+        try
+        {
+            if (defaults.AreNew && !store.IsInTransaction
+                && ScopeOf(services)?.GetService<IUnsavedChanges>() is { Exist: true })
+            {
+                pitfalls.Warn($"{run.Message} is enqueued outside of a transaction while the context has unsaved "
+                    + "changes, so it can run without them. Save first, or do both in the handler of a command.");
+            }
+        }
+        catch (InvalidOperationException)
+        {
+            // The scope has ended, or another task of the application uses the context.
+        }
     }
 
     private JobRun WithContext(JobRun run, IServiceProvider? scope)

@@ -22,7 +22,7 @@ internal static class RunMetrics
         CatgaTelemetry.RunWaitingTime, "s", "How long runs were due before they began.", tags: null, Buckets);
 
     private static readonly Counter<long> GivenUp = Meter.CreateCounter<long>(
-        CatgaTelemetry.RunGivenUp, "{run}", "Runs that have failed for good, or have not taken place.");
+        CatgaTelemetry.RunGivenUp, "{run}", "Runs that have failed permanently, or were skipped or missed.");
 
     internal static KeyValuePair<string, object?> QueueTag(string? queue) =>
         new(CatgaTelemetry.QueueName, string.IsNullOrEmpty(queue) ? "(scheduler)" : queue);

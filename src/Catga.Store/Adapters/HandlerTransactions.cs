@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Inbox;
+using Catga.Starting;
 using Catga.Store.Inboxes;
 using Catga.Store.Machine;
 using Catga.Store.State;
@@ -20,17 +21,26 @@ internal sealed class HandlerTransactions(
     CommandScope commands,
     StoreLogClient log,
     IStoreSerializer serializer,
-    IOptions<StoreOptions> options)
+    IOptions<StoreOptions> options,
+    Pitfalls? pitfalls = null)
     : ITransactionRunner, IRecordsAnswers
 {
     public ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
         Type requestType,
         Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         TState state,
-        CancellationToken cancellationToken) =>
-        commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
+        CancellationToken cancellationToken)
+    {
+        if (current.Transaction is not null && !requestType.IsAssignableTo(typeof(IIdentified)))
+        {
+            pitfalls?.Warn($"A handler sends {requestType.Name}, which commits on its own in the replicated store, so "
+                + "a retry of that handler repeats it. Give it IIdentified with a stable id, or enqueue it.");
+        }
+
+        return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
             ? RunCommandAsync(command, handler, state, cancellationToken)
             : runner.RunAsync((_, token) => handler(state, token), cancellationToken);
+    }
 
     private async ValueTask<CatgaResult<TResponse>> RunCommandAsync<TState, TResponse>(
         RunningCommand command,

@@ -1,4 +1,5 @@
 using Catga.Outbox;
+using Catga.Starting;
 using Catga.Store.Machine;
 using Catga.Store.Outboxes;
 using Catga.Store.State;
@@ -16,7 +17,8 @@ internal sealed class StoreOutbox(
     StoreCapacity capacity,
     SenderCheck watch,
     IOptions<StoreOptions> options,
-    TimeProvider clock)
+    TimeProvider clock,
+    Pitfalls? pitfalls = null)
     : IOutboxStore, IOutboxOperations, IOutboxStatistics, IListedOutbox, IDisposable
 {
     // Timers support at most 49 days, but a message can have a longer delay.
@@ -85,9 +87,17 @@ internal sealed class StoreOutbox(
         log.ProposeAsync<Unit>(new OutboxComplete(token.Value, messageIds), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> FailAsync(
-        FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken = default) =>
-        log.ProposeAsync<Unit>(
-            new OutboxFail(token.Value, failures, options.Value.DeadLetterCapacity), cancellationToken);
+        FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken = default)
+    {
+        int most = options.Value.DeadLetterCapacity;
+        if (log.State[StoreTable.Dead].Count + failures.Count(failure => failure.RetryAfter is null) > most)
+        {
+            pitfalls?.Warn("The outbox has too many dead letters, so each new one deletes the oldest. Retry or discard "
+                + "them, or raise Catga:Store:DeadLetterCapacity.");
+        }
+
+        return log.ProposeAsync<Unit>(new OutboxFail(token.Value, failures, most), cancellationToken);
+    }
 
     public async ValueTask<CatgaResult<Unit>> WaitForPendingAsync(
         FencingToken token, CancellationToken cancellationToken = default)

@@ -48,7 +48,8 @@ public static class ClusterErrors
     /// <returns>An error with the code <see cref="ClusterErrorCodes.IdReused"/>.</returns>
     public static CatgaError IdReused(string message) => new(
         ClusterErrorCodes.IdReused,
-        $"{message} was sent before with the same id and different content. Use a new id for a new message.");
+        $"{message} was sent before with the same id and different content. Use a new id for a new message. "
+        + "A member whose default changes, such as DateTime.UtcNow, also causes this.");
 }
 
 /// <summary>The error codes of the cluster, in addition to <see cref="CatgaErrorCodes"/>. They never change.</summary>

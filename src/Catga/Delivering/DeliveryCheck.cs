@@ -56,7 +56,11 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
 
         try
         {
-            _ = TurnKey.Of(handler, route.MessageType);
+            if (TurnKey.Of(handler, route.MessageType).HasNoText)
+            {
+                report.Warn($"The key of [OneAtATime] on {handler.Type.Name} has no ToString() of its own, so all of "
+                    + "its messages wait for each other. Make its type a record, or name another property.");
+            }
         }
         catch (InvalidOperationException missing)
         {

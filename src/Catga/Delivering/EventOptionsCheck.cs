@@ -15,7 +15,7 @@ internal sealed class EventOptionsCheck(
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
-        if (!report.Has(PartKind.Queues) && catalog.Services.All(each => each.ServiceType != typeof(IMessageBus)))
+        if (!report.Has(PartKind.Broker) && catalog.Services.All(each => each.ServiceType != typeof(IMessageBus)))
             return default;
 
         EventTarget[] targets = [.. events.All];

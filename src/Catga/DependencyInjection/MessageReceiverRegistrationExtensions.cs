@@ -27,7 +27,7 @@ public static class MessageReceiverRegistrationExtensions
     {
         services.AddCommandExecutor();
         if (!services.Any(service => service.ServiceType == typeof(IdentifiedReader)))
-            ProcessPart.AddTo(services, PartKind.Queues, static _ => "those of a bus of the application");
+            ProcessPart.AddTo(services, PartKind.Broker, static _ => "a bus of the application");
 
         services.TryAddSingleton<ForeignReader>();
         services.TryAddSingleton<IdentifiedReader>();
@@ -44,6 +44,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddSingleton<CommandTargets>();
         services.TryAddSingleton<CommandExecutor>();
         services.TryAddSingleton<HungHandlers>();
+        services.TryAddSingleton<Pitfalls>();
         services.TryAddSingleton<KeyTurns>();
         services.TryAddSingleton<EventTargets>();
         services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargets>());

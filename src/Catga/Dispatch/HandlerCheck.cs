@@ -97,7 +97,7 @@ internal sealed class HandlerCheck(
                 .Where(route => !catalog.EnqueuedMessages.Contains(route.MessageType))
                 .Select(route => route.MessageType.Name),
         ];
-        if (messages.Length > 0 && !report.Has(PartKind.Queues))
+        if (messages.Length > 0 && !report.Has(PartKind.Broker))
         {
             report.Warn($"No bus delivers the messages that have [FromBus]: {StartReport.List(messages)}. Call "
                 + $"{(report.IsStrict ? "UseRabbitMq()" : "AddRabbitMq()")} where you register the services.");

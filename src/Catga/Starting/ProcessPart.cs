@@ -19,5 +19,5 @@ internal enum PartKind
     Engine,
     Relay,
     Jobs,
-    Queues,
+    Broker,
 }

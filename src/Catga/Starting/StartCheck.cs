@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -12,6 +13,7 @@ internal sealed class StartCheck(
     IServiceProvider services,
     ChosenDefaults defaults,
     ServiceSetup? setup = null,
+    IConfiguration? configuration = null,
     ILogger<StartCheck>? logger = null) : IHostedService
 {
     private readonly ProcessPart[] _parts = [.. parts];
@@ -31,6 +33,8 @@ internal sealed class StartCheck(
         if (report.Refusals.Count > 0)
             throw new InvalidOperationException(string.Join(Environment.NewLine, report.Refusals));
 
+        if (configuration?["DOTNET_WATCH"] == "1")
+            StartLog.IsWatched(_logger);
         if (defaults.Version is null)
             StartLog.OldDefaults(_logger, ChosenDefaults.Newest);
         if (_parts.Length > 0 && _logger.IsEnabled(LogLevel.Information))
@@ -62,4 +66,8 @@ internal static partial class StartLog
         Message = "Catga runs with the defaults of version 1. Set Catga:Defaults to {Newest} for the recommended ones, "
             + "which docs/upgrading.md lists, or to 1 to keep these")]
     internal static partial void OldDefaults(ILogger logger, int newest);
+
+    [LoggerMessage(EventId = 1403, Level = LogLevel.Information,
+        Message = "Hot reload does not find a new handler. Restart with Ctrl+R after you have added one")]
+    internal static partial void IsWatched(ILogger logger);
 }

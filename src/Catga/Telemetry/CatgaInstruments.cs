@@ -36,7 +36,7 @@ internal static class CatgaInstruments
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10, 60, 300] });
 
     internal static readonly Counter<long> DeliveryGivenUp = Meter.CreateCounter<long>(
-        CatgaTelemetry.DeliveryGivenUp, "{message}", "Received messages that were put aside as failed.");
+        CatgaTelemetry.DeliveryGivenUp, "{message}", "Received messages that were dead-lettered.");
 
     /// <summary>Tells listeners in this process about each <see cref="RequestFailure"/>.</summary>
     internal static readonly DiagnosticListener Failures = new(CatgaTelemetry.MeterName);

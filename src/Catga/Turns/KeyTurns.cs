@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Catga.Cluster;
 using Catga.Cluster.Commands;
 using Catga.Dispatch;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Turns;
@@ -11,7 +12,7 @@ namespace Catga.Turns;
 /// That is enough for the replicated store, in which only the leader writes. A transaction in a database finds the
 /// <see cref="KeyTurn"/> in its context, and locks a row for the other replicas. To wait here first saves connections.
 /// </remarks>
-internal sealed class KeyTurns(CommandScope commands)
+internal sealed class KeyTurns(CommandScope commands, Pitfalls pitfalls)
 {
     private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
 
@@ -30,6 +31,9 @@ internal sealed class KeyTurns(CommandScope commands)
         Func<CancellationToken, ValueTask<CatgaResult<T>>> work,
         CancellationToken cancellationToken)
     {
+        if (key.Length == 0)
+            pitfalls.Warn($"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
+
         HandlerContext around = commands.Context;
         KeyTurn? outer = around.Turn is { HasEnded: false } running ? running : null;
 

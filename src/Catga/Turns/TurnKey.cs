@@ -8,6 +8,14 @@ namespace Catga.Turns;
 /// <summary>Reads the key that <see cref="OneAtATimeAttribute"/> names.</summary>
 internal sealed class TurnKey(PropertyInfo member)
 {
+    /// <summary>Whether all values of the key have the same text, which is the name of their type.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Trimming keeps the overrides of ToString.")]
+    internal bool HasNoText =>
+        (Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType) is { IsAbstract: false } type
+        && type != typeof(object) && !type.IsAssignableTo(typeof(IFormattable))
+        && type.GetMethod(nameof(ToString), [])?.DeclaringType is { } owner
+        && (owner == typeof(object) || owner == typeof(ValueType));
+
     internal static TurnKey OfRequest(RouteCatalog catalog, Type request) =>
         Of(catalog.HandlersOf(catalog.Find(request)!).First(), request);
 

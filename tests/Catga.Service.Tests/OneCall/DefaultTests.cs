@@ -40,7 +40,7 @@ public sealed class DefaultTests(Databases databases)
         await service.WaitForAsync($"placed {first.Body.Trim('"')}", $"reminded {first.Body.Trim('"')}");
         Assert.Equal(2, service.Journal.Count);
         Assert.Contains("The database answers", await service.Http.GetStringAsync("/health/ready", Cancelled), StringComparison.Ordinal);
-        Assert.Contains($"Jobs: in the process that holds their lease; schedules: {typeof(CloseDay)}", service.Log, StringComparison.Ordinal);
+        Assert.Contains($"Jobs: planned in the process that holds their lease; schedules: {typeof(CloseDay)}", service.Log, StringComparison.Ordinal);
 
         async Task<(HttpStatusCode Status, string Body)> PostAsync(PlaceOrder command)
         {

@@ -174,7 +174,7 @@ public sealed class MisleadingTheScheduler(TestServers servers)
 
         Guid id = await office.SendLaterAsync(new Note("print"));
         await office.WaitForLogAsync(
-            $"Error: The run {id} of office.note has failed for good, after 3 attempts", step: 5);
+            $"Error: The run {id} of office.note has failed permanently, after 3 attempts", step: 5);
 
         Assert.Matches("Warning: The run of the job hangs .* The previous run had not ended", office.Log);
     }
