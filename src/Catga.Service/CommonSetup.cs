@@ -13,7 +13,6 @@ using Catga.Starting;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using Polly.Retry;
 using Polly.Timeout;
 

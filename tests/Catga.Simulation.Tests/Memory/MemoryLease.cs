@@ -1,8 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 
 namespace Catga.Simulation.Tests.Memory;
 
 /// <summary>A lease that ends after ten seconds of silence. Its holder learns that a little later.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The holder disposes its permit.")]
 internal sealed class MemoryLease(World world, string work)
 {
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(10);

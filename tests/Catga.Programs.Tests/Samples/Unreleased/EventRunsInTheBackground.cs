@@ -3,7 +3,7 @@
 string database = await NewPostgresAsync();
 WebApplication app = null!;
 foreach (string name in new[] { "a", "b", "c" })
-    app = await LaunchAsync(database, $"Replica={name}", "Catga:Jobs:MaxConcurrency=2");
+    app = await LaunchAsync(database, $"Replica={name}", "Catga:Jobs:QueueLimits:default=2");
 
 await app.PlaceAsync(9);
 await UntilAsync("busy replicas", () => Seen.Count >= 6);
