@@ -24,6 +24,9 @@ internal static class SessionSetup
     /// <summary>Whether both have the same data source of Npgsql, or none. It can set each connection up too.</summary>
     internal static bool HaveSameSource(DbContext borrower, DbContext lender) => SourceOf(borrower) == SourceOf(lender);
 
+    /// <summary>Whether the application sets nothing up that could depend on the caller.</summary>
+    internal static bool IsPlain(DbContext context) => InterceptorsOf(context).Length == 0;
+
     private static object? SourceOf(DbContext context)
     {
         var provider = RelationalOptionsExtension.Extract(context.GetService<IDbContextOptions>());

@@ -12,8 +12,30 @@ internal interface IBatches
     string Commit { get; }
 
     /// <summary>Takes the first runs of a queue, and skips those that another process is taking.</summary>
-    /// <remarks>The values are the queue, the time, the commands to leave out, the limit, worker and node.</remarks>
+    /// <remarks>
+    /// The values are the queue, the time, the commands to leave out, the limit, the worker, the node, and the earliest
+    /// time to look at.
+    /// </remarks>
     string Claim { get; }
+
+    /// <summary>Answers when a queue next needs a worker, apart from the runs that a claim can take now.</summary>
+    /// <remarks>The values are the first three of <see cref="Claim"/>.</remarks>
+    string FindNext { get; }
+
+    /// <summary>Locks the fence with a name until the transaction ends, and adds it if it is missing.</summary>
+    string LockFence { get; }
+
+    /// <summary>Lets an insertion depend on the removal of a run with the id $1 and without a command.</summary>
+    /// <param name="table">The table of that run, and its two columns.</param>
+    /// <param name="into">The insertion up to its list of columns.</param>
+    /// <param name="values">The list of its values.</param>
+    string ReplaceProbe((string Name, string Id, string Message) table, string into, string values);
+
+    /// <summary>Sets a session up for prepared statements, and answers 1; null or no answer if it cannot be.</summary>
+    string? BeginPreparing(DbConnection connection);
+
+    /// <summary>Makes such a session ready to go back to its pool.</summary>
+    void EndPreparing(DbConnection connection);
 
     /// <summary>Lets a change fail unless it meets exactly one row.</summary>
     string RequireOneRow(string change);

@@ -23,10 +23,23 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
             [Starts] = [Starts] + 1, [Version] = [Version] + 1, [Worker] = $5, [Node] = $6, [BeganAt] = $2
         WHERE [Id] = ANY (ARRAY(
             SELECT [Id] FROM []
-            WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] <= $2 AND [Message] <> ALL ($3)
+            WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] BETWEEN $7 AND $2
+                AND [Message] <> ALL ($3)
             ORDER BY [StartAt] LIMIT $4 FOR UPDATE SKIP LOCKED))
         RETURNING [*]
         """;
+
+    public string FindNext { get; } = $"""
+        SELECT LEAST(
+            (SELECT [StartAt] FROM [] WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] > $2
+                AND [Message] <> ALL ($3) ORDER BY [StartAt] LIMIT 1),
+            (SELECT [StartAt] FROM [] WHERE [Stage] = {RunStage.AsksForKey:D} AND [Queue] = $1
+                ORDER BY [StartAt] LIMIT 1),
+            (SELECT $2 FROM [] WHERE [Stage] = {RunStage.ReturnsKey:D} AND [Queue] = $1 ORDER BY [StartAt] LIMIT 1))
+        """;
+
+    public string LockFence =>
+        "INSERT INTO [] ([Resource], [Token]) VALUES ($1, 1) ON CONFLICT ([Resource]) DO UPDATE SET [Token] = 1";
 
     internal override int? UsualPoolSize => 100;
 
@@ -46,11 +59,32 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
 
     public bool HasMissedRow(DbException error) => error.Message.Contains(MissedRow, StringComparison.Ordinal);
 
+    public string ReplaceProbe((string Name, string Id, string Message) table, string into, string values) =>
+        $"WITH probe AS (DELETE FROM {table.Name} WHERE {table.Id} = $1 AND {table.Message} = '' RETURNING 1) "
+        + $"{into} SELECT {values} FROM probe{SkipDuplicate}";
+
+    // A plan that is made for an empty queue must also suit a long one. A pooler may not know prepared statements, and
+    // a driver that prepares by itself must keep its own.
+    public string? BeginPreparing(DbConnection connection) =>
+        connection is NpgsqlConnection && new NpgsqlConnectionStringBuilder(connection.ConnectionString)
+            is { MaxAutoPrepare: 0, Multiplexing: false, NoResetOnClose: false }
+            ? "SELECT 1, set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false), "
+                + "set_config('enable_seqscan', 'off', false), set_config('enable_sort', 'off', false) "
+                + $"WHERE {IsOwnSession(connection)} AND current_setting('plan_cache_mode', true) IS NOT NULL"
+            : null;
+
+    // The pool resets the settings. With prepared statements left, each later reset would take longer.
+    public void EndPreparing(DbConnection connection) => ((NpgsqlConnection)connection).UnprepareAll();
+
     // The lock belongs to the transaction, so it also works behind a pooler.
     public string Mark(long process) => $"SELECT pg_advisory_xact_lock_shared({High(process)}, {Low(process)})";
 
     // A query keeps its snapshot until the next statement, and would hold vacuum back while the handler waits.
     public string Mark(long process, int serial) => $"{MarkAndName(process, serial)}; SHOW transaction_isolation";
+
+    // The server computes the row that it skips.
+    public long? TryMarkLater(DbConnection connection, long process, int serial) =>
+        NpgsqlPipeline.TryQueue(connection, $"{MarkAndName(process, serial)} OFFSET 1") ? NumberOf(serial) : null;
 
     // Behind a pooler, a session serves others next, so it is ended in the same statement.
     public string FindMarked(long process, string? only) =>

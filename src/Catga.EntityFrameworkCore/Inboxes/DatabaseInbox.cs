@@ -23,9 +23,16 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
         var replyKey = ReplyKey.Of(key);
         if (current.Transaction is { } transaction)
         {
+            if (transaction.FirstRequest is { } first && key.MessageName == MessageNames.RecordedOf(first))
+                transaction.OwnReplyId ??= replyKey.Id;
+            await transaction.WriteReplyAsync(cancellationToken).ConfigureAwait(false);
             ReplyRow? reply = await transaction.WriteAsync(
                 context => replies.BeginAsync(context, replies.CreateRow(replyKey), cancellationToken),
                 cancellationToken).ConfigureAwait(false);
+
+            // A behavior has returned to a savepoint, and tries again.
+            if (reply is null && transaction.Reply?.Id == replyKey.Id)
+                transaction.Reply = null;
             return CreateTurn<TResponse>(reply, replyKey);
         }
 
@@ -60,7 +67,11 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
 
             // The handler can refuse because of an error after which the database takes no further statement.
             if (reply.IsSuccess || key.MessageName != MessageNames.RecordedOf(transaction.Request))
-                await ReplyStatements.CompleteAsync(transaction.Context, row, cancellationToken).ConfigureAwait(false);
+            {
+                await transaction.CompleteAsync(row, row.Id == transaction.OwnReplyId, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
             return;
         }
 

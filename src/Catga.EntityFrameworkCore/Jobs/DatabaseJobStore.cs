@@ -23,6 +23,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly ServedDatabase _served;
     private readonly WorkLease _lease;
     private readonly RunInsertion _insertion;
+    private readonly QueueClaims _claims;
     private readonly RelayNotifications _notifications;
     private readonly CallerTransactions _callers;
     private readonly ChosenDefaults _defaults;
@@ -49,9 +50,10 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         (_callers, _defaults, _isolation) = (callers, defaults, options.Value.IsolationLevel);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
-        _insertion = new(database, current, served);
+        GroupCommit? group = defaults.AreNew && GroupCommit.IsPossible(context) ? new(database) : null;
+        _insertion = new(database, current, served, group, _claims = new(database, current, group));
         bool hasOneWriter = context.Dialect().HasOneWriter;
-        Queues = new DatabaseQueues(database, current)
+        Queues = new DatabaseQueues(database, current, _claims)
         {
             WaitsForHandlers = hasOneWriter,
             Heartbeats = hasOneWriter ? null : WorkerBeat.Join(heartbeat, context, defaults, options.Value, clock),
@@ -208,8 +210,11 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
         try
         {
-            return await (transaction?.WriteAsync(context => WriteAsync(context, cancellationToken), cancellationToken)
-                ?? _database.RunInTransactionAsync(WriteAsync, cancellationToken)).ConfigureAwait(false);
+            bool isSaved = await JobRows.SaveAsync(_database, transaction, changes, cancellationToken)
+                .ConfigureAwait(false);
+            foreach (JobRun run in changes.Runs)
+                _claims.NoteStored(run);
+            return isSaved;
         }
         catch (DbUpdateException failure) when (failure.Entries.All(entry => entry.Entity is TableRow))
         {
@@ -220,12 +225,6 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             }
 
             throw;
-        }
-
-        async Task<bool> WriteAsync(DbContext context, CancellationToken cancellationToken)
-        {
-            await JobRows.SaveAsync(context, changes, cancellationToken).ConfigureAwait(false);
-            return true;
         }
     }
 

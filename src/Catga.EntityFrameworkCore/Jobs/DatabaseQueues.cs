@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
@@ -9,7 +8,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>The queues in the application's database.</summary>
-internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransaction current) : IQueueStore
+internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransaction current, QueueClaims claims)
+    : IQueueStore
 {
     private const int MostRemovedAtOnce = 5_000;
 
@@ -25,21 +25,23 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         return [.. rows.Select(row => row.ToRun())];
     }
 
-    public ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
-        string queue, IReadOnlyList<string> except, CancellationToken cancellationToken) => ReadQuietlyAsync(
+    public async ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
+        string queue, IReadOnlyList<string> except, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
             context => RunLine.NeedWorker
                 .Select(stage => Rows(context, new(queue, stage, 1) { Except = stage == RunStage.Ready ? except : [] })
                     .OrderBy(run => run.StartAt).Take(1).Select(run => new { run.Stage, run.StartAt }))
                 .Aggregate(Queryable.Concat),
             static row => ((RunStage)row.GetInt32(0), new DateTimeOffset(row.GetDateTime(1).Ticks, TimeSpan.Zero)),
-            cancellationToken);
-
-    public async ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
-        RunLine line, string worker, string node, CancellationToken cancellationToken) => await database.RunAsync(
-            async (context, token) => context.Dialect() is IBatches
-                ? await ClaimAsync(context, line, worker, node, token).ConfigureAwait(false)
-                : null,
             cancellationToken).ConfigureAwait(false);
+        claims.NotePoll(queue, first);
+        return first;
+    }
+
+    public ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
+        RunLine line, string worker, string node, CancellationToken cancellationToken) =>
+        new(claims.TryClaimAsync(line, worker, node, cancellationToken));
 
     public async ValueTask<bool> TryEndAsync(JobRun ended)
     {
@@ -91,25 +93,6 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
 
         Task<DateTime?> FindTimeAsync(IQueryable<WorkRow> rows) =>
             rows.Select(run => (DateTime?)run.StartAt).FirstOrDefaultAsync(cancellationToken);
-    }
-
-    private static async Task<IReadOnlyList<JobRun>> ClaimAsync(
-        DbContext context, RunLine line, string worker, string node, CancellationToken cancellationToken)
-    {
-        BatchTable table = BatchTable.Find(context, typeof(WorkRow))!;
-        Statement claim = table.Create(
-            ((IBatches)context.Dialect()).Claim,
-            (null, line.Queue),
-            (nameof(WorkRow.StartAt), line.Until!.Value.UtcDateTime),
-            (null, line.Except.ToArray()),
-            (null, line.Max),
-            (null, worker),
-            (null, node));
-        IReadOnlyList<JobRun> runs = await context.RunQuietlyAsync(
-            () => claim.CreateCommand(context),
-            (command, token) => command.ReadAsync(row => WorkRow.Read(table, row).ToRun(), token),
-            cancellationToken).ConfigureAwait(false);
-        return [.. runs.OrderBy(run => run.StartAt)];
     }
 
     private static RunEnd EndScheduled(JobRun ended) => new(

@@ -1,4 +1,8 @@
+using System.Data.Common;
+using System.Transactions;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
 
@@ -7,10 +11,69 @@ namespace Catga.EntityFrameworkCore.Jobs;
 /// <summary>Writes changes of jobs and runs through a context, which compares their versions.</summary>
 internal static class JobRows
 {
-    internal static async Task SaveAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
+    /// <summary>Saves all changes or none. After a conflict, it returns false, or throws as the context does.</summary>
+    internal static async Task<bool> SaveAsync(
+        ApplicationDatabase database, HandlerTransaction? own, JobChanges changes, CancellationToken cancellationToken)
     {
-        // In a transaction of a handler, the handler can continue after an error.
-        using SavepointScope savepoints = new(context, isEnabled: true);
+        return own is not null
+            ? await own.WriteAsync(each => WriteAsync(each, cancellationToken), cancellationToken).ConfigureAwait(false)
+            : await database.RunAsync(
+                (context, token) => TrySaveBatchAsync(database, context, changes, token), cancellationToken)
+                .ConfigureAwait(false)
+                ?? await database.RunInTransactionAsync(WriteAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<bool> WriteAsync(DbContext context, CancellationToken cancellationToken)
+        {
+            // A handler, or the owner of an ambient transaction, can continue after an error.
+            using SavepointScope savepoints = new(context, own is not null || Transaction.Current is not null);
+            await context.SaveRowsAsync([.. List(changes)], cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+    }
+
+    /// <summary>Saves in a transaction of its own, with one round trip for all rows and one for the commit.</summary>
+    /// <returns>False if a row has changed or exists; null if the context cannot send a batch.</returns>
+    private static async Task<bool?> TrySaveBatchAsync(
+        ApplicationDatabase database, DbContext context, JobChanges changes, CancellationToken cancellationToken)
+    {
+        if (context.Dialect() is not IBatches || Transaction.Current is not null
+            || BatchedCommit.HasOtherInterceptors(context))
+        {
+            return null;
+        }
+
+        List<Statement> statements = [];
+        foreach (RowChange change in Sort(context, List(changes)))
+        {
+            if (BatchTable.Find(context, change.Row.GetType()) is not { IsPlain: true } table)
+                return null;
+            statements.Add(change.State == EntityState.Added
+                ? table.Insert(change.Row, context.Dialect().SkipDuplicate)
+                : table.Change(change));
+        }
+
+        try
+        {
+            return await database.TryChangeAllAsync(context, statements, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DbException refusal) when (refusal.BatchCommand is not null)
+        {
+            throw new DbUpdateException($"A job or a run cannot be saved: {refusal.Message}", refusal);
+        }
+    }
+
+    internal static TableRow RowOf(JobRun run) => run.Queue is null ? JobRunRow.Create(run) : WorkRow.Create(run);
+
+    // Entity Framework has this order too, so that two processes cannot wait for each other.
+    private static IEnumerable<RowChange> Sort(DbContext context, List<RowChange> rows) => rows
+        .Select(change => (Change: change, Table: context.Model.FindEntityType(change.Row.GetType())!))
+        .OrderBy(each => each.Table.GetTableName(), StringComparer.Ordinal)
+        .ThenBy(each => each.Change.State)
+        .ThenBy(each => each.Table.FindPrimaryKey()!.Properties[0].GetGetter().GetClrValue(each.Change.Row))
+        .Select(each => each.Change);
+
+    private static List<RowChange> List(JobChanges changes)
+    {
         List<RowChange> rows =
         [
             .. changes.Jobs.Select(job => new RowChange(JobRow.Create(job), job.Version)),
@@ -20,8 +83,6 @@ internal static class JobRows
         ];
         if ((changes.Mark ?? changes.RemovedMark) is { } mark)
             rows.Add(new(WorkMarkRow.Create(mark), mark.Version, IsRemoved: changes.Mark is null));
-        await context.SaveRowsAsync([.. rows], cancellationToken).ConfigureAwait(false);
+        return rows;
     }
-
-    internal static TableRow RowOf(JobRun run) => run.Queue is null ? JobRunRow.Create(run) : WorkRow.Create(run);
 }

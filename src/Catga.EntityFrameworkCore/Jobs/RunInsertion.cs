@@ -1,3 +1,5 @@
+using System.Transactions;
+using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
@@ -6,32 +8,95 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Adds a run in the transaction of its caller, whether Catga or the application has begun it.</summary>
-internal sealed class RunInsertion(ApplicationDatabase database, CurrentTransaction current, ServedDatabase served)
+internal sealed class RunInsertion(
+    ApplicationDatabase database,
+    CurrentTransaction current,
+    ServedDatabase served,
+    GroupCommit? group,
+    QueueClaims claims)
 {
+    // A large command would hold up the others of its batch.
+    private const int LongestShared = 16_384;
+
     /// <summary>Returns false if there is a run with this id.</summary>
     /// <param name="run">The run.</param>
     /// <param name="checksOtherTable">Whether the id can also be in the other one of the two tables for runs.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     internal async ValueTask<bool> TryAddAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
     {
+        bool isAdded = await StoreAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
+        claims.NoteStored(run);
+        return isAdded;
+    }
+
+    private async Task<bool> StoreAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
+    {
+        // A new id meets no other row, so its statement neither waits nor has an answer that matters.
+        if (group is not null && current.Transaction is null && Transaction.Current is null
+            && run is { HasOwnId: false, IsDelivery: false, Content.Length: <= LongestShared }
+            && await database.RunAsync((context, token) => TryShareAsync(context, run, token), cancellationToken)
+                .ConfigureAwait(false))
+        {
+            return true;
+        }
+
         string what = run.Queue is null ? "its delayed commands" : "its enqueued commands";
         await served.RequireAsync(current.Transaction?.IsElsewhere, what, cancellationToken).ConfigureAwait(false);
         return await (current.Transaction is { } transaction
-            ? transaction.WriteAsync(context => AddAsync(context, cancellationToken), cancellationToken)
-            : checksOtherTable ? database.RunInTransactionAsync(AddAsync, cancellationToken)
-            : database.RunAsync(AddAsync, cancellationToken)).ConfigureAwait(false);
+            ? transaction.WriteAsync(context => ChooseAsync(context, cancellationToken), cancellationToken)
+            : database.RunAsync(ChooseAsync, cancellationToken)).ConfigureAwait(false);
+
+        async Task<bool> ChooseAsync(DbContext context, CancellationToken cancellationToken)
+        {
+            Statement[]? batch = CreateBatch(context, run, checksOtherTable);
+            if (checksOtherTable && current.Transaction is null && Transaction.Current is null)
+            {
+                return await (batch is null
+                    ? database.RunInTransactionAsync(AddAsync, cancellationToken)
+                    : database.TryChangeAllAsync(context, batch, cancellationToken)).ConfigureAwait(false);
+            }
+
+            return batch is null
+                ? await AddAsync(context, cancellationToken).ConfigureAwait(false)
+                : await Statement.SendAsync(context, batch, read: null, cancellationToken).ConfigureAwait(false)
+                    is [.., not 0];
+        }
 
         async Task<bool> AddAsync(DbContext context, CancellationToken cancellationToken) =>
             await InsertAsync(context, run, cancellationToken).ConfigureAwait(false)
             && (!checksOtherTable || await KeepIfUniqueAsync(context, run).ConfigureAwait(false));
     }
 
+    private async Task<bool> TryShareAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
+        SessionSetup.IsPlain(context)
+        && !await served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false)
+        && CreateBatch(context, run, checksOtherTable: false) is { } batch
+        && await group!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>The last statement inserts the run. Returns null if the context cannot send a batch.</summary>
+    private static Statement[]? CreateBatch(DbContext context, JobRun run, bool checksOtherTable)
+    {
+        (TableRow row, string? skip) = (JobRows.RowOf(run), context.Dialect().SkipDuplicate);
+        if (BatchTable.Find(context, row.GetType()) is not { IsPlain: true } table)
+            return null;
+        if (!checksOtherTable)
+            return [table.Insert(row, skip)];
+
+        TableRow probe = JobRows.RowOf(ProbeOf(run) with { Message = "" });
+        return BatchTable.Find(context, probe.GetType()) is { IsPlain: true } other
+            ? [other.Insert(probe, skip), table.Insert(row, probed: other)]
+            : null;
+    }
+
     // Unlike a query, a primary key also sees what another transaction has not committed yet, and waits for it. So the
-    // id is put into the other table for a moment. No cancellation may leave it there.
+    // id is put into the other table for a moment.
+    private static JobRun ProbeOf(JobRun run) =>
+        run with { Queue = run.Queue is null ? "" : null, State = JobRunState.Cancelled, Content = "{}" };
+
+    // No cancellation may leave the probe in its table.
     private static async Task<bool> KeepIfUniqueAsync(DbContext context, JobRun run)
     {
-        JobRun probe =
-            run with { Queue = run.Queue is null ? "" : null, State = JobRunState.Cancelled, Content = "{}" };
+        JobRun probe = ProbeOf(run);
         bool isUnique = await InsertAsync(context, probe, CancellationToken.None).ConfigureAwait(false);
         TableStatements table =
             new(context, (isUnique ? probe : run).Queue is null ? typeof(JobRunRow) : typeof(WorkRow));

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -82,8 +83,31 @@ internal sealed class ApplicationDatabase(
             cancellationToken);
 
     /// <summary>Lets a heartbeat end the transaction of a context if this process freezes or loses it.</summary>
-    internal Task MarkAsync(DbContext context, CancellationToken cancellationToken) =>
-        mark.MarkAsync(context, limits: "", cancellationToken);
+    internal Task MarkAsync(DbContext context, bool mayWait, CancellationToken cancellationToken) =>
+        mark.MarkAsync(context, limits: "", mayWait, cancellationToken);
+
+    /// <summary>Sends a batch in a transaction of its own, with one more round trip for the commit.</summary>
+    /// <returns>False if a statement has changed no row, so that all of them are undone.</returns>
+    internal Task<bool> TryChangeAllAsync(
+        DbContext context, IReadOnlyList<Statement> changes, CancellationToken cancellationToken) =>
+        context.Database.CreateExecutionStrategy().ExecuteAsync(
+            async token =>
+            {
+                IDbContextTransaction transaction =
+                    await context.Database.BeginTransactionAsync(token).ConfigureAwait(false);
+                await using ConfiguredAsyncDisposable ending = transaction.ConfigureAwait(false);
+                await MarkAsync(context, mayWait: true, token).ConfigureAwait(false);
+                string[] limits = context.Dialect().LimitIdleTime(options.Value.RelayLease);
+                using DbBatch batch =
+                    Statement.CreateBatch(context, [.. limits.Select(text => new Statement(text)), .. changes]);
+                int[] counts = await Statement.RunAsync(batch, read: null, token).ConfigureAwait(false);
+                if (counts.Skip(limits.Length).Contains(0))
+                    return false;
+
+                await transaction.CommitAsync(token).ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken);
 
     private async Task<T> RunAttemptAsync<T>(
         DbContext context,
@@ -99,7 +123,7 @@ internal sealed class ApplicationDatabase(
         {
             // The limit alone is not enough, because a session that has received half a batch is not idle.
             string limits = await limit.PrepareAsync(options.Value.RelayLease, cancellationToken).ConfigureAwait(false);
-            await mark.MarkAsync(state.Context, limits, cancellationToken).ConfigureAwait(false);
+            await mark.MarkAsync(state.Context, limits, mayWait: false, cancellationToken).ConfigureAwait(false);
 
             T result = await state.Work(state.Context, cancellationToken).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Text.RegularExpressions;
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -14,16 +15,18 @@ internal sealed partial class BatchTable
 {
     private readonly IEntityType _table;
     private readonly ISqlGenerationHelper _sql;
+    private readonly IBatches _dialect;
     private readonly IProperty[] _columns;
     private readonly Dictionary<string, int> _places;
     private readonly ConcurrentDictionary<string, string> _texts = new(StringComparer.Ordinal);
 
     // The number has a bit for each column with a value. The server needs time for every parameter, also for null.
-    private readonly ConcurrentDictionary<(int Filled, string? End), string> _insertions = [];
+    private readonly ConcurrentDictionary<(int Filled, string? End, BatchTable? Probed), string> _insertions = [];
 
     private BatchTable(DbContext context, IEntityType table)
     {
         (_table, _sql) = (table, context.GetService<ISqlGenerationHelper>());
+        _dialect = (IBatches)context.Dialect();
         _columns = [.. table.GetProperties().Where(column => !IsNumberedByDatabase(context, column))];
         _places = _columns.Index().ToDictionary(each => each.Item.Name, each => each.Index, StringComparer.Ordinal);
         IsPlain = !_columns.Any(column => column.IsShadowProperty() || column.ValueGenerated != ValueGenerated.Never);
@@ -35,9 +38,10 @@ internal sealed partial class BatchTable
     [GeneratedRegex(@"\[[\w*]*\]")]
     private static partial Regex Names { get; }
 
-    /// <summary>Finds the table for a type of row; null if the model has none.</summary>
+    /// <summary>Finds the table for a type of row; null without it, or if the context cannot send batches.</summary>
     internal static BatchTable? Find(DbContext context, Type row) =>
-        context.Model.FindEntityType(row) is { } table
+        context.Dialect() is IBatches && context.Database.GetDbConnection().CanCreateBatch
+        && context.Model.FindEntityType(row) is { } table
             ? table.GetOrAddRuntimeAnnotationValue(
                 "Catga:BatchTable", static state => new BatchTable(state.context, state.table), (context, table))
             : null;
@@ -47,8 +51,11 @@ internal sealed partial class BatchTable
         _texts.GetOrAdd(text, static (text, self) => self.Write(text), this),
         Array.ConvertAll(values, each => (each.Column is null ? null : TypeOf(each.Column), each.Value)));
 
-    /// <summary>Inserts a row into a table that <see cref="IsPlain"/>. The statement can get a further end.</summary>
-    internal Statement Insert(TableRow row, string? end = null)
+    /// <summary>Inserts a row into a table that <see cref="IsPlain"/>.</summary>
+    /// <param name="row">The row.</param>
+    /// <param name="end">What follows the values.</param>
+    /// <param name="probed">The table for <see cref="IBatches.ReplaceProbe"/>; null for a plain insertion.</param>
+    internal Statement Insert(TableRow row, string? end = null, BatchTable? probed = null)
     {
         List<(RelationalTypeMapping?, object?)> values = new(_columns.Length);
         int filled = 0;
@@ -62,7 +69,10 @@ internal sealed partial class BatchTable
         }
 
         return new(
-            _insertions.GetOrAdd((filled, end), static (key, self) => self.WriteInsertion(key.Filled) + key.End, this),
+            _insertions.GetOrAdd(
+                (filled, end, probed),
+                static (key, self) => self.WriteInsertion(key.Filled, key.Probed) + key.End,
+                this),
             [.. values]);
     }
 
@@ -70,15 +80,25 @@ internal sealed partial class BatchTable
         Create($"UPDATE [] SET {Pair(values, ", ", 1)} WHERE {Pair(where, " AND ", values.Length + 1)}",
             [.. values, .. where]);
 
-    /// <summary>Reads a property from a row that has all columns.</summary>
+    /// <summary>Replaces or removes a row if it still has its version.</summary>
+    internal Statement Change(RowChange change)
+    {
+        (string, object?)[] all = [.. _columns.Select(each => (each.Name, each.GetGetter().GetClrValue(change.Row)))];
+        (string, object?)[] where = [all[0], (nameof(JobRow.Version), change.StoredVersion)];
+        return change.IsRemoved
+            ? Create($"DELETE FROM [] WHERE {Pair(where, " AND ", 1)}", [.. where])
+            : Update(all[1..], where);
+    }
+
+    /// <summary>Reads a property from a row that has all columns, or only this one.</summary>
     internal T Read<T>(DbDataReader row, string column)
     {
-        int place = _places[column];
+        int place = row.FieldCount == 1 ? 0 : _places[column];
         if (row.IsDBNull(place))
             return default!;
 
         // A plug-in of the driver can have another type for times.
-        RelationalTypeMapping type = _columns[place].GetRelationalTypeMapping();
+        RelationalTypeMapping type = TypeOf(column);
         object value = (type.Converter?.ProviderClrType ?? type.ClrType) == typeof(DateTime)
             ? row.GetDateTime(place)
             : row.GetValue(place);
@@ -90,11 +110,17 @@ internal sealed partial class BatchTable
 
     private RelationalTypeMapping TypeOf(string column) => _columns[_places[column]].GetRelationalTypeMapping();
 
-    private string WriteInsertion(int filled)
+    private string WriteInsertion(int filled, BatchTable? probed)
     {
         IProperty[] written = [.. _columns.Where((_, index) => (filled & (1 << index)) != 0)];
         string values = string.Join(", ", written.Select((_, index) => $"${index + 1}"));
-        return $"INSERT INTO {Write("[]")} ({List(written)}) VALUES ({values})";
+        string into = $"INSERT INTO {Write("[]")} ({List(written)})";
+
+        // Entity Framework lists the key first.
+        return probed is null
+            ? $"{into} VALUES ({values})"
+            : _dialect.ReplaceProbe(
+                (probed.Write("[]"), probed.Write("[Id]"), probed.Write("[Message]")), into, values);
     }
 
     private string Write(string text) => Names.Replace(text, name => name.Value switch

@@ -86,9 +86,12 @@ internal static class OwnRows
 /// <param name="IsRemoved">Whether the row is removed.</param>
 internal sealed record RowChange(TableRow Row, long StoredVersion = 0, bool IsRemoved = false)
 {
+    internal EntityState State =>
+        IsRemoved ? EntityState.Deleted : StoredVersion == 0 ? EntityState.Added : EntityState.Modified;
+
     internal void ApplyTo(EntityEntry entry)
     {
-        entry.State = IsRemoved ? EntityState.Deleted : StoredVersion == 0 ? EntityState.Added : EntityState.Modified;
+        entry.State = State;
         if (entry.State != EntityState.Added)
             entry.Property(nameof(JobRow.Version)).OriginalValue = StoredVersion;
     }

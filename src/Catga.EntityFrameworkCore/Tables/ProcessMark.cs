@@ -42,8 +42,9 @@ internal sealed class ProcessMark(TimeProvider clock)
     /// <summary>Marks the transaction of a context, and notices if its connection is lost before its end.</summary>
     /// <param name="context">The context.</param>
     /// <param name="limits">Statements of <see cref="IdleLimit"/>, which share the round trip.</param>
+    /// <param name="mayWait">Whether the mark may travel with the next statement, if there are no limits.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    internal async Task MarkAsync(DbContext context, string limits, CancellationToken cancellationToken)
+    internal async Task MarkAsync(DbContext context, string limits, bool mayWait, CancellationToken cancellationToken)
     {
         if (!IsInUse || !IsPossible(context))
         {
@@ -53,9 +54,11 @@ internal sealed class ProcessMark(TimeProvider clock)
         }
 
         int serial = (int)(Interlocked.Increment(ref _transactions) % int.MaxValue) + 1;
-        object? answer = await context
-            .AskSessionAsync($"{LocksOf(context).Mark(Id, serial)}; {limits}".TrimEnd(), cancellationToken)
-            .ConfigureAwait(false);
+        INamedLocks locks = LocksOf(context);
+        object? answer =
+            (mayWait && limits.Length == 0 ? locks.TryMarkLater(context.Database.GetDbConnection(), Id, serial) : null)
+            ?? await context.AskSessionAsync($"{locks.Mark(Id, serial)}; {limits}".TrimEnd(), cancellationToken)
+                .ConfigureAwait(false);
         (string, long) name = (ServerOf(context), Convert.ToInt64(answer, CultureInfo.InvariantCulture));
 
         // After a restart, MariaDB uses the same numbers again.

@@ -43,18 +43,19 @@ internal static class QuietQuery
             static (command, token) => command.ExecuteNonQueryAsync(token),
             cancellationToken);
 
-    internal static Task<T> RunQuietlyAsync<T>(
+    internal static Task<T> RunQuietlyAsync<TCommand, T>(
         this DbContext context,
-        Func<DbCommand> create,
-        Func<DbCommand, CancellationToken, Task<T>> run,
-        CancellationToken cancellationToken) =>
+        Func<TCommand> create,
+        Func<TCommand, CancellationToken, Task<T>> run,
+        CancellationToken cancellationToken)
+        where TCommand : IAsyncDisposable =>
         context.Database.CreateExecutionStrategy().ExecuteAsync(
             async token =>
             {
                 await context.Database.OpenConnectionAsync(token).ConfigureAwait(false);
                 try
                 {
-                    DbCommand command = create();
+                    TCommand command = create();
                     await using (command.ConfigureAwait(false))
                         return await run(command, token).ConfigureAwait(false);
                 }

@@ -100,6 +100,13 @@ internal sealed class ReplyStatements(
             return false;
         }
 
+        if (BatchTable.Find(context, typeof(ReplyRow)) is { IsPlain: true } table)
+        {
+            using DbBatch batch =
+                Statement.CreateBatch(context, [table.Insert(reply, context.Dialect().SkipDuplicate)]);
+            return await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1;
+        }
+
         DbCommand insert = new TableStatements(context, typeof(ReplyRow)).TryInsert(ValuesOf(reply));
         await using (insert.ConfigureAwait(false))
             return await insert.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1;

@@ -47,9 +47,6 @@ internal static class SessionCommands
                 List<T> rows = [];
                 while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
                     rows.Add(read(reader));
-
-                // Unlike the disposal, this throws if the commit of a statement has failed.
-                await reader.CloseAsync().ConfigureAwait(false);
                 return rows;
             }
         }

@@ -27,14 +27,48 @@ internal sealed record Statement(string Text, params (RelationalTypeMapping? Typ
         return batch;
     }
 
-    /// <summary>Creates a command that sends this statement alone.</summary>
-    internal DbCommand CreateCommand(DbContext context)
+    /// <summary>Sends statements in one round trip, under the execution strategy of a context.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="statements">The statements.</param>
+    /// <param name="read">Reads the rows, anew after each retry; null if there are none.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>How many rows each statement has changed.</returns>
+    internal static Task<int[]> SendAsync(
+        DbContext context,
+        Statement[] statements,
+        Func<DbDataReader, Task>? read,
+        CancellationToken cancellationToken) =>
+        context.RunQuietlyAsync(
+            () => CreateBatch(context, statements), (batch, token) => RunAsync(batch, read, token), cancellationToken);
+
+    /// <summary>Runs a batch, and returns how many rows each statement has changed.</summary>
+    internal static async Task<int[]> RunAsync(
+        DbBatch batch, Func<DbDataReader, Task>? read, CancellationToken cancellationToken)
     {
-        DbCommand command = context.Database.GetDbConnection().CreateCommand();
-        command.CommandText = Text;
-        command.CommandTimeout = context.Database.GetCommandTimeout() ?? command.CommandTimeout;
-        AddValues(command.Parameters, command);
-        return command;
+        DbDataReader reader = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await using (reader.ConfigureAwait(false))
+        {
+            await (read?.Invoke(reader) ?? Task.CompletedTask).ConfigureAwait(false);
+
+            // Unlike the disposal, this can be cancelled, and throws if the commit has failed.
+            for (bool hasMore = true; hasMore;)
+                hasMore = await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return [.. batch.BatchCommands.Select(command => command.RecordsAffected)];
+    }
+
+    /// <summary>Lets Entity Framework send the statement, whose answer has whole rows.</summary>
+    internal IQueryable<TRow> ToQuery<TRow>(DbContext context)
+        where TRow : TableRow
+    {
+        using DbCommand factory = context.Database.GetDbConnection().CreateCommand();
+        string text = Text;
+        for (int number = Values.Length; number > 0; number--)
+            text = text.Replace($"${number}", $"{{{number - 1}}}", StringComparison.Ordinal);
+        object?[] values =
+            [.. Values.Select((each, at) => each.Type?.CreateParameter(factory, $"v{at}", each.Value) ?? each.Value)];
+        return context.Set<TRow>().FromSqlRaw(text, values).IgnoreQueryFilters().AsNoTracking();
     }
 
     private void AddValues(DbParameterCollection parameters, DbCommand factory)

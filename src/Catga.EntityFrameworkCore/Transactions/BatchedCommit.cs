@@ -19,8 +19,8 @@ internal static class BatchedCommit
     /// <summary>Whether the commit of a context can insert rows.</summary>
     internal static bool IsPossible(DbContext context) =>
         context.Dialect() is IBatches
-        && context.Database.GetDbConnection() is { State: ConnectionState.Open, CanCreateBatch: true }
-        && !HasOtherInterceptors(context.GetService<IInterceptors>())
+        && context.Database.GetDbConnection() is { State: ConnectionState.Open }
+        && !HasOtherInterceptors(context)
         && BatchTable.Find(context, typeof(OutboxRow)) is { IsPlain: true }
         && BatchTable.Find(context, typeof(ReplyRow)) is { IsPlain: true };
 
@@ -84,14 +84,23 @@ internal static class BatchedCommit
         refusal);
 
     // Interceptors of the application can change statements, or expect that nothing is committed before their turn.
-    private static bool HasOtherInterceptors(IInterceptors interceptors) =>
-        interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionGuard
-        || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementGuard;
+    internal static bool HasOtherInterceptors(DbContext context)
+    {
+        IInterceptors interceptors = context.GetService<IInterceptors>();
+        return interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionGuard
+            || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementGuard;
+    }
 
     private static List<Statement> ListStatements(HandlerTransaction own, IReadOnlyList<TableRow> rows)
     {
         var dialect = (IBatches)own.Context.Dialect();
         List<Statement> statements = [.. rows.Select(row => BatchTable.Find(own.Context, row.GetType())!.Insert(row))];
+        if (own.Reply is { } reply)
+        {
+            statements.Add(BatchTable.Find(own.Context, typeof(ReplyRow))!
+                .Update([(nameof(ReplyRow.Response), reply.Response)], (nameof(ReplyRow.Id), reply.Id)));
+        }
+
         if (own.ConditionOfCommit is { } condition)
             statements.Add(condition with { Text = dialect.RequireOneRow(condition.Text) });
         if (statements.Count == 0 && own.Context.Dialect().CheckTransaction is { } check)

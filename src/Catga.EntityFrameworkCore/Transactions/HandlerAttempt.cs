@@ -183,7 +183,7 @@ internal sealed class HandlerAttempt<TResponse>(
         if (_reply is not null && IsFirst)
             added.Add(_reply);
         else if (_reply is not null)
-            await ReplyStatements.CompleteAsync(_context, _reply, cancellationToken).ConfigureAwait(false);
+            await transaction.CompleteAsync(_reply, isOwn: true, cancellationToken).ConfigureAwait(false);
 
         await transaction.PrepareCommitAsync(added, boundary.Limit, cancellationToken).ConfigureAwait(false);
         transaction.Others.RequireNoChangesOutside();

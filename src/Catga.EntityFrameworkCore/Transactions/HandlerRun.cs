@@ -124,6 +124,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         HandlerTransaction transaction = new(context, parts, services)
         {
             Request = requestType,
+            FirstRequest = requestType,
             IsOfCaller = isOfCaller,
             IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
         };

@@ -76,6 +76,15 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     /// <summary>Whether that statement has found no row, so that the transaction was undone instead.</summary>
     internal bool IsCommitRefused { get; set; }
 
+    /// <summary>The type of the message for which the transaction was begun.</summary>
+    internal Type? FirstRequest { get; init; }
+
+    /// <summary>The id of the reply to that message, once the inbox has begun it.</summary>
+    internal Guid? OwnReplyId { get; set; }
+
+    /// <summary>A success of that message, which is written into its row with the commit.</summary>
+    internal ReplyRow? Reply { get; set; }
+
     public void Enqueued(Guid messageId) => Messages.Note(messageId);
 
     /// <summary>Prepares for the rollback of a command that the handler sends.</summary>
@@ -133,6 +142,20 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
         }
     }
 
+    /// <summary>Completes the row of a reply, with the commit if no savepoint can come between.</summary>
+    internal Task CompleteAsync(ReplyRow reply, bool isOwn, CancellationToken cancellationToken)
+    {
+        if (!isOwn || IsOfCaller || Reply is not null || reply.Response is null || !BatchedCommit.IsPossible(context))
+            return ReplyStatements.CompleteAsync(context, reply, cancellationToken);
+
+        (Reply, HasWritten) = (reply, true);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Writes that reply now, because the commit cannot take it, or its row is about to be read.</summary>
+    internal Task WriteReplyAsync(CancellationToken cancellationToken) =>
+        Reply is null ? Task.CompletedTask : ReplyStatements.CompleteAsync(context, Reply, cancellationToken);
+
     /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
     {
@@ -174,6 +197,8 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
             RowsOfCommit = [.. replies, .. messages];
             return;
         }
+
+        await WriteReplyAsync(cancellationToken).ConfigureAwait(false);
 
         // If the relay can wait for this transaction, and no other process would end it, the database has to.
         if (messages.Length > 0 && !IsOfCaller && context.Dialect().RelayWaitsForWriters

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Catga.Cluster;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -24,9 +26,21 @@ internal static class KeyLock
             return;
 
         uint row = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))) % Rows;
-        await transaction.WriteAsync(
-            context => FenceTable.EnterAsync(context, $"catga/key/{row}", new FencingToken(1), cancellationToken),
-            cancellationToken).ConfigureAwait(false);
+        await transaction.WriteAsync(each => LockAsync(each, $"catga/key/{row}", cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         await transaction.Others.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<bool> LockAsync(DbContext context, string row, CancellationToken cancellationToken)
+    {
+        if (BatchTable.Find(context, typeof(FenceRow)) is not { IsPlain: true } fences
+            || BatchedCommit.HasOtherInterceptors(context))
+        {
+            return await FenceTable.EnterAsync(context, row, new(1), cancellationToken).ConfigureAwait(false) is null;
+        }
+
+        Statement locking = fences.Create(((IBatches)context.Dialect()).LockFence, (nameof(FenceRow.Resource), row));
+        return await Statement.SendAsync(context, [locking], read: null, cancellationToken).ConfigureAwait(false)
+            is [1];
     }
 }

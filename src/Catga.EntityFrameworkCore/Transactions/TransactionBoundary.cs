@@ -42,7 +42,10 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
             _own = await _context.Database.BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken)
                 .ConfigureAwait(false);
             transaction.IsInDatabase = true;
-            await parts.Database.MarkAsync(_context, cancellationToken).ConfigureAwait(false);
+
+            // An older program learns of a dead connection before its handler runs.
+            await parts.Database.MarkAsync(_context, mayWait: parts.Defaults.AreNew, cancellationToken)
+                .ConfigureAwait(false);
 
             // A savepoint ends with its transaction. Nothing else shows a deadlock that Dapper has met on MariaDB.
             if (parts.Defaults.AreNew && _context.Dialect().LosesTransactions)

@@ -77,7 +77,7 @@ internal sealed class TransactionSlots
             : null);
     }
 
-    private static int? FindPoolSize(DbContext context)
+    internal static int? FindPoolSize(DbContext context)
     {
         if (context.Dialect().UsualPoolSize is not { } usual)
             return null;

@@ -70,7 +70,11 @@ internal sealed class QueueDesk(
         (IReadOnlyList<JobRun> runs, bool isOvertaken) =
             await TakeAsync(request, now, cancellationToken).ConfigureAwait(false);
         bool mayHaveMore = isOvertaken || runs.Count > 0;
+        var last = runs as LastDueRuns;
         runs = await overlap.KeepAsync(runs, cancellationToken).ConfigureAwait(false);
+        if (last?.Count == runs.Count && !hasKeys && !(last.Next <= now))
+            return new(runs, last.Next - now);
+
         return new(runs, mayHaveMore || hasKeys || request.IsSure ? TimeSpan.Zero : null, hasKeys);
     }
 

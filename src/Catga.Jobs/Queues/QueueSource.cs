@@ -45,6 +45,9 @@ internal sealed class QueueSource(
     private DateTimeOffset _doubtsUntil;
     private bool _hasKeys;
 
+    /// <summary>Whether a claim has taken all due runs, so that a free place is no reason to look again.</summary>
+    private bool _isDrained;
+
     public JobSignal Signal { get; } = signals.Of(queue);
 
     public WorkProgress Progress { get; } = monitor.Watch($"queue {queue}");
@@ -73,7 +76,9 @@ internal sealed class QueueSource(
         // At the limit of the replica, each queue can still have one run, which waits for its turn.
         if (options.Value.MaxConcurrency is { } most)
             free = int.Min(free, int.Max(most - process.All.Count + ended.Count, 1 - running.Count));
-        bool isWoken = Signal.TakeStoreChanged() || ended.Count > 0;
+        _isDrained &= free > 0
+            && ended.All(each => each is { End: AttemptEnd.Committed or AttemptEnd.Succeeded, Run.HoldsKey: false });
+        bool isWoken = Signal.TakeStoreChanged() || (ended.Count > 0 && !_isDrained);
         if (free <= 0 || except.Length == _commands || (access.NeedsLeader && !access.KnowsLeader))
             return new([], now + PollingInterval);
         if (!isWoken && now < _nextLook)
@@ -83,9 +88,9 @@ internal sealed class QueueSource(
         ExchangeRuns request = new(process.Worker, access.Node, queue, [])
         {
             Free = free,
-            IsSure = isWoken && !_hasKeys && now < _nextPoll,
+            IsSure = (isWoken || _isDrained) && !_hasKeys && now < _nextPoll,
             Except = [.. except, .. _unknown],
-            Known = (running.Count + ended.Count > 0 || now < _doubtsUntil) && now >= _nextComparison
+            Known = (running.Count + ended.Count > 0 || _isDrained || now < _doubtsUntil) && now >= _nextComparison
                 ? [.. running.Select(run => run.Id)]
                 : null,
         };
@@ -94,11 +99,14 @@ internal sealed class QueueSource(
 
         // If the request fails, the store may still have given runs to this worker, also somewhat later.
         DateTimeOffset doubtedUntil = _doubtsUntil;
-        _doubtsUntil = now + TimeOfDoubt;
+        (_doubtsUntil, _isDrained) = (now + TimeOfDoubt, false);
         ExchangedRuns answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
         _doubtsUntil = doubtedUntil;
         _hasKeys |= answer.HasKeys;
         _nextLook = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
+        _isDrained = answer.Pause != TimeSpan.Zero && (request.IsSure || answer.Runs.Count > 0);
+        if (_isDrained && _nextPoll < _nextLook)
+            _nextLook = _nextPoll;
         return new(await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false), _nextLook);
     }
 

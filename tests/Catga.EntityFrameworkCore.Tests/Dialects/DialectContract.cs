@@ -92,7 +92,7 @@ public sealed class DialectContract(TestServers servers)
             return;
 
         await own.Database.BeginTransactionAsync(Cancelled);
-        await mark.MarkAsync(own, Cancelled);
+        await mark.MarkAsync(own, limits: "", mayWait: true, Cancelled);
         await ChangeAsync(own, "a");
         Assert.Equal(0, await ProcessMark.EndSessionsAsync(other, mark.Id ^ 1, Cancelled));
         Assert.Equal(1, await ProcessMark.EndSessionsAsync(other, mark.Id, Cancelled));

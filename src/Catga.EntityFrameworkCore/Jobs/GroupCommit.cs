@@ -1,0 +1,210 @@
+using System.Data;
+using System.Data.Common;
+using System.Diagnostics;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Dialects;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Transactions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.EntityFrameworkCore.Jobs;
+
+/// <summary>
+/// Sends the enqueues and claims that belong to no transaction. Those that arrive during one round trip share the next
+/// one and its commit. Nobody waits for a timer, and each caller waits for the commit.
+/// </summary>
+/// <remarks>Its times are real ones, because the clock of a test can stand.</remarks>
+internal sealed class GroupCommit(ApplicationDatabase database)
+{
+    private const int MostInBatch = 64;
+    private const int BatchesBeforePreparing = 30;
+    private const int SmallestPool = 10;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromMilliseconds(50);
+
+    // The pool must be able to replace the connection, for example after a failover.
+    private static readonly TimeSpan LongestUse = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly List<Request> _waiting = [];
+    private TaskCompletionSource? _arrived;
+
+    /// <summary>Stands for the loop that takes the next requests; null while there is none.</summary>
+    private object? _sender;
+
+    /// <summary>Whether any connection can serve any caller, and the pool can spare one.</summary>
+    internal static bool IsPossible(DbContext context) =>
+        context.Dialect() is IBatches && SessionSetup.IsPlain(context)
+        && TransactionSlots.FindPoolSize(context) is null or >= SmallestPool;
+
+    /// <summary>Sends statements that never wait for a row, and that do no harm if a retry repeats them.</summary>
+    /// <param name="statements">The statements.</param>
+    /// <param name="read">Reads their rows; null if they have none.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>False if the caller has to send them alone.</returns>
+    internal async Task<bool> TrySendAsync(
+        Statement[] statements, Func<DbDataReader, Task>? read, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        Request request = new(statements, read);
+        object? awaited;
+        lock (_lock)
+        {
+            _waiting.Add(request);
+            _arrived?.TrySetResult();
+            if (_sender is null)
+                Replace(sender: null);
+            awaited = _sender;
+        }
+
+        // A worker that stops still gets the runs of its claim, and can give them back.
+        await ((Task)request.Task).WaitAsync(Patience, TimeProvider.System, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_lock)
+        {
+            // A silent connection holds up only the callers of one batch.
+            if (!request.Task.IsCompleted && _waiting.Remove(request))
+            {
+                Replace(awaited);
+                return false;
+            }
+        }
+
+        return await request.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // The new loop gets no ambient value of a caller.
+    private void Replace(object? sender)
+    {
+        lock (_lock)
+        {
+            if (_sender != sender)
+                return;
+
+            _sender = _waiting.Count > 0 ? new object() : null;
+            if (_sender is not null)
+                ThreadPool.UnsafeQueueUserWorkItem(next => _ = ServeAsync(next), _sender, preferLocal: false);
+        }
+    }
+
+    private async Task ServeAsync(object sender)
+    {
+        try
+        {
+            AsyncServiceScope scope = database.Open(out DbContext context);
+            await using (scope.ConfigureAwait(false))
+                await SendAllAsync(context, sender).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            // Each caller meets the failure itself, under its execution strategy.
+            Take(sender).ForEach(request => request.SetResult(false));
+        }
+
+        Replace(sender);
+    }
+
+    private async Task SendAllAsync(DbContext context, object sender)
+    {
+        await TableCheck.ConnectAsync(context, CancellationToken.None).ConfigureAwait(false);
+        (var dialect, DbConnection connection) = ((IBatches)context.Dialect(), context.Database.GetDbConnection());
+        (long start, bool prepares) = (Stopwatch.GetTimestamp(), false);
+        try
+        {
+            for (int sent = 1; Stopwatch.GetElapsedTime(start) < LongestUse; sent++)
+            {
+                if (await WaitAsync(sender).ConfigureAwait(false) is not { Count: > 0 } requests
+                    || !await SendAsync(context, requests, prepares).ConfigureAwait(false))
+                {
+                    break;
+                }
+
+                if (sent == BatchesBeforePreparing && dialect.BeginPreparing(connection) is { } setup)
+                    prepares = await context.AskSessionAsync(setup, CancellationToken.None).ConfigureAwait(false) is 1;
+            }
+
+            Replace(sender);
+            if (prepares && connection.State == ConnectionState.Open)
+                dialect.EndPreparing(connection);
+        }
+        finally
+        {
+            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<bool> SendAsync(DbContext context, List<Request> requests, bool prepares)
+    {
+        bool isSent = false;
+        try
+        {
+            using DbBatch batch = Statement.CreateBatch(context, requests.SelectMany(request => request.Statements));
+            if (prepares)
+                await batch.PrepareAsync().ConfigureAwait(false);
+            isSent = true;
+            await Statement.RunAsync(batch, requests[^1].Read, CancellationToken.None).ConfigureAwait(false);
+            requests.ForEach(request => request.SetResult(true));
+            return true;
+        }
+        catch (Exception failure)
+        {
+            // A refusal has undone the whole batch, and must fail only the caller whose row has caused it.
+            try
+            {
+                bool isUndone = !isSent || (failure is DbException { SqlState: not null }
+                    && !CommitFailure.IsOpen(failure, context.Database.GetDbConnection()));
+                if (isUndone || (context.Dialect().Classify(failure) == DatabaseError.Transient
+                    && context.Database.CreateExecutionStrategy().RetriesOnFailure))
+                {
+                    requests.ForEach(request => request.SetResult(false));
+                }
+            }
+            finally
+            {
+                requests.ForEach(request => request.TrySetException(failure));
+            }
+
+            return false;
+        }
+    }
+
+    private async ValueTask<List<Request>> WaitAsync(object sender)
+    {
+        Task arrived = Task.CompletedTask;
+        lock (_lock)
+        {
+            if (_waiting.Count == 0 && _sender == sender)
+                arrived = (_arrived = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+
+        // The callers that have just been answered get their turn first, and can join the batch.
+        await arrived.WaitAsync(LongestSilence, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        return Take(sender);
+    }
+
+    // One claim comes last. So it sees the new runs, and has no locks if this process freezes while it sends the batch.
+    private List<Request> Take(object sender)
+    {
+        lock (_lock)
+        {
+            List<Request> taken = _sender != sender ? [] :
+            [
+                .. _waiting.Where(request => request.Read is null).Take(MostInBatch),
+                .. _waiting.Where(request => request.Read is not null).Take(1),
+            ];
+            _waiting.RemoveAll(taken.Contains);
+            return taken;
+        }
+    }
+
+    private sealed class Request(Statement[] statements, Func<DbDataReader, Task>? read)
+        : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        internal Statement[] Statements => statements;
+
+        internal Func<DbDataReader, Task>? Read => read;
+    }
+}

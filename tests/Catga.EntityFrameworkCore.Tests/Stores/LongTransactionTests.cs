@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+
+namespace Catga.EntityFrameworkCore.Tests.Stores;
+
+/// <summary>While a transaction is open, PostgreSQL keeps each run that was taken at the front of its queue.</summary>
+public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
+{
+    private const string Queue = "default";
+
+    private const string Explaining =
+        ";Options=-c session_preload_libraries=auto_explain -c auto_explain.log_min_duration=0 -c auto_explain.log_analyze=on "
+        + "-c auto_explain.log_buffers=on -c auto_explain.log_level=notice -c auto_explain.log_format=json";
+
+    private readonly ConcurrentQueue<string> _plans = [];
+    private readonly DateTimeOffset _start = TimeProvider.System.GetUtcNow().AddHours(-1);
+    private readonly string _database = TestDatabase.NewConnection(servers, DatabaseKind.Postgres);
+    private ServiceProvider _services = null!;
+    private int _runs;
+    private bool _isMeasuring;
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    private IRunStore Store => (IRunStore)_services.GetRequiredService<IJobStore>();
+
+    public async ValueTask InitializeAsync()
+    {
+        _services = Open();
+        await using AsyncServiceScope scope = _services.CreateAsyncScope();
+        await scope.ServiceProvider.GetRequiredService<QueueContext>().Database.EnsureCreatedAsync(Cancelled);
+    }
+
+    public ValueTask DisposeAsync() => _services.DisposeAsync();
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task After_12000_commands_a_claim_reads_at_most_three_times_its_usual_buffers()
+    {
+        long usual = await MeasureAsync(after: 1_000);
+        await using NpgsqlConnection other = new(_database);
+        await other.OpenAsync(Cancelled);
+        await using NpgsqlCommand begin = new("BEGIN; SELECT txid_current()", other);
+        await begin.ExecuteNonQueryAsync(Cancelled);
+
+        long beside = await MeasureAsync(after: 12_000);
+
+        TestContext.Current.TestOutputHelper?.WriteLine($"{usual} buffers, and {beside} beside the transaction");
+        Assert.InRange(beside, 1, usual * 3);
+    }
+
+    [Fact]
+    public async Task Runs_that_are_committed_late_are_found_at_once_or_by_the_next_poll()
+    {
+        await using ServiceProvider other = Open();
+        JobRun[] late = [CreateRun(), CreateRun(), CreateRun()];
+        await PassAsync(100);
+
+        await Store.TryAddAsync(late[2], Cancelled);
+        Assert.Equal(late[2].Id, Assert.Single(await ClaimAsync(10)).Id);
+
+        await other.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = late[..2] }, Cancelled);
+        await Store.Queues.PeekAsync(Queue, [], Cancelled);
+        Assert.Equal(late[0].Id, Assert.Single(await ClaimAsync(1)).Id);
+        Assert.Equal(late[1].Id, Assert.Single(await ClaimAsync(1)).Id);
+    }
+
+    // The server sends the plan of each statement as a notice, with the buffers that it has read.
+    private ServiceProvider Open() => new ServiceCollection()
+        .AddLogging()
+        .AddSingleton(TimeProvider.System)
+        .AddDbContext<QueueContext>(options =>
+        {
+            NpgsqlConnection connection = new(_database + (_isMeasuring ? Explaining : ""));
+            connection.Notice += (_, sent) => _plans.Enqueue(sent.Notice.MessageText);
+            options.UseNpgsql(connection, contextOwnsConnection: true);
+        })
+        .AddCatgaEntityFramework<QueueContext>()
+        .BuildServiceProvider();
+
+    private async Task<long> MeasureAsync(int after)
+    {
+        for (int passed = 0; passed < after; passed += 100)
+            await PassAsync(100);
+
+        // The first statements of a session also read the catalog.
+        _isMeasuring = true;
+        await PassAsync(1);
+        await PassAsync(1);
+        _isMeasuring = false;
+        return _plans.Select(text => JsonElement.Parse(text[text.IndexOf('{', StringComparison.Ordinal)..]).GetProperty("Plan"))
+            .Sum(plan => plan.GetProperty("Shared Hit Blocks").GetInt64() + plan.GetProperty("Shared Read Blocks").GetInt64());
+    }
+
+    private async Task PassAsync(int count)
+    {
+        Assert.True(await Store.SaveAsync(new() { Runs = [.. Enumerable.Range(0, count).Select(_ => CreateRun())] }, Cancelled));
+        _plans.Clear();
+        Assert.Equal(count, (await ClaimAsync(count + 9)).Count);
+    }
+
+    private async Task<IReadOnlyList<JobRun>> ClaimAsync(int max) => (await Store.Queues.TryClaimAsync(
+        new(Queue, RunStage.Ready, max) { Until = _start.AddHours(1) }, "worker", "node", Cancelled))!;
+
+    private JobRun CreateRun() => new()
+    {
+        Id = Guid.CreateVersion7(_start.AddMilliseconds(++_runs)),
+        Job = "",
+        Queue = Queue,
+        Message = "command",
+        Content = "{}",
+        DueAt = _start,
+        StartAt = _start.AddMilliseconds(_runs),
+    };
+
+    private sealed class QueueContext(DbContextOptions<QueueContext> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+    }
+}
