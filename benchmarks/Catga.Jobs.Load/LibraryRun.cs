@@ -24,7 +24,7 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
         await database.OpenAsync();
         await using IJobLibrary library = name switch
         {
-            "catga" => new CatgaJobs(connection, runs),
+            "catga" or "no-transaction" or "release" => new CatgaJobs(connection, runs, name),
             "quartz" => new QuartzJobs(connection, runs),
             "hangfire" => new HangfireJobs(connection, runs),
             _ => throw new InvalidOperationException($"There is no library {name}."),

@@ -14,7 +14,7 @@ internal sealed record LoadSettings(
     int Due, int Waiting, double IdleSeconds, double Limit, int Rounds, IReadOnlyList<string> Libraries)
 {
     private const string AllQueues =
-        "catga,loop,wolverine,hangfire,other-replica,replicas-1,replicas-4,"
+        "catga,loop,wolverine,hangfire,long-transaction,other-replica,replicas-1,replicas-4,"
         + "backlog-30000,backlog-300000,key-1000,key-10000,search-1000000";
 
     /// <summary>Which cases of the queues are measured. Default: all.</summary>
@@ -32,7 +32,7 @@ internal sealed record LoadSettings(
             double.Parse(given.GetValueOrDefault("idle-seconds", "10"), CultureInfo.InvariantCulture),
             double.Parse(given.GetValueOrDefault("limit", "180"), CultureInfo.InvariantCulture),
             int.Parse(given.GetValueOrDefault("rounds", "1"), CultureInfo.InvariantCulture),
-            given.GetValueOrDefault("libraries", "catga,quartz,hangfire")
+            given.GetValueOrDefault("libraries", "catga,no-transaction,quartz,hangfire")
                 .Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
             Queues = given.GetValueOrDefault("queues", AllQueues).Split(',', StringSplitOptions.RemoveEmptyEntries),

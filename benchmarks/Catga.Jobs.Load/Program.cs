@@ -3,6 +3,7 @@ using System.Text.Json;
 using Catga.Jobs.Load;
 using Catga.Jobs.Load.Queues;
 using Catga.Outbox.Load;
+using Shared;
 
 // "library <name> <connection>" and "queue <name> <connection>" measure one case, and write a line of JSON. Otherwise,
 // the program starts a database, runs itself for each case, and writes the tables.
@@ -20,6 +21,7 @@ if (args is ["queue", string queue, string address, .. string[] options])
 }
 
 LoadSettings settings = LoadSettings.Read(args);
+var comparison = Comparison.Read(args);
 string folder = Directory.CreateTempSubdirectory("catga-jobs-").FullName;
 try
 {
@@ -42,9 +44,8 @@ try
     }
 
     if (measurements.Count > 0)
-        JobTable.Write(Console.Out, settings, measurements);
-    Console.WriteLine();
-    QueueFigures.Write(Console.Out, queues.ToLookup(each => each.Name, each => each.Figures, StringComparer.Ordinal));
+        JobTable.Write(Console.Out, settings, comparison, measurements);
+    QueueTable.Write(Console.Out, comparison, queues.ToLookup(each => each.Name, each => each.Figures));
 }
 finally
 {
@@ -53,8 +54,10 @@ finally
 
 async Task<T> MeasureAsync<T>(string kind, string library, string database)
 {
+    using DelayingProxy proxy = new(comparison.Latency);
     using Process process = Process.Start(new ProcessStartInfo(
-        Environment.ProcessPath!, ["exec", typeof(LibraryRun).Assembly.Location, kind, library, database, .. args])
+        Environment.ProcessPath!,
+        ["exec", comparison.ProgramOf(library), kind, library, proxy.Lead(database), .. args])
     {
         UseShellExecute = false,
         RedirectStandardOutput = true,

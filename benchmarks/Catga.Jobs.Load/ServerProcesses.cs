@@ -25,7 +25,15 @@ internal sealed class ServerProcesses(int backend)
         foreach (string child in File.ReadAllText($"/proc/{_server}/task/{_server}/children")
             .Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            ticks += Sum(Read(child), UserTime, SystemTime);
+            try
+            {
+                ticks += Sum(Read(child), UserTime, SystemTime);
+            }
+            catch (IOException)
+            {
+                // It has just ended, so its time has moved to the server.
+                return ReadProcessorTime();
+            }
         }
 
         return TimeSpan.FromMilliseconds(ticks * MillisecondsPerTick);

@@ -19,20 +19,22 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
         await using IOutboxLibrary library = name switch
         {
             "table" => new OutboxTableOnly(connection, deliveries),
-            "catga" => new CatgaOutbox(connection, deliveries, hasKeys, CatgaSetup.WithoutIds),
-            "attributes" => new CatgaOutbox(connection, deliveries, hasKeys, CatgaSetup.Attributes),
-            "defaults" => new CatgaOutbox(connection, deliveries, hasKeys, CatgaSetup.Defaults),
+            "catga" or "catga-id" or "release" or "release-id" =>
+                new CatgaOutbox(connection, deliveries, hasKeys, name),
             "wolverine" => new WolverineOutbox(connection, deliveries, hasKeys),
             "cap" => new CapOutbox(connection, deliveries, hasKeys),
             _ => throw new InvalidOperationException($"There is no library {name}."),
         };
         await library.StartAsync();
         WriterLoad load = new(library, deliveries, hasKeys);
+        await load.RunAsync(writers: 1, TimeSpan.FromMilliseconds(100));
         await load.RunAsync(WarmUpWriters, TimeSpan.FromSeconds(settings.WarmUp));
-        if (!hasKeys)
-            await WriteAsync(await load.RunIdleAsync());
         foreach (int writers in settings.Writers)
-            await WriteAsync(await load.RunAsync(writers, TimeSpan.FromSeconds(settings.Seconds)));
+        {
+            await WriteAsync(await (writers == 0
+                ? load.RunIdleAsync()
+                : load.RunAsync(writers, TimeSpan.FromSeconds(settings.Seconds))));
+        }
     }
 
     private Task WriteAsync(Measurement measurement) =>
@@ -43,7 +45,9 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
         await using NpgsqlConnection database = new(connection);
         await database.OpenAsync();
         await using NpgsqlCommand create = new(
-            "CREATE TABLE orders (id bigint PRIMARY KEY, item text NOT NULL, amount integer NOT NULL)", database);
+            "CREATE TABLE orders (id bigint PRIMARY KEY, item text NOT NULL, amount integer NOT NULL); "
+            + "CREATE TABLE parcels (id bigint PRIMARY KEY)",
+            database);
         await create.ExecuteNonQueryAsync();
     }
 }

@@ -1,5 +1,6 @@
 using Catga.Outbox.Load;
 using Catga.Outbox.Load.Reporting;
+using Shared;
 
 // "library <name> <connection>" runs the loads of one library, and writes a line of JSON for each. Otherwise, the
 // program starts a database, runs itself for each library, and writes the table.
@@ -15,7 +16,7 @@ try
 {
     await using PostgresServer server = await PostgresServer.StartAsync(folder);
     IReadOnlyList<Measurement> measurements = await new Rounds(settings, server, args, Console.Error).RunAsync();
-    OutboxTable.Write(Console.Out, measurements);
+    OutboxTable.Write(Console.Out, Comparison.Read(args), measurements);
 }
 finally
 {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Catga.Outbox.Load.Reporting;
+using Shared;
 
 namespace Catga.Outbox.Load;
 
@@ -31,13 +32,15 @@ internal sealed class Rounds(LoadSettings settings, PostgresServer server, strin
 
     private async Task<IReadOnlyList<Measurement>> RunAsync(string library, bool hasKeys)
     {
+        var comparison = Comparison.Read(arguments);
+        using DelayingProxy proxy = new(comparison.Latency);
         ProcessStartInfo start = new(Environment.ProcessPath!)
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,
-            ArgumentList = { "exec", typeof(Rounds).Assembly.Location, "library", library },
+            ArgumentList = { "exec", comparison.ProgramOf(library), "library", library },
         };
-        start.ArgumentList.Add(await server.CreateDatabaseAsync());
+        start.ArgumentList.Add(proxy.Lead(await server.CreateDatabaseAsync()));
         foreach (string each in arguments.Where(each => !each.StartsWith("--keys=", StringComparison.Ordinal)))
             start.ArgumentList.Add(each);
         start.ArgumentList.Add($"--keys={hasKeys}");

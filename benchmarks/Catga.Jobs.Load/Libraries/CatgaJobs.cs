@@ -1,56 +1,36 @@
 using Catga.Cluster;
-using Catga.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
+using Catga.Jobs.Load.Queues;
+using Shared;
 
 namespace Catga.Jobs.Load.Libraries;
 
-/// <summary>Catga with all options at their defaults.</summary>
-internal sealed class CatgaJobs : IJobLibrary
+/// <summary>Delayed commands of Catga, with the same setup as its enqueued ones.</summary>
+internal sealed class CatgaJobs(string connection, Runs runs, string name) : IJobLibrary
 {
-    private readonly IHost _host;
+    private readonly CatgaQueue _service = new(connection, new(), runs: runs, isRelease: Comparison.IsRelease(name));
 
-    internal CatgaJobs(string connection, Runs runs)
-    {
-        HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.Services
-            .AddSingleton(runs)
-            .AddCatga()
-            .AddDbContextPool<JobContext>(options => options.UseNpgsql(connection))
-            .AddCatgaEntityFramework<JobContext>()
-            .AddJobs();
-        _host = builder.Build();
-    }
-
-    public async Task StartAsync()
-    {
-        await using (AsyncServiceScope scope = _host.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<JobContext>().CreateCatgaTablesAsync();
-        await _host.StartAsync();
-    }
+    public Task StartAsync() => _service.StartAsync();
 
     public async Task StoreAsync(JobRows rows, DateTimeOffset due)
     {
-        IJobScheduler jobs = _host.Services.GetRequiredService<IJobScheduler>();
-        Guid id = (await jobs.SendAtAsync(new Work(), due)).Value;
-        await rows.CopyAsync(
-            "\"CatgaJobRuns\"", $"\"Id\" = '{id}'", "\"Id\" = md5(\"Id\"::text || copy)::uuid");
+        ICommand work = name == "no-transaction" ? new PlainWork() : new Work();
+        Guid id = (await _service.Jobs.SendAtAsync(work, due)).Value;
+
+        // Earlier defaults keep a delayed command in the other table.
+        foreach (string table in (string[])["\"CatgaWork\"", "\"CatgaJobRuns\""])
+            await rows.CopyAsync(table, $"\"Id\" = '{id}'", "\"Id\" = md5(\"Id\"::text || copy)::uuid");
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _host.StopAsync();
-        _host.Dispose();
-    }
+    public ValueTask DisposeAsync() => _service.DisposeAsync();
 }
 
-/// <summary>A database with the tables of Catga.</summary>
-public sealed class JobContext(DbContextOptions<JobContext> options) : DbContext(options)
+internal sealed record PlainWork : ICommand;
+
+[NotTransactional]
+internal sealed class PlainWorkHandler(WorkHandler work) : IRequestHandler<PlainWork>
 {
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables().AddCatgaJobs();
+    public ValueTask<CatgaResult<Unit>> HandleAsync(PlainWork request, CancellationToken cancellationToken) =>
+        work.HandleAsync(new(), cancellationToken);
 }
 
 internal sealed record Work : ICommand;

@@ -6,15 +6,18 @@ using Microsoft.Extensions.Hosting;
 
 namespace Catga.Jobs.Load.Queues;
 
-/// <summary>Catga as one call sets it up. The transaction of a handler ends its run.</summary>
+/// <summary>Catga with the defaults and tables of version 2. The transaction of a handler ends its run.</summary>
 internal sealed class CatgaQueue : IQueueLibrary
 {
     private readonly IHost _host;
 
-    internal CatgaQueue(string connection, Tally tally, int places = QueueHosts.Workers)
+    internal CatgaQueue(
+        string connection, Tally tally, int places = QueueHosts.Workers, Runs? runs = null, bool isRelease = false)
     {
         HostApplicationBuilder builder = QueueHosts.Create(tally);
-        builder.Services.AddSingleton<Runs>().AddCatga()
+        if (!isRelease)
+            builder.Configuration["Catga:Defaults"] = "2";
+        builder.Services.AddSingleton(runs ?? new()).AddCatga()
             .AddDbContextPool<QueueContext>(options => options.UseNpgsql(connection))
             .UseDatabase<QueueContext>()
             .AddJobs(jobs => jobs.AddQueue(BackgroundAttribute.DefaultQueue, places));
@@ -45,23 +48,22 @@ internal sealed record AddReceipt(int Number, int Milliseconds = 0) : ICommand;
 
 internal sealed record AddReceiptInTurn(int Number) : ICommand;
 
-// The scheduled jobs are measured without this context, so the handlers ask for it when they run.
-internal sealed class AddReceiptHandler(IServiceProvider services) : IRequestHandler<AddReceipt>
+internal sealed class AddReceiptHandler(QueueContext context, Tally tally) : IRequestHandler<AddReceipt>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(AddReceipt request, CancellationToken cancellationToken)
     {
         await Task.Delay(request.Milliseconds, cancellationToken);
-        services.GetRequiredService<Tally>().Handle(services.GetRequiredService<QueueContext>(), request.Number);
+        tally.Handle(context, request.Number);
         return Unit.Value;
     }
 }
 
 [OneAtATime(nameof(AddReceiptInTurn.Number))]
-internal sealed class AddReceiptInTurnHandler(IServiceProvider services) : IRequestHandler<AddReceiptInTurn>
+internal sealed class AddReceiptInTurnHandler(QueueContext context, Tally tally) : IRequestHandler<AddReceiptInTurn>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(AddReceiptInTurn request, CancellationToken cancellationToken)
     {
-        services.GetRequiredService<Tally>().Handle(services.GetRequiredService<QueueContext>(), request.Number);
+        tally.Handle(context, request.Number);
         return new(Unit.Value);
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Npgsql;
 
 namespace Catga.Jobs.Load.Queues;
@@ -22,9 +21,11 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             await DrainAsync(kind == "key", int.Parse(count, provider: null)),
         ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
+        ["long", "transaction"] => await CompareBesideTransactionAsync(),
         _ => await CompareAsync(name switch
         {
             "catga" => new CatgaQueue(connection, _tally),
+            "release" => new CatgaQueue(connection, _tally, isRelease: true),
             "loop" => new LoopQueue(connection, _tally),
             "wolverine" => new WolverineQueue(connection, _tally),
             "hangfire" => new HangfireQueue(connection, _tally),
@@ -48,11 +49,19 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             }
         })));
         await _tally.WaitForAsync(MostWaiting);
-        double rate = await MeasureRateAsync();
+        QueueFigures figures = await MeasureRateAsync();
         await stop.CancelAsync();
         await producing;
         await _tally.WaitForAsync(enqueued);
-        return new(rate, await MeasureDelayAsync(library));
+        return figures with { Delay = await MeasureDelayAsync(library) };
+    }
+
+    private async Task<QueueFigures> CompareBesideTransactionAsync()
+    {
+        await using NpgsqlConnection other = new(connection);
+        await other.OpenAsync();
+        await JobRows.ExecuteAsync(other, "BEGIN; SELECT txid_current()");
+        return await CompareAsync(new CatgaQueue(connection, _tally));
     }
 
     private async Task<QueueFigures> MeasureOtherReplicaAsync()
@@ -68,7 +77,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     {
         await FillAsync(new AddReceipt(0, Milliseconds: 100), settings.Due);
         await Task.WhenAll(Enumerable.Range(0, replicas).Select(_ => new CatgaQueue(connection, _tally).StartAsync()));
-        return new(await MeasureRateAsync());
+        return await MeasureRateAsync();
     }
 
     private async Task<QueueFigures> DrainAsync(bool hasKey, int count)
@@ -88,7 +97,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             await JobRows.ExecuteAsync(database, "ANALYZE \"CatgaWork\"");
         }
 
-        return new(await MeasureRateAsync(), Megabytes: GC.GetTotalMemory(forceFullCollection: true) / 1e6);
+        return await MeasureRateAsync() with { Megabytes = GC.GetTotalMemory(forceFullCollection: true) / 1e6 };
     }
 
     /// <summary>Measures the calls behind the page for operators.</summary>
@@ -132,12 +141,22 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     }
 
     /// <summary>Returns the commands per second, after some time to warm up.</summary>
-    private async Task<double> MeasureRateAsync()
+    private async Task<QueueFigures> MeasureRateAsync()
     {
+        await using NpgsqlConnection database = new(connection);
+        await database.OpenAsync();
+        ServerProcesses server = new(database.ProcessID);
+        await _tally.WaitForAsync(1);
         await Task.Delay(Duration);
+        (TimeSpan ofServer, TimeSpan ofProcess) = (server.ReadProcessorTime(), Environment.CpuUsage.TotalTime);
         (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
         await Task.Delay(Duration);
-        return (_tally.Count - before) / Stopwatch.GetElapsedTime(start).TotalSeconds;
+        int count = int.Max(1, _tally.Count - before);
+        return new(count / Stopwatch.GetElapsedTime(start).TotalSeconds)
+        {
+            Process = (Environment.CpuUsage.TotalTime - ofProcess).TotalMicroseconds / count,
+            Server = (server.ReadProcessorTime() - ofServer).TotalMicroseconds / count,
+        };
     }
 
     /// <summary>Returns the median of the milliseconds from the call that enqueues a command to its handler.</summary>
@@ -154,31 +173,5 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         }
 
         return delays.Order().ElementAt(IdleCommands / 2);
-    }
-}
-
-/// <summary>What was measured of one case. Zero means that the case does not measure it.</summary>
-/// <param name="Rate">Commands per second.</param>
-/// <param name="Delay">Milliseconds until the handler of an idle queue begins.</param>
-/// <param name="Megabytes">The size of the heap.</param>
-/// <param name="Remark">Further figures, in words.</param>
-internal sealed record QueueFigures(double Rate, double Delay = 0, double Megabytes = 0, string Remark = "")
-{
-    /// <summary>Writes the medians of all rounds as Markdown.</summary>
-    internal static void Write(TextWriter writer, ILookup<string, QueueFigures> cases)
-    {
-        writer.WriteLine("| queue | commands per second | delay when idle, ms | heap, MB | remark |");
-        writer.WriteLine("|---|---:|---:|---:|---|");
-        foreach (IGrouping<string, QueueFigures> rounds in cases)
-        {
-            string Median(Func<QueueFigures, double> figure, string format) =>
-                rounds.Select(figure).Order().ElementAt(rounds.Count() / 2) is > 0 and var median
-                    ? median.ToString(format, CultureInfo.InvariantCulture)
-                    : "";
-
-            writer.WriteLine(
-                $"| {rounds.Key} | {Median(each => each.Rate, "N0")} | {Median(each => each.Delay, "0.0")} "
-                + $"| {Median(each => each.Megabytes, "0")} | {rounds.Last().Remark} |");
-        }
     }
 }

@@ -19,9 +19,8 @@ internal sealed class CapOutbox : IOutboxLibrary
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.Services
             .AddSingleton(deliveries)
-            .AddSingleton<CapSubscriber>()
-            .AddDbContextPool<CapContext>(
-                options => options.UseNpgsql(connection).AddInterceptors(new CommitClock(deliveries)))
+            .AddScoped<CapSubscriber>()
+            .AddDbContextPool<CapContext>(options => options.UseNpgsql(connection))
             .AddCap(options =>
             {
                 options.UsePostgreSql(postgres => postgres.DataSource = NpgsqlDataSource.Create(connection));
@@ -69,10 +68,15 @@ public sealed class CapContext(DbContextOptions<CapContext> options) : LoadConte
 
 internal sealed record CapOrderPlaced(long Number, string Text);
 
-internal sealed class CapSubscriber(Deliveries deliveries) : ICapSubscribe
+internal sealed class CapSubscriber(CapContext context, Deliveries deliveries) : ICapSubscribe
 {
     internal const string Topic = "order.placed";
 
     [CapSubscribe(Topic)]
-    public void Handle(CapOrderPlaced message) => deliveries.Handle(message.Number);
+    public Task HandleAsync(CapOrderPlaced message)
+    {
+        context.AddParcel(message.Number);
+        deliveries.Handle(message.Number);
+        return context.SaveChangesAsync();
+    }
 }

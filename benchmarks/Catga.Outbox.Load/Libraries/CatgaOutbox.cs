@@ -6,32 +6,30 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Shared;
 
 namespace Catga.Outbox.Load.Libraries;
 
-/// <summary>Catga with all options at their defaults.</summary>
+/// <summary>Catga with <c>UseDatabase</c>, and the defaults and tables of version 2.</summary>
 internal sealed class CatgaOutbox : IOutboxLibrary
 {
     private readonly IHost _host;
     private readonly bool _hasKeys;
-    private readonly CatgaSetup _setup;
+    private readonly bool _hasIds;
 
-    internal CatgaOutbox(string connection, Deliveries deliveries, bool hasKeys, CatgaSetup setup)
+    internal CatgaOutbox(string connection, Deliveries deliveries, bool hasKeys, string name)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
+        if (!Comparison.IsRelease(name))
+            builder.Configuration["Catga:Defaults"] = "2";
         builder.Services
             .AddSingleton(deliveries)
             .AddCatga()
-            .AddDbContextPool<CatgaContext>(
-                options => options.UseNpgsql(connection).AddInterceptors(new CommitClock(deliveries)));
-        if (setup == CatgaSetup.Defaults)
-            builder.Services.AddRequestHandler<PlainOrder, Unit, PlainOrderHandler>().UseDatabase<CatgaContext>();
-        else
-            builder.Services.AddCatgaEntityFramework<CatgaContext>().AddOutboxRelay();
-
+            .AddDbContextPool<CatgaContext>(options => options.UseNpgsql(connection))
+            .UseDatabase<CatgaContext>();
         _host = builder.Build();
-        (_hasKeys, _setup) = (hasKeys, setup);
+        (_hasKeys, _hasIds) = (hasKeys, name.EndsWith("-id", StringComparison.Ordinal));
     }
 
     public async Task StartAsync()
@@ -46,12 +44,9 @@ internal sealed class CatgaOutbox : IOutboxLibrary
         await using AsyncServiceScope scope = _host.Services.CreateAsyncScope();
         PlaceOrder order = new(number, _hasKeys ? LoadContext.KeyOf(number) : null);
         IMediator mediator = scope.ServiceProvider.GetRequiredService<IMediator>();
-        CatgaResult<Unit> placed = await (_setup switch
-        {
-            CatgaSetup.Attributes => mediator.SendAsync(new MarkedOrder(Guid.CreateVersion7(), order)),
-            CatgaSetup.Defaults => mediator.SendAsync(new PlainOrder(Guid.CreateVersion7(), order)),
-            _ => mediator.SendAsync(order),
-        });
+        CatgaResult<Unit> placed = await (_hasIds
+            ? mediator.SendAsync(new PlaceOrderOnce(Guid.CreateVersion7(), order))
+            : mediator.SendAsync(order));
         if (!placed.IsSuccess)
             throw new InvalidOperationException(placed.Error.ToString());
     }
@@ -63,26 +58,13 @@ internal sealed class CatgaOutbox : IOutboxLibrary
     }
 }
 
-/// <summary>How the command gets its behaviors.</summary>
-internal enum CatgaSetup
-{
-    /// <summary>A transaction and an outbox, which the other libraries have too.</summary>
-    WithoutIds,
-
-    /// <summary>A transaction, an outbox and an inbox, from three attributes.</summary>
-    Attributes,
-
-    /// <summary>The defaults of <c>UseDatabase</c>.</summary>
-    Defaults,
-}
-
 /// <summary>The database of the application with the tables of Catga.</summary>
 public sealed class CatgaContext(DbContextOptions<CatgaContext> options) : LoadContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         base.OnModelCreating(modelBuilder);
-        modelBuilder.AddCatgaModel();
+        modelBuilder.AddCatgaModel(version: 2);
     }
 }
 
@@ -90,8 +72,6 @@ internal sealed record PlaceOrder(long Number, string? Key) : ICommand;
 
 internal sealed record CatgaOrderPlaced(long Number, string Text) : INotification;
 
-[Transactional]
-[UsesOutbox]
 internal sealed class PlaceOrderHandler(CatgaContext context, IOutbox outbox) : IRequestHandler<PlaceOrder>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken)
@@ -102,30 +82,20 @@ internal sealed class PlaceOrderHandler(CatgaContext context, IOutbox outbox) : 
     }
 }
 
-internal sealed record MarkedOrder(Guid MessageId, PlaceOrder Order) : ICommand, IIdentified;
+internal sealed record PlaceOrderOnce(Guid MessageId, PlaceOrder Order) : ICommand, IIdentified;
 
-[Transactional]
-[HandledOnce]
-[UsesOutbox]
-internal sealed class MarkedOrderHandler(PlaceOrderHandler orders) : IRequestHandler<MarkedOrder>
+internal sealed class PlaceOrderOnceHandler(PlaceOrderHandler orders) : IRequestHandler<PlaceOrderOnce>
 {
-    public ValueTask<CatgaResult<Unit>> HandleAsync(MarkedOrder request, CancellationToken cancellationToken) =>
+    public ValueTask<CatgaResult<Unit>> HandleAsync(PlaceOrderOnce request, CancellationToken cancellationToken) =>
         orders.HandleAsync(request.Order, cancellationToken);
 }
 
-internal sealed record PlainOrder(Guid MessageId, PlaceOrder Order) : ICommand, IIdentified;
-
-[NotRegistered]
-internal sealed class PlainOrderHandler(PlaceOrderHandler orders) : IRequestHandler<PlainOrder>
-{
-    public ValueTask<CatgaResult<Unit>> HandleAsync(PlainOrder request, CancellationToken cancellationToken) =>
-        orders.HandleAsync(request.Order, cancellationToken);
-}
-
-internal sealed class CatgaOrderPlacedHandler(Deliveries deliveries) : INotificationHandler<CatgaOrderPlaced>
+internal sealed class CatgaOrderPlacedHandler(CatgaContext context, Deliveries deliveries)
+    : INotificationHandler<CatgaOrderPlaced>
 {
     public ValueTask HandleAsync(CatgaOrderPlaced notification, CancellationToken cancellationToken)
     {
+        context.AddParcel(notification.Number);
         deliveries.Handle(notification.Number);
         return default;
     }

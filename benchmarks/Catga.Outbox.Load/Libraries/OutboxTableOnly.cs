@@ -40,7 +40,6 @@ internal sealed class OutboxTableOnly(string connection, Deliveries deliveries) 
         };
         await batch.ExecuteNonQueryAsync();
         await transaction.CommitAsync();
-        deliveries.Commit(number);
         if (_signal.CurrentCount == 0)
             _signal.Release();
     }
@@ -73,15 +72,20 @@ internal sealed class OutboxTableOnly(string connection, Deliveries deliveries) 
             WHERE id IN (SELECT id FROM outbox ORDER BY id LIMIT {BatchSize} FOR UPDATE SKIP LOCKED)
             RETURNING payload
             """, database, transaction);
-        int count = 0;
+        List<long> numbers = [];
         await using (NpgsqlDataReader reader = await take.ExecuteReaderAsync())
         {
-            for (; await reader.ReadAsync(); count++)
-                deliveries.Handle(JsonSerializer.Deserialize<OrderPlaced>(reader.GetFieldValue<byte[]>(0))!.Number);
+            while (await reader.ReadAsync())
+                numbers.Add(JsonSerializer.Deserialize<OrderPlaced>(reader.GetFieldValue<byte[]>(0))!.Number);
         }
 
+        numbers.ForEach(deliveries.Handle);
+        await using NpgsqlCommand save = new("INSERT INTO parcels SELECT unnest($1)", database, transaction);
+        save.Parameters.Add(new() { Value = numbers });
+        if (numbers.Count > 0)
+            await save.ExecuteNonQueryAsync();
         await transaction.CommitAsync();
-        return count;
+        return numbers.Count;
     }
 
     private sealed record OrderPlaced(long Number, string Text);

@@ -9,7 +9,7 @@ using Wolverine.Postgresql;
 
 namespace Catga.Outbox.Load.Libraries;
 
-/// <summary>Wolverine with durable local queues, and one queue for each of 16 groups of keys.</summary>
+/// <summary>Wolverine with transactional handlers and durable local queues, one for each of 16 key groups.</summary>
 internal sealed class WolverineOutbox : IOutboxLibrary
 {
     private const int Parallelism = 16;
@@ -29,8 +29,9 @@ internal sealed class WolverineOutbox : IOutboxLibrary
 
             // It maps the tables of Wolverine into the context, so that all inserts are in one batch.
             options.Services.AddDbContextWithWolverineIntegration<WolverineContext>(
-                context => context.UseNpgsql(connection).AddInterceptors(new CommitClock(deliveries)));
+                context => context.UseNpgsql(connection));
             options.UseEntityFrameworkCoreTransactions();
+            options.Policies.AutoApplyTransactions();
             options.Policies.UseDurableLocalQueues();
             options.Durability.Mode = DurabilityMode.Solo;
             options.LocalQueueFor<WolverineOrderPlaced>().MaximumParallelMessages(Parallelism);
@@ -80,9 +81,17 @@ public sealed record WolverineOrderWithKeyPlaced(long Number, string Key, string
 
 public static class WolverineOrderPlacedHandler
 {
-    public static void Handle(WolverineOrderPlaced message, WolverineDeliveries deliveries) =>
+    public static void Handle(
+        WolverineOrderPlaced message, WolverineContext context, WolverineDeliveries deliveries)
+    {
+        context.AddParcel(message.Number);
         deliveries.Handle(message.Number);
+    }
 
-    public static void Handle(WolverineOrderWithKeyPlaced message, WolverineDeliveries deliveries) =>
+    public static void Handle(
+        WolverineOrderWithKeyPlaced message, WolverineContext context, WolverineDeliveries deliveries)
+    {
+        context.AddParcel(message.Number);
         deliveries.Handle(message.Number);
+    }
 }

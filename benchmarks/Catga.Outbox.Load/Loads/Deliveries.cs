@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace Catga.Outbox.Load.Loads;
 
-/// <summary>Knows when each order was committed, and when its message reached the handler.</summary>
+/// <summary>Knows when each order was begun, and when its message reached the handler.</summary>
 internal sealed class Deliveries
 {
     private const int Max = 4_000_000;
 
-    private readonly long[] _committed = new long[Max];
+    private readonly long[] _begun = new long[Max];
     private readonly long[] _handled = new long[Max];
     private int _count;
     private int _repeated;
@@ -18,8 +18,8 @@ internal sealed class Deliveries
     /// <summary>How many messages have reached the handler again.</summary>
     public int Repeated => Volatile.Read(ref _repeated);
 
-    /// <summary>The database has committed the transaction of an order.</summary>
-    public void Commit(long number) => _committed[number] = Stopwatch.GetTimestamp();
+    /// <summary>A writer begins to place an order.</summary>
+    public void Begin(long number) => _begun[number] = Stopwatch.GetTimestamp();
 
     /// <summary>The handler has received the message of an order.</summary>
     public void Handle(long number)
@@ -30,11 +30,6 @@ internal sealed class Deliveries
             Interlocked.Increment(ref _repeated);
     }
 
-    /// <summary>The time from the commit to the handler.</summary>
-    public TimeSpan GetDelay(long number)
-    {
-        // The handler can run before the writer has noted the time of its commit.
-        long ticks = long.Max(0, _handled[number] - _committed[number]);
-        return Stopwatch.GetElapsedTime(0, ticks);
-    }
+    /// <summary>The time from the call of the writer to the handler.</summary>
+    public TimeSpan GetDelay(long number) => Stopwatch.GetElapsedTime(_begun[number], _handled[number]);
 }

@@ -22,8 +22,9 @@ internal sealed class WriterLoad(IOutboxLibrary library, Deliveries deliveries, 
         TimeSpan processor = Environment.CpuUsage.TotalTime;
         await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => Task.Run(async () =>
         {
-            while (Stopwatch.GetElapsedTime(start) < duration)
-                await library.PlaceOrderAsync(Interlocked.Increment(ref _last));
+            do
+                await PlaceAsync();
+            while (Stopwatch.GetElapsedTime(start) < duration);
         })));
         TimeSpan written = Stopwatch.GetElapsedTime(start);
         long backlog = _last + 1 - deliveries.Count;
@@ -45,11 +46,18 @@ internal sealed class WriterLoad(IOutboxLibrary library, Deliveries deliveries, 
         for (int i = 0; i < IdleMessages; i++)
         {
             await Task.Delay(IdlePause);
-            await library.PlaceOrderAsync(++_last);
+            await PlaceAsync();
         }
 
         await WaitForAllAsync(start);
         return Sum(first, writers: 0);
+    }
+
+    private Task PlaceAsync()
+    {
+        long number = Interlocked.Increment(ref _last);
+        deliveries.Begin(number);
+        return library.PlaceOrderAsync(number);
     }
 
     private async Task<TimeSpan> WaitForAllAsync(long start)
@@ -60,7 +68,7 @@ internal sealed class WriterLoad(IOutboxLibrary library, Deliveries deliveries, 
         TimeSpan elapsed = Stopwatch.GetElapsedTime(start);
 
         // The libraries record what they have delivered.
-        await Task.Delay(1_000);
+        await Task.Delay(300);
         return elapsed;
     }
 

@@ -18,7 +18,7 @@ internal sealed record Measurement
     /// <summary>How many messages were not delivered when the writers stopped.</summary>
     public long Backlog { get; init; }
 
-    /// <summary>The time from the commit to the handler in milliseconds, for half of the messages.</summary>
+    /// <summary>The time from the call to the handler in milliseconds, for half of the messages.</summary>
     public double Median { get; init; }
 
     /// <summary>The same for 99 of 100 messages.</summary>

@@ -1,40 +1,55 @@
 using System.Globalization;
+using Shared;
 
 namespace Catga.Outbox.Load.Reporting;
 
 /// <summary>The medians of all rounds as Markdown.</summary>
 internal static class OutboxTable
 {
-    public static void Write(TextWriter writer, IReadOnlyList<Measurement> all)
+    public static void Write(TextWriter writer, Comparison comparison, IReadOnlyList<Measurement> all)
     {
-        writer.WriteLine(
-            "| writers | keys | library | committed/s | delivered/s | backlog | p50 | p99 | processor |");
-        writer.WriteLine("|---:|---|---|---:|---:|---:|---:|---:|---:|");
-        var loads = all
-            .GroupBy(each => (each.Writers, each.HasKeys, each.Library))
-            .OrderBy(load => load.Key.Writers).ThenBy(load => load.Key.HasKeys);
-        foreach (var load in loads)
-        {
-            Measurement[] rounds = [.. load];
-            writer.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {(load.Key.Writers == 0 ? "idle" : load.Key.Writers)} | {(load.Key.HasKeys ? "yes" : "no")} "
-                + $"| {load.Key.Library} | {Median(rounds, each => each.CommittedPerSecond):N0} "
-                + $"| {Median(rounds, each => each.DeliveredPerSecond):N0} | {Median(rounds, each => each.Backlog):N0} "
-                + $"| {Median(rounds, each => each.Median):0.00} ms | {Median(rounds, each => each.Slowest):0.0} ms "
-                + $"| {Median(rounds, each => each.ProcessorTime):N0} µs |"));
-        }
-
+        string[] libraries = [.. all.Select(each => each.Library).Distinct()];
+        Measurement[] busy = [.. all.Where(each => each.Writers > 0)];
+        Print($"Handled messages per second.{comparison.Network}", busy, each => each.DeliveredPerSecond);
+        Print("Commands that are committed per second.", busy, each => each.CommittedPerSecond);
+        Print("Messages that still wait when the writers stop.", busy, each => each.Backlog);
+        Print("Microseconds of the process for each message.", busy, each => each.ProcessorTime);
+        Print("Milliseconds from the call to the handler, median.", all, each => each.Median, "N1");
+        Print("The same for 99 of 100 messages.", all, each => each.Slowest, "N1");
+        foreach (string library in libraries.Where(each => Describe(each).Lack is not null))
+            writer.WriteLine($"- {Describe(library).Name} gives less: {Describe(library).Lack}.");
         writer.WriteLine();
-        writer.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{all.Count} loads. Missing messages: {all.Sum(each => each.Missing)}. "
-            + $"Repeated: {all.Sum(each => each.Repeated)}."));
+        writer.WriteLine($"Missing: {all.Sum(each => each.Missing)}. Repeated: {all.Sum(each => each.Repeated)}.");
+
+        void Print(string title, IEnumerable<Measurement> rows, Func<Measurement, double> figure, string format = "N0")
+        {
+            writer.WriteLine(title);
+            writer.WriteLine();
+            writer.WriteLine(
+                $"| Writers | Keys |{string.Concat(libraries.Select(each => $" {Describe(each).Name} |"))}");
+            writer.WriteLine($"|---:|---|{string.Concat(libraries.Select(_ => "---:|"))}");
+            foreach (var load in rows.GroupBy(each => (each.Writers, each.HasKeys)).OrderBy(load => load.Key))
+            {
+                IEnumerable<string> medians = libraries.Select(library => Comparison
+                    .Median(load.Where(each => each.Library == library).Select(figure))
+                    .ToString(format, CultureInfo.InvariantCulture));
+                writer.WriteLine(
+                    $"| {(load.Key.Writers == 0 ? "idle" : load.Key.Writers)} | {(load.Key.HasKeys ? "yes" : "no")} "
+                    + $"| {string.Join(" | ", medians)} |");
+            }
+
+            writer.WriteLine();
+        }
     }
 
-    private static double Median(Measurement[] rounds, Func<Measurement, double> figure)
+    private static (string Name, string? Lack) Describe(string library) => library switch
     {
-        double[] ordered = [.. rounds.Select(figure).Order()];
-        return ordered[ordered.Length / 2];
-    }
+        "catga" => ("Catga", null),
+        "catga-id" => ("Catga with ids", null),
+        "release" => ("Earlier release", null),
+        "release-id" => ("Earlier release with ids", null),
+        "wolverine" => ("Wolverine", "its local queues keep the order of a key only within one process"),
+        "cap" => ("CAP", "a handler and its record are separate commits, so a crash can repeat its effect"),
+        _ => ("Table", "it has no Entity Framework, no retries, and one transaction for many messages"),
+    };
 }

@@ -1,0 +1,25 @@
+namespace Catga.Jobs.Load;
+
+/// <summary>How the tables name each case, and what it gives less than Catga with its defaults.</summary>
+internal static class Peers
+{
+    public static string NameOf(string name) => name switch
+    {
+        "catga" => "Catga",
+        "no-transaction" => "Catga with `[NotTransactional]`",
+        "release" => "Catga, the earlier release",
+        "quartz" => "Quartz.NET",
+        "hangfire" => "Hangfire",
+        "wolverine" => "Wolverine",
+        "loop" => "a loop with `SKIP LOCKED`",
+        _ => $"`{name}`",
+    };
+
+    public static string LackOf(string name) => name switch
+    {
+        "quartz" or "hangfire" or "no-transaction" => "The work and the end of its run are separate commits",
+        "wolverine" => "A command runs in the process that has enqueued it, and has no claim",
+        "loop" => "No attempts, no history, and no run to see or stop",
+        _ => "",
+    };
+}
