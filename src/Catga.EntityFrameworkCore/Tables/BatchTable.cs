@@ -35,7 +35,7 @@ internal sealed partial class BatchTable
     /// <summary>False if the application has added columns, or lets Entity Framework generate values.</summary>
     internal bool IsPlain { get; }
 
-    [GeneratedRegex(@"\[[\w*]*\]")]
+    [GeneratedRegex(@"\[[\w*]*\]", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Names { get; }
 
     /// <summary>Finds the table for a type of row; null without it, or if the context cannot send batches.</summary>
