@@ -1,5 +1,4 @@
 using Catga.EntityFrameworkCore;
-using Catga.Inbox;
 using Catga.Outbox.Load.Loads;
 using Catga.Service;
 using Microsoft.EntityFrameworkCore;
