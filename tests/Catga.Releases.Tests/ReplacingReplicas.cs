@@ -5,7 +5,7 @@ namespace Catga.Releases.Tests;
 
 /// <summary>
 /// Replaces and kills the replicas of a service with <c>UseDatabase</c>, while they handle commands with ids, enqueued
-/// and delayed commands, and events.
+/// and delayed commands, a job and events. At the end, one replica after the other gets the defaults of version 2.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class ReplacingReplicas
@@ -35,6 +35,15 @@ public sealed class ReplacingReplicas
         await ReplaceAsync(replicas.Nodes[1]);
         await ReplaceAsync(replicas.Nodes[2]);
         await clients.UntilWorkPassesAsync(from: Today, to: Today);
+
+        // The kills leave unfinished runs of the old defaults to replicas with the new ones.
+        replicas.Settings["Catga__Defaults"] = "2";
+        foreach (Node replica in replicas.Nodes)
+        {
+            await replica.KillAsync();
+            await replica.StartAsync(Today);
+            await clients.UntilWorkPassesAsync(from: Today, to: Today);
+        }
 
         await clients.CheckAsync();
 

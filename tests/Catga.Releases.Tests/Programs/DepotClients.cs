@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using Catga.Jobs;
 using Catga.Raft.Processes.Tests.Harness;
 using Depot;
 
@@ -21,6 +22,10 @@ internal sealed class DepotClients : IAsyncDisposable
 
     // The processor is also needed for the replicas that start.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan JobInterval = TimeSpan.FromSeconds(2);
+
+    // These commands outlast a restart, so they become due under another release or other defaults.
+    private static readonly TimeSpan LongDelay = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private readonly IReadOnlyList<Node> _replicas;
@@ -62,17 +67,21 @@ internal sealed class DepotClients : IAsyncDisposable
     {
         _isStopped = true;
         await _sending;
+        await Poll.UntilAsync("the job has run in a queue", async () => (await ReadAsync<JobRun[]>("/ticks"))
+            .Any(run => run is { State: JobRunState.Succeeded, Queue: BackgroundAttribute.DefaultQueue }));
+        await AskAsync(HttpMethod.Post, "/jobs/tick/pause");
         await Poll.UntilAsync("no work is left", async () =>
             await ReadAsync<JsonElement[]>("/runs?state=Waiting") is [] && await ReadAsync<bool>("/idle"));
 
         Effect[] effects = await ReadAsync<Effect[]>("/effects");
         TestContext.Current.SendDiagnosticMessage("{0} orders had {1} effects.", _numbers.Count, effects.Length);
         Assert.Equal(Enumerable.Range(1, _numbers.Count), _numbers.Values.Order());
-        Assert.All([Ordered, .. LaterSteps], step =>
+        Assert.All([Ordered, "delayed", .. LaterSteps], step =>
         {
             IEnumerable<string> orders = effects.Where(each => each.Step == step).Select(each => each.Text);
             Assert.Equal(_numbers.Keys.Order(), (step is Mailed ? orders.Distinct() : orders).Order());
         });
+        CheckJob(await ReadAsync<JobRun[]>("/ticks"), effects);
         Assert.Empty(await ReadAsync<JsonElement[]>("/runs?state=Failed"));
         Assert.Empty((await ReadAsync<JsonElement>("/outbox")).GetProperty("dead").EnumerateArray());
     }
@@ -84,8 +93,25 @@ internal sealed class DepotClients : IAsyncDisposable
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
+    /// <summary>Each due time has one run, which has one effect unless it was skipped for the run before it.</summary>
+    private static void CheckJob(JobRun[] runs, Effect[] effects)
+    {
+        JobRun[] done = Array.FindAll(runs, run => run.State is JobRunState.Succeeded);
+        TestContext.Current.SendDiagnosticMessage(
+            $"Of {runs.Length} runs of the job, {done.Length} succeeded, "
+            + $"{done.Count(run => run.Queue is not null)} of them in a queue.");
+        DateTimeOffset[] times = [.. runs.Select(run => run.DueAt).Order()];
+        Assert.Equal(times.Select((_, index) => times[0] + (index * JobInterval)), times);
+        Assert.All(runs.Except(done), run => Assert.Equal(JobRunState.Skipped, run.State));
+        Assert.Equal(
+            done.Select(run => $"{run.Id}").Order(),
+            effects.Where(each => each.Step is "ticked").Select(each => each.Text).Order());
+    }
+
     private async Task SendAsync()
     {
+        await AskAsync(HttpMethod.Post, $"/ticks?every={JobInterval}");
+
         // The orders come at the same time, so that the replicas compete for the key of the customer.
         while (!_isStopped)
             await Task.WhenAll(OrderAsync(), OrderAsync(), Poll.LastAsync(Pause));
@@ -96,6 +122,8 @@ internal sealed class DepotClients : IAsyncDisposable
         Guid id = Guid.NewGuid();
         string number = await PostTwiceAsync($"/orders/ann/{id}?id={id}");
         await PostTwiceAsync($"/enqueue/enqueued/{id}?id={Guid.NewGuid()}");
+        DateTime due = TimeProvider.System.GetUtcNow().UtcDateTime + LongDelay;
+        await PostTwiceAsync($"/later/delayed/{id}?id={Guid.NewGuid()}&at={due:O}");
         _numbers[$"{id}"] = int.Parse(number, CultureInfo.InvariantCulture);
     }
 

@@ -14,6 +14,7 @@ internal sealed class DepotReplicas : IAsyncDisposable
     {
         _server = new(_folder);
         Settings["Database"] = _server.Connection;
+        Settings["Catga__Jobs__KeptRuns"] = "1000";
         Nodes =
         [
             .. FreePorts.Choose(3).Select((port, index) =>

@@ -40,11 +40,15 @@ internal static class Routes
             string step, string text, Guid? id, IJobScheduler jobs, CancellationToken stop) =>
             Answer(await jobs.EnqueueAsync(CreateCommand(step, text), id, stop), run => new { Id = run }));
         app.MapPost("/later/{step}/{text}", async (
-            string step, string text, DateTimeOffset at, IJobScheduler jobs, CancellationToken stop) =>
-            Answer(await jobs.SendAtAsync(CreateCommand(step, text), at, id: null, stop), run => new { Id = run }));
+            string step, string text, DateTimeOffset at, Guid? id, IJobScheduler jobs, CancellationToken stop) =>
+            Answer(await jobs.SendAtAsync(CreateCommand(step, text), at, id, stop), run => new { Id = run }));
         app.MapPost("/jobs/{name}", async (
             string name, JobSchedule schedule, IJobScheduler jobs, CancellationToken stop) =>
             Answer(await jobs.SaveJobAsync(name, new Export(name), schedule, stop)));
+        app.MapPost("/ticks", async (TimeSpan every, IJobScheduler jobs, CancellationToken stop) => Answer(
+            await jobs.SaveJobAsync("tick", new Tick(), JobSchedule.Every(every) with { RunsAllMissed = true }, stop)));
+        app.MapGet("/ticks", async (IJobScheduler jobs, CancellationToken stop) =>
+            Answer(await jobs.ReadRunsAsync("tick", max: 1_000, stop)));
         app.MapPost("/jobs/{name}/pause", async (string name, IJobScheduler jobs, CancellationToken stop) =>
             Answer(await jobs.PauseAsync(name, stop)));
         app.MapGet("/runs", async (JobRunState? state, string? queue, IJobScheduler jobs, CancellationToken stop) =>
