@@ -84,6 +84,7 @@ public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
         return
         [
             .. members.Select(address => new Replica(
+                "EventNode",
                 address,
                 Path.Combine(databases.Folder, $"{name}-{address.Port}.log"),
                 hasDatabase ? [.. settings] : [.. settings, $"Cluster:LocalNodeEndpoint={address}"])),
