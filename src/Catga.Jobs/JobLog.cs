@@ -108,7 +108,7 @@ internal static partial class JobLog
     [LoggerMessage(EventId = 4531, Level = LogLevel.Warning,
         Message = "Other processes of this application have had handlers that this one lacks, so their events are "
             + "kept: {Handlers}. If one was renamed, put its old name into [HandlerName(FormerNames)], or both get "
-            + "each event. If it was removed, retire it after the update, on the dashboard or with "
+            + "each event. If it was removed, retire it after the update with "
             + "IJobScheduler.RetireHandlerAsync")]
     internal static partial void HandlersAreGone(ILogger logger, string handlers);
 

@@ -79,7 +79,7 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
 
     private static string DescribeUnknown(JobRun run, string subject) =>
         $"Runs of {run.Message} wait in {subject}, but this replica has no handler for it. " + (run.IsDelivery
-            ? "Start the process that has it. If it no longer exists, retire it on the dashboard, or with "
+            ? "Start the process that has it. If it no longer exists, retire it with "
                 + "IJobScheduler.RetireHandlerAsync."
             : "If the command was renamed, give it its old name with [MessageName]. Otherwise, stop these runs.");
 
