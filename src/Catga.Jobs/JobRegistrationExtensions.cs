@@ -22,8 +22,8 @@ public static class JobRegistrationExtensions
 {
     /// <summary>
     /// Runs the commands whose handlers have a <see cref="ScheduleAttribute"/>, and registers
-    /// <see cref="IJobScheduler"/>. The jobs run on the leader of a cluster, or on one of the processes that share a
-    /// database. Enqueued commands run on all replicas.
+    /// <see cref="IJobScheduler"/>. The leader of a cluster schedules the jobs, or one of the processes that share a
+    /// database. The runs in a queue take place on all replicas.
     /// </summary>
     /// <remarks>
     /// The jobs are kept in the replicated store or in the application's database, if the application has one of them.

@@ -30,7 +30,7 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
     }
 
     /// <summary>Lets a beat renew the lease, or find that another process has taken it.</summary>
-    internal void AddRenewal(BeatBatch beat, IReadOnlyList<Sign> rows, long start)
+    internal void AddRenewal(BeatBatch beat, IReadOnlyList<HeartbeatRow> rows, long start)
     {
         beat.Write(lease.CreateRenewal(beat.Context, token));
         beat.Then(_ =>

@@ -198,11 +198,11 @@ internal sealed class ProcessHeartbeat(
             await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
         bool watches = _watches;
         using BeatBatch beat = new(context);
-        IReadOnlyList<Sign> rows = Sign.ReadAll(beat, watches);
+        IReadOnlyList<HeartbeatRow> rows = HeartbeatRow.ReadAll(beat, watches);
         beat.Then(_ =>
         {
             _connection.NoteAnswer();
-            foreach (Sign row in rows)
+            foreach (HeartbeatRow row in rows)
                 Leases.GetValueOrDefault(row.Name)?.NoteRow(row.Token, row.Time);
             return Task.CompletedTask;
         });

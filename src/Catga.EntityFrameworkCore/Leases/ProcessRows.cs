@@ -39,7 +39,7 @@ internal sealed class ProcessRows(
         + "CONNECTION ADMIN on MariaDB.";
 
     private readonly ConcurrentDictionary<long, bool> _ended = [];
-    private Dictionary<Sign, TimeSpan> _silences = [];
+    private Dictionary<HeartbeatRow, TimeSpan> _silences = [];
     private (string Reason, Exception Cause)? _refusal;
     private DbContextId? _introduced;
     private DateTime _shownUntil;
@@ -64,12 +64,15 @@ internal sealed class ProcessRows(
     /// <param name="leases">The leases that this process can take.</param>
     /// <param name="waited">The pause before the beat. Only the pauses count as silence.</param>
     internal void AddTo(
-        BeatBatch beat, IReadOnlyList<Sign> rows, IReadOnlyDictionary<string, WorkLease> leases, TimeSpan waited)
+        BeatBatch beat,
+        IReadOnlyList<HeartbeatRow> rows,
+        IReadOnlyDictionary<string, WorkLease> leases,
+        TimeSpan waited)
     {
         // The value must change each time, also if the clock stands still, and in a column without fractions.
         DateTime until = clock.GetUtcNow().UtcDateTime + Lease;
         _shownUntil = until > _shownUntil.AddSeconds(1) ? until : _shownUntil.AddSeconds(1);
-        string name = $"{Sign.Prefix}{mark.Id}/{(long)Lease.TotalMilliseconds}";
+        string name = $"{HeartbeatRow.Prefix}{mark.Id}/{(long)Lease.TotalMilliseconds}";
         Show(beat, rows, name, leases.GetValueOrDefault(FenceRow.Outbox)?.LastToken ?? 0);
         if (leases.GetValueOrDefault(FenceRow.Jobs)?.LastToken is { } jobs)
             Show(beat, rows, $"{name}/{FenceRow.Jobs}", jobs);
@@ -78,18 +81,18 @@ internal sealed class ProcessRows(
         {
             _refusal = null;
             await KeepOwnSessionsAsync(beat.Context, token).ConfigureAwait(false);
-            Dictionary<Sign, TimeSpan> silences = _silences = rows
+            Dictionary<HeartbeatRow, TimeSpan> silences = _silences = rows
                 .Where(row => row.Owner is { } owner && owner.Id != mark.Id)
                 .ToDictionary(row => row, row => _silences.TryGetValue(row, out TimeSpan old) ? old + waited : default);
-            foreach (Sign[] signs in silences.Keys.GroupBy(row => row.Owner, (_, signs) => signs.ToArray()))
+            foreach (HeartbeatRow[] owned in silences.Keys.GroupBy(row => row.Owner, (_, owned) => owned.ToArray()))
             {
-                await JudgeAsync(beat.Context, signs, signs.Min(row => silences[row]), leases, token)
+                await JudgeAsync(beat.Context, owned, owned.Min(row => silences[row]), leases, token)
                     .ConfigureAwait(false);
             }
         });
     }
 
-    private void Show(BeatBatch beat, IReadOnlyList<Sign> rows, string row, long token)
+    private void Show(BeatBatch beat, IReadOnlyList<HeartbeatRow> rows, string row, long token)
     {
         TableStatements fences = new(beat.Context, typeof(FenceRow));
         (string, object?) name = (nameof(FenceRow.Resource), row);
@@ -122,12 +125,12 @@ internal sealed class ProcessRows(
 
     private async Task JudgeAsync(
         DbContext context,
-        Sign[] signs,
+        HeartbeatRow[] owned,
         TimeSpan silence,
         IReadOnlyDictionary<string, WorkLease> leases,
         CancellationToken cancellationToken)
     {
-        (long process, long milliseconds) = signs[0].Owner!.Value;
+        (long process, long milliseconds) = owned[0].Owner!.Value;
         bool hasEnded = _ended.TryRemove(process, out _);
         if (!hasEnded && silence.TotalMilliseconds < milliseconds)
             return;
@@ -140,19 +143,19 @@ internal sealed class ProcessRows(
             WorkLeaseLog.SessionsEnded(logger, sessions, silence);
 
         TableStatements fences = new(context, typeof(FenceRow));
-        foreach (Sign sign in signs)
+        foreach (HeartbeatRow row in owned)
         {
             // The leases of a process that is only silent have been silent for as long, and so are free already.
             if (hasEnded)
             {
                 (string, object?)[] held =
-                    [(nameof(FenceRow.Resource), sign.Work), (nameof(FenceRow.Token), sign.Token)];
+                    [(nameof(FenceRow.Resource), row.Work), (nameof(FenceRow.Token), row.Token)];
                 await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
                     .ConfigureAwait(false);
-                leases.GetValueOrDefault(sign.Work)?.NoteFreed();
+                leases.GetValueOrDefault(row.Work)?.NoteFreed();
             }
 
-            await fences.Delete((nameof(FenceRow.Resource), sign.Name)).RunAsync(cancellationToken)
+            await fences.Delete((nameof(FenceRow.Resource), row.Name)).RunAsync(cancellationToken)
                 .ConfigureAwait(false);
         }
     }

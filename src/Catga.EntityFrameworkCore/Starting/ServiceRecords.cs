@@ -20,7 +20,7 @@ internal sealed class ServiceRecords(
     /// <summary>Whether the start has found that the tables exist, and belong to this service.</summary>
     internal bool AreChecked { get; set; }
 
-    // With the single calls and the old defaults, a program can use its broker while it has no database.
+    // With the individual calls and the old defaults, a program can use its broker while it has no database.
     public async Task<bool> AreSharedAsync(CancellationToken cancellationToken) =>
         AreChecked || (defaults.AreStrict && await database.RunAsync(
             async (context, token) => context.WhyUnusable() is null

@@ -23,8 +23,6 @@ internal sealed class RunRules(
 
     private static readonly BackgroundAttribute Defaults = new();
 
-    private readonly bool _areNew = defaults.AreNew;
-
     internal IEnumerable<RunRule> All => Commands.Values.Concat(Events.Values).DistinctBy(rule => rule.Target.Name);
 
     /// <summary>The rules by each name that a stored run can have.</summary>
@@ -65,20 +63,22 @@ internal sealed class RunRules(
     internal AttemptPolicy PolicyOf(JobRun run)
     {
         BackgroundAttribute settings = SettingsOf(run);
-        return run.Queue is null && !_areNew
+        return run.Queue is null && !defaults.AreNew
             ? JobPlanner.SchedulerPolicy
             : AttemptPolicy.Exponential(
                 settings.MaxAttempts,
                 TimeSpan.FromSeconds(settings.FirstPauseSeconds),
                 TimeSpan.FromSeconds(settings.LongestPauseSeconds),
-                factor: 3) with { HasJitter = _areNew };
+                factor: 3) with { HasJitter = defaults.AreNew };
     }
 
     /// <summary>Creates a job. Unless its schedule names a number of attempts, its handler decides.</summary>
     internal JobRecord CreateJob(string name, string message, string content, JobSchedule schedule)
     {
         int attempts = int.Clamp(
-            (Find(message)?.Settings ?? Defaults).MaxAttempts, 1, _areNew ? int.MaxValue : JobSchedule.DefaultAttempts);
+            (Find(message)?.Settings ?? Defaults).MaxAttempts,
+            1,
+            defaults.AreNew ? int.MaxValue : JobSchedule.DefaultAttempts);
         return JobRecords.Create(
             name, message, content, schedule with { MaxAttempts = schedule.ChosenAttempts ?? attempts });
     }
@@ -104,13 +104,14 @@ internal sealed class RunRules(
             : target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
 
         // The attribute on the handler of an event was once ignored, so its mistakes must not stop an older program.
-        if (own is not null && target.IsEvent && !_areNew && (store.WhyNoQueues ?? FindMistake(own)) is not null)
+        if (own is not null && target.IsEvent && !defaults.AreNew
+            && (store.WhyNoQueues ?? FindMistake(own)) is not null)
             own = null;
         return new(target, own ?? Defaults)
         {
             IsMarked = own is not null,
-            IsQueued = own is not null || (_areNew && store.WhyNoQueues is null),
-            BeginsOnce = _areNew && own?.MaxAttempts == 1 && !target.IsTransactional,
+            IsQueued = own is not null || (defaults.AreNew && store.WhyNoQueues is null),
+            BeginsOnce = defaults.AreNew && own?.MaxAttempts == 1 && !target.IsTransactional,
             NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
             Member = new(() => target switch
             {

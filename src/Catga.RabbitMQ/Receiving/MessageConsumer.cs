@@ -32,7 +32,7 @@ internal sealed class MessageConsumer(
 
     private readonly ConcurrentDictionary<Task, bool> _moves = [];
     private readonly ConcurrentDictionary<Lane, Subscription> _subscriptions = [];
-    private readonly ConcurrentDictionary<BasicDeliverEventArgs, Func<Task>> _pardons = [];
+    private readonly ConcurrentDictionary<BasicDeliverEventArgs, Func<Task>> _crashResets = [];
     private volatile bool _isStopping;
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
@@ -67,10 +67,10 @@ internal sealed class MessageConsumer(
     public async Task FlushAsync()
     {
         await Task.WhenAll(_moves.Keys).ConfigureAwait(false);
-        foreach (BasicDeliverEventArgs blamed in _pardons.Keys)
+        foreach (BasicDeliverEventArgs delivery in _crashResets.Keys)
         {
-            if (_pardons.TryRemove(blamed, out Func<Task>? pardon))
-                await pardon().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_crashResets.TryRemove(delivery, out Func<Task>? reset))
+                await reset().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await Task.WhenAll(_subscriptions.Values.Select(each => each.FlushAsync())).ConfigureAwait(false);
@@ -163,16 +163,16 @@ internal sealed class MessageConsumer(
             : lane.Limit == 1 ? ""
             : copy.BasicProperties.ReadText(HeaderNames.Key);
         Arrival arrival = new(copy, lane, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
-        if (IsBlamed(copy))
-            _pardons[copy] = () => PardonAsync(session, subscription, arrival);
+        if (HasCrashCount(copy))
+            _crashResets[copy] = () => ResetCrashesAsync(session, subscription, arrival);
         suspects.Schedule(arrival, judged => HandleAsync(session, subscription, judged, cancellationToken));
     }
 
-    private static bool IsBlamed(BasicDeliverEventArgs delivery) =>
+    private static bool HasCrashCount(BasicDeliverEventArgs delivery) =>
         delivery.BasicProperties.ReadNumber(HeaderNames.Crashes) > 0;
 
     // The next process would take a graceful stop for a crash, so a rolling update could dead-letter a slow message.
-    private static async Task PardonAsync(BrokerSession session, Subscription subscription, Arrival arrival)
+    private static async Task ResetCrashesAsync(BrokerSession session, Subscription subscription, Arrival arrival)
     {
         if (subscription.Ended.IsCompleted)
             return;
@@ -196,7 +196,7 @@ internal sealed class MessageConsumer(
                 .HandleAsync(arrival with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
             if (replacement is { Copy: null })
                 return;
-            if (IsBlamed(arrival.Delivery) && !_pardons.TryRemove(arrival.Delivery, out _))
+            if (HasCrashCount(arrival.Delivery) && !_crashResets.TryRemove(arrival.Delivery, out _))
                 return; // The stop has replaced the message.
             if (replacement is { Copy: { } copy })
             {

@@ -4,7 +4,7 @@ using Catga.EntityFrameworkCore.Tables;
 namespace Catga.EntityFrameworkCore.Leases;
 
 /// <summary>The row of a process or of a lease, as a beat has read it.</summary>
-internal sealed record Sign(string Name, long Token, DateTime? Time)
+internal sealed record HeartbeatRow(string Name, long Token, DateTime? Time)
 {
     internal const string Prefix = "process/";
 
@@ -19,7 +19,7 @@ internal sealed record Sign(string Name, long Token, DateTime? Time)
     internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceRow.Outbox;
 
     // Without the processes, the query uses the index, and passes no row that a handler has locked.
-    internal static IReadOnlyList<Sign> ReadAll(BeatBatch beat, bool withProcesses)
+    internal static IReadOnlyList<HeartbeatRow> ReadAll(BeatBatch beat, bool withProcesses)
     {
         IQueryable<FenceRow> rows = beat.Context.Set<FenceRow>();
         rows = withProcesses
@@ -28,6 +28,7 @@ internal sealed record Sign(string Name, long Token, DateTime? Time)
             : rows.Where(row => row.Resource == FenceRow.Outbox || row.Resource == FenceRow.Jobs);
         return beat.Read(
             rows.Select(row => new { row.Resource, row.Token, row.HeldUntil }),
-            static row => new Sign(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetDateTime(2)));
+            static row =>
+                new HeartbeatRow(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetDateTime(2)));
     }
 }
