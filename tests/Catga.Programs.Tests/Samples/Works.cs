@@ -2,7 +2,6 @@
 global using Catga.EntityFrameworkCore;
 global using Catga.Jobs;
 global using Catga.Service;
-global using Catga.Testing;
 global using static Works;
 
 class Row

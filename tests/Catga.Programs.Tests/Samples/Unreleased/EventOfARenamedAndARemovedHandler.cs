@@ -1,5 +1,7 @@
 // Waiting events reach a handler under its new name. Those of a removed one wait until an operator retires it.
 // Uses: Works
+using Catga.Testing;
+
 string database = NewSqlite();
 WebApplication old = await LaunchAsync(
     database, "Web", services => services.AddNotificationHandler<Placed, Mail>().AddNotificationHandler<Placed, Audit>(),

@@ -1,5 +1,7 @@
 // During a rolling update, the old relay keeps the events for the handler that the update adds.
 // Uses: Works
+using Catga.Testing;
+
 string database = await NewPostgresAsync();
 WebApplication old = await LaunchAsync(database, "Web", services => services.AddNotificationHandler<Placed, Audit>());
 await old.PlaceAsync(1, first: 100);

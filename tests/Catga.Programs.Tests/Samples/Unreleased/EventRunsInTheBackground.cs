@@ -1,5 +1,7 @@
 // Slow handlers spread over the replicas, and neither the relay nor their neighbour waits for them.
 // Uses: Works
+using Catga.Testing;
+
 string database = await NewPostgresAsync();
 WebApplication app = null!;
 foreach (string name in new[] { "a", "b", "c" })

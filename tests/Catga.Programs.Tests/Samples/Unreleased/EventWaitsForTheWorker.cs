@@ -1,5 +1,7 @@
 // The web process keeps the events of a worker that is down, in their order.
 // Uses: Works
+using Catga.Testing;
+
 foreach (string database in new[] { await NewPostgresAsync(), await NewMariaDbAsync() })
 {
     await (await LaunchAsync(database, "Worker", services => services.AddCatga())).StopAsync();

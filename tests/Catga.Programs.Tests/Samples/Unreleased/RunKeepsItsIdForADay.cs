@@ -1,6 +1,7 @@
 // A chosen id outlasts the history of the delayed commands, until its time is over.
 // Uses: Works
 using Catga.Store;
+using Catga.Testing;
 
 await using TestCluster cluster = await TestCluster.StartAsync(
     services => services.AddRequestHandler<Step, Unit, StepHandler>().AddReplicatedStore().AddJobs(options => options.KeptDelayedCommands = 1), nodes: 1);

@@ -1,6 +1,7 @@
 // A node that loses its leadership beside a job that ignores its token runs other jobs when it leads again.
 // Uses: Works
 using Catga.Store;
+using Catga.Testing;
 
 await using TestCluster cluster = await TestCluster.StartAsync(
     services => services.AddRequestHandler<Step, Unit, StepHandler>().AddReplicatedStore().AddJobs(), nodes: 2);

@@ -1,5 +1,6 @@
 // One call awaits a delayed command and its events. A jump of the clock is no standstill.
 // Uses: Works
+using Catga.Testing;
 using Microsoft.Extensions.Time.Testing;
 
 FakeTimeProvider clock = new();
