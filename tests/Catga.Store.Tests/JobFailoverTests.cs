@@ -14,8 +14,11 @@ public sealed class JobFailoverTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Fact(Timeout = 120_000)]
-    public async Task A_command_that_was_committed_before_its_leader_failed_takes_effect_once()
+    // A small command ends its run in its transaction. A large one starts again, and gets its recorded reply.
+    [Theory(Timeout = 120_000)]
+    [InlineData(0, 1)]
+    [InlineData(20_000, 2)]
+    public async Task A_command_that_was_committed_before_its_leader_failed_takes_effect_once(int size, int starts)
     {
         await using RealCluster cluster = await StartAsync();
         WebApplication leader = await cluster.LeaderAsync();
@@ -23,15 +26,16 @@ public sealed class JobFailoverTests
         parking.HeedsCancellation = false;
         parking.Close();
         WebApplication follower = cluster.Nodes.First(node => node != leader);
+        Sell sale = new("tea") { Note = new('x', size) };
         Assert.True((await JobsOf(follower).SendAtAsync(
-            new Sell("tea"), TimeProvider.System.GetUtcNow(), cancellationToken: Cancelled)).IsSuccess);
+            sale, TimeProvider.System.GetUtcNow(), cancellationToken: Cancelled)).IsSuccess);
         await UntilAsync(async () => await ReadAsync(leader, "tea") is not null, "the commit");
 
         await cluster.CrashAsync(leader);
 
         WebApplication next = await cluster.LeaderAsync();
         await UntilAsync(async () => await HistoryAsync(next, "") is [{ State: JobRunState.Succeeded }], "the answer");
-        Assert.Equal(2, Assert.Single(await HistoryAsync(next, "")).Starts);
+        Assert.Equal(starts, Assert.Single(await HistoryAsync(next, "")).Starts);
         Assert.Equal("1", await ReadAsync(next, "tea"));
     }
 

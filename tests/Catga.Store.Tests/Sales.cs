@@ -1,10 +1,15 @@
+using System.Text.Json.Serialization;
 using Catga.Cluster.Tests.Fakes;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Store.Tests;
 
 /// <summary>A command with a transaction, but without an inbox and without its own id.</summary>
-internal sealed record Sell(string Sku) : ICommand<string>;
+internal sealed record Sell(string Sku) : ICommand<string>
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Note { get; init; }
+}
 
 internal static class Sales
 {
