@@ -80,7 +80,8 @@ internal sealed class HandlerDirectory(
         {
             IReadOnlyList<string> entries = await (access.IsHere
                 ? store.Handlers!.ExchangeAsync(added, removed, limit.Token)
-                : access.AskLeaderAsync(new ExchangeHandlers(added, removed), limit.Token)).ConfigureAwait(false);
+                : access.AskThroughFailoverAsync(new ExchangeHandlers(added, removed), limit.Token))
+                .ConfigureAwait(false);
             HandlerList last = Last;
             return Last = last.Entries.SetEquals(entries) ? last : new(entries);
         }

@@ -136,7 +136,7 @@ internal sealed class DeliveryRuns(
         }
 
         if (access.NeedsLeader)
-            await access.AskLeaderAsync(new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
+            await access.AskThroughFailoverAsync(new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
         else if (await store.TryAddAsync(run, cancellationToken).ConfigureAwait(false))
             store.Announce(run.Queue!);
     }

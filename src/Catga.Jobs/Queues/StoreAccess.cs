@@ -37,4 +37,17 @@ internal sealed class StoreAccess(IRunStore store, IServiceProvider services, IC
         CatgaResult<T> answer = await Sender.SendAsync(request, cancellationToken).ConfigureAwait(false);
         return answer.IsSuccess ? answer.Value : throw new CatgaException(answer.Error);
     }
+
+    /// <summary>Sends an idempotent request, and repeats it if a failover has left its outcome unknown.</summary>
+    internal async Task<T> AskThroughFailoverAsync<T>(IRequest<T> request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskLeaderAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (CatgaException failure) when (failure.Error.Code == ClusterErrorCodes.OutcomeUnknown)
+        {
+            return await AskLeaderAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+    }
 }

@@ -1,6 +1,9 @@
 using Catga.Cluster;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Commands.Tests.Applications;
+using Catga.Jobs;
+using Catga.Jobs.Operating;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Commands.Tests.Origins;
 
@@ -176,6 +179,21 @@ public sealed class CommandContract
 
         Assert.Equal((null, 1, 2), (failure, bank.Script.Runs, bank.Cluster.Nodes.Count));
         Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
+    }
+
+    [Theory]
+    [InlineData(Origin.Enqueued)]
+    [InlineData(Origin.BackgroundEvent)]
+    public async Task A_run_is_added_once_if_the_leader_dies_before_it_confirms_that(Origin origin)
+    {
+        await using Bank bank = await Bank.StartAsync(SetUp.ReplicatedStore);
+        bank.Cluster.KillLeaderBeforeReplyTo<EnqueueRun>();
+
+        Assert.Null(await bank.AddRunAsync(origin, _payment).InTimeAsync());
+
+        Assert.Equal(2, bank.Cluster.Nodes.Count);
+        IJobScheduler jobs = bank.Follower.GetRequiredService<IJobScheduler>();
+        Assert.Single((await jobs.FindRunsAsync(new(), TestContext.Current.CancellationToken)).GetValueOrThrow());
     }
 
     private static TheoryData<SetUp, Origin> Cases(Func<SetUp, Origin, bool> applies) =>

@@ -70,6 +70,17 @@ internal static class Sending
         }
     });
 
+    internal static async Task<CatgaError?> AddRunAsync(this Bank bank, Origin origin, Pay command)
+    {
+        IJobScheduler jobs = bank.Follower.GetRequiredService<IJobScheduler>();
+        return origin switch
+        {
+            Origin.Job => (await jobs.SendAtAsync(command, bank.Clock.GetUtcNow(), command.MessageId)).Error,
+            Origin.Enqueued => (await jobs.EnqueueAsync(command, command.MessageId)).Error,
+            _ => (await HandInAsync(bank, origin, command)).Error,
+        };
+    }
+
     private static async Task<CatgaResult<Unit>> HandInAsync(Bank bank, Origin origin, Pay command)
     {
         await using AsyncServiceScope scope =
@@ -94,13 +105,7 @@ internal static class Sending
     private static async Task<string?> RunAsync(Bank bank, Origin origin, Pay command)
     {
         IJobScheduler jobs = bank.Follower.GetRequiredService<IJobScheduler>();
-        CatgaError? refusal = origin switch
-        {
-            Origin.Job => (await jobs.SendAtAsync(command, bank.Clock.GetUtcNow(), command.MessageId)).Error,
-            Origin.Enqueued => (await jobs.EnqueueAsync(command, command.MessageId)).Error,
-            _ => (await HandInAsync(bank, origin, command)).Error,
-        };
-        if (refusal is not null)
+        if (await bank.AddRunAsync(origin, command) is { } refusal)
             return refusal.Code;
 
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
