@@ -160,6 +160,8 @@ internal sealed class HandlerAttempt<TResponse>(
         }
 
         CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
+        if (result.IsSuccess)
+            command!.CheckSuccess?.Invoke();
         if (result.IsSuccess && (IsFirst || !HasNoResponse))
             _reply = parts.Replies.Write(_key, result);
         return result;

@@ -95,6 +95,8 @@ internal sealed class HandlerTransactions(
         async ValueTask<CatgaResult<TResponse>> HandleAsync()
         {
             CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
+            if (result.IsSuccess)
+                command.CheckSuccess?.Invoke();
             return !result.IsSuccess || command.EndRun is not { } endRun || await endRun().ConfigureAwait(false)
                 ? result
                 : command.Withdraw();

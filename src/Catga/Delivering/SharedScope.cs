@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Cluster.Commands;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -29,6 +30,7 @@ internal sealed class SharedScope(
             // What a hook makes ambient, such as the culture, ends with this method.
             commands.Headers = ContextHeaders.Restore(scope, arrived.Headers, arrived.Envelope);
             await target.CallAsync(scope, arrived.Event, cancellationToken).ConfigureAwait(false);
+            services.GetRequiredService<LateSuccesses>().Check(target, cancellationToken);
         }
         catch
         {

@@ -45,6 +45,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddSingleton<CommandExecutor>();
         services.TryAddSingleton<HungHandlers>();
         services.TryAddSingleton<Pitfalls>();
+        services.TryAddSingleton<LateSuccesses>();
         services.TryAddSingleton<KeyTurns>();
         services.TryAddSingleton<EventTargets>();
         services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargets>());

@@ -28,6 +28,7 @@ internal sealed class MemoryTransactions(Replica replica, MemoryDatabase databas
         if (!result.IsSuccess)
             return result;
 
+        command?.CheckSuccess?.Invoke();
         if (command?.EndRun is { } endRun && !await endRun())
             return command.Withdraw();
 

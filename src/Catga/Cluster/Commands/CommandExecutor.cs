@@ -6,7 +6,11 @@ namespace Catga.Cluster.Commands;
 
 /// <summary>Runs commands in this process, whatever their origin, and decides what has become of them.</summary>
 internal sealed class CommandExecutor(
-    CommandScope commands, IServiceScopeFactory scopes, TimeProvider clock, HungHandlers? hung = null)
+    CommandScope commands,
+    IServiceScopeFactory scopes,
+    TimeProvider clock,
+    HungHandlers? hung = null,
+    LateSuccesses? late = null)
 {
     /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
     /// <param name="received">The command.</param>
@@ -39,6 +43,8 @@ internal sealed class CommandExecutor(
         using IDisposable? watch = received is { HasOwnLimit: true, Run: null, Context.Envelope: not null }
             ? hung?.Watch(received.Target.HandlerType, context.CommandId, whenHung: null, limit.Token)
             : null;
+        if (late is not null && received is { Run: null, Context.Envelope: not null })
+            command.CheckSuccess = () => late.Check(received.Target, command.SenderLeft);
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();
@@ -97,6 +103,8 @@ internal sealed class CommandExecutor(
         try
         {
             CatgaResult<T> result = await handler(state, command.Cancelled).ConfigureAwait(false);
+            if (result.IsSuccess && !command.HasCertainAnswer)
+                command.CheckSuccess?.Invoke();
 
             // Not even a success is certain: the next leader may not have what the handler has read or written. Only a
             // transaction knows better.

@@ -30,6 +30,9 @@ internal sealed class RunningCommand(
     /// </summary>
     public Func<ValueTask<bool>>? EndRun { get; init; }
 
+    /// <summary>Throws if the success of the handler must not be committed; null if each success counts.</summary>
+    public Action? CheckSuccess { get; set; }
+
     /// <summary>Whether the answer is recorded all the same, for processes that do not look at the run.</summary>
     public bool KeepsReply { get; init; }
 

@@ -1,9 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Catga.Cluster.Commands;
 
-namespace Catga.Jobs.Running;
+namespace Catga.Cluster.Commands;
 
 /// <summary>Finds out whether a handler can have noticed its cancellation. In each case of doubt, it can.</summary>
 /// <remarks>
