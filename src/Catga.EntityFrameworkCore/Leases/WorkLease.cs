@@ -140,7 +140,7 @@ internal sealed class WorkLease(
     {
         FenceRow first = new() { Resource = Resource, Token = 1, HeldUntil = End };
         bool isAdded = await database
-            .RunAsync((context, token) => context.TryInsertAsync(first, token), cancellationToken)
+            .RunAsync((context, token) => context.TryInsertQuietlyAsync(first, token), cancellationToken)
             .ConfigureAwait(false);
         return isAdded ? new FencingToken((_held = first.Token).Value) : null;
     }

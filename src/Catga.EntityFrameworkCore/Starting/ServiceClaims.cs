@@ -52,7 +52,8 @@ internal sealed class ServiceClaims(DbContext context, string service)
     {
         if (await FindAsync(resource, cancellationToken).ConfigureAwait(false) is null)
         {
-            await context.TryInsertAsync(new FenceRow { Resource = resource, Token = _digest }, cancellationToken)
+            await context
+                .TryInsertQuietlyAsync(new FenceRow { Resource = resource, Token = _digest }, cancellationToken)
                 .ConfigureAwait(false);
         }
     }

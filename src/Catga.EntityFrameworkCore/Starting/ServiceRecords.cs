@@ -107,7 +107,8 @@ internal sealed class ServiceRecords(
         await InsertAsync(resource).ConfigureAwait(false);
 
         Task InsertAsync(string key) => database.RunAsync(
-            (context, token) => context.TryInsertAsync(new FenceRow { Resource = Shorten(key), Token = digest }, token),
+            (context, token) =>
+                context.TryInsertQuietlyAsync(new FenceRow { Resource = Shorten(key), Token = digest }, token),
             cancellationToken);
     }
 

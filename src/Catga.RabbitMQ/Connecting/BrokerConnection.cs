@@ -75,6 +75,7 @@ internal sealed class BrokerConnection(
     private async Task ConnectAgainAndAgainAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = FirstPause;
+        string consequence = " A handler that is new can miss the events before this process's first connection.";
         while (true)
         {
             try
@@ -89,13 +90,13 @@ internal sealed class BrokerConnection(
             {
                 string problem = BrokerErrors.Describe(failure);
                 if (problem != Problem)
-                    RabbitMqLog.Disconnected(logger, problem);
+                    RabbitMqLog.Disconnected(logger, _session.Task.IsCompleted ? problem : problem + consequence);
                 Problem = problem;
             }
 
             bool wasConnected = _session.Task.IsCompleted;
             if (wasConnected)
-                _session = CreatePromise();
+                (_session, consequence) = (CreatePromise(), "");
             pause = wasConnected ? FirstPause : TimeSpan.FromTicks(long.Min(pause.Ticks * 2, LongestPause.Ticks));
             await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
         }

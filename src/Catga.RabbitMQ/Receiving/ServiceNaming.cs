@@ -94,8 +94,11 @@ internal sealed class ServiceNaming(
             cancellationToken);
     }
 
+    // A renamed handler counts as the class that it was.
     private static string ClassOf(CommandTarget target) =>
-        $"{MessageNames.FullName(target.HandlerType)} in {target.HandlerType.Assembly.GetName().Name}";
+        (target is EventTarget { Subscriptions: [_], HandlerNames: [var former, _, ..] }
+            ? former
+            : MessageNames.FullName(target.HandlerType)) + $" in {target.HandlerType.Assembly.GetName().Name}";
 
     private IEnumerable<CommandTarget> FindHandlers(IncomingMessage message) =>
         commands.Find(message.Type) is { } command ? [command]
