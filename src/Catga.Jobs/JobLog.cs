@@ -116,4 +116,9 @@ internal static partial class JobLog
         Message = "The handler {Handler} was retired, but this process has it, and has recorded it again. It may have "
             + "missed events in between")]
     internal static partial void RetiredTooEarly(ILogger logger, string handler);
+
+    [LoggerMessage(EventId = 4533, Level = LogLevel.Warning,
+        Message = "No process has the handler {Handler} any more, so it is retired, and its {Count} waiting runs are "
+            + "stopped. With Catga:Defaults = 2, they would wait until you retire it")]
+    internal static partial void Retired(ILogger logger, string handler, int count);
 }

@@ -125,6 +125,8 @@ public static class JobRegistrationExtensions
         .AddSingleton<QueueKeeper>()
         .AddSingleton<OwnJobs>()
         .AddSingleton<HandlerDirectory>()
+        .AddSingleton<RunningProcesses>()
+        .AddSingleton<RepeatedIds>()
         .AddSingleton<IDeliveryRuns, DeliveryRuns>()
         .AddSingleton<NewRuns>()
         .AddSingleton<EarlyJobs>()

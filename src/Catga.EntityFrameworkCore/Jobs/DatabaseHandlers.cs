@@ -23,8 +23,10 @@ internal sealed class DatabaseHandlers(ApplicationDatabase database) : IHandlerS
                     await context.TryInsertQuietlyAsync(row, token).ConfigureAwait(false);
                 foreach (string name in removed.SelectMany(RowsOf).Select(row => row.Resource))
                 {
-                    await context.Set<FenceRow>().Where(row => row.Resource == name).ExecuteDeleteAsync(token)
-                        .ConfigureAwait(false);
+                    await context.RunQuietlyAsync(
+                        () => new TableStatements(context, typeof(FenceRow)).Delete((nameof(FenceRow.Resource), name)),
+                        static (command, cancelled) => command.ExecuteNonQueryAsync(cancelled),
+                        token).ConfigureAwait(false);
                 }
 
                 return await ReadAsync(context, token).ConfigureAwait(false);

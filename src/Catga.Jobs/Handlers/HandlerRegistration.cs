@@ -1,6 +1,7 @@
 using Catga.Background;
 using Catga.Delivering;
 using Catga.Dispatch;
+using Catga.Jobs.Operating;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
 using Catga.Messaging;
@@ -13,11 +14,16 @@ namespace Catga.Jobs.Handlers;
 /// <summary>Records the handlers of this process. With a database, the start waits for that.</summary>
 /// <remarks>
 /// With the defaults of version 2, only an operator removes a record. An older program can remove and rename handlers
-/// without a word, so there each start replaces the records of its application.
+/// without a word, so there each start replaces the records of its application. A handler that a running process has
+/// keeps its record until that process has gone.
 /// </remarks>
 internal sealed class HandlerRegistration(
     HandlerDirectory directory,
+    RunningProcesses processes,
     RunRules rules,
+    IRunStore store,
+    DeclaredJobs jobs,
+    RunChangeHandler runs,
     StoreAccess access,
     ChosenDefaults defaults,
     TimeProvider clock,
@@ -27,8 +33,10 @@ internal sealed class HandlerRegistration(
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TimeToLeave = TimeSpan.FromSeconds(3);
 
     private readonly string _application = environment?.ApplicationName ?? "";
+    private List<(string Entry, RecordedHandler Handler)> _retiring = [];
 
     internal bool IsComplete { get; private set; }
 
@@ -43,6 +51,16 @@ internal sealed class HandlerRegistration(
         if (!access.NeedsLeader)
             await RecordAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // If the database does not answer, the lease expires. SQLite can block the thread, whatever the token says.
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        using TimeLimit limit = new(TimeToLeave, clock.Real(), cancellationToken);
+        CancellationToken late = limit.Token;
+        await Task.Run(() => processes.LeaveAsync(late), late).WaitAsync(late)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
@@ -62,21 +80,51 @@ internal sealed class HandlerRegistration(
         if (!IsComplete)
             await RecordAsync(cancellationToken).ConfigureAwait(false);
 
-        // An operator can retire a handler by mistake.
-        while (defaults.AreNew && Own.Length > 0)
+        while (processes.IsUsed
+            ? Own.Length + jobs.Names.Count + _retiring.Count > 0
+            : defaults.AreNew && Own.Length > 0)
         {
-            await Task.Delay(CheckInterval, clock, cancellationToken).ConfigureAwait(false);
-            HandlerList list = await directory.ExchangeAsync([], [], cancellationToken).ConfigureAwait(false);
-            RecordedHandler[] lost = [.. Own.Where(own => !list.Handlers.Any(each => AreSame(each.Handler, own)))];
-            await directory.ChangeAsync([.. lost.Select(HandlerList.Write)], [], cancellationToken)
+            TimeSpan pause = processes.IsUsed ? RunningProcesses.RenewalInterval : CheckInterval;
+            await Task.Delay(pause, clock.Real(), cancellationToken).ConfigureAwait(false);
+            HandlerList list = await processes.RenewAsync(Own, jobs.Names, cancellationToken).ConfigureAwait(false);
+            await (defaults.AreNew ? RestoreAsync(list, cancellationToken) : RetireAsync(list, cancellationToken))
                 .ConfigureAwait(false);
-            Array.ForEach(lost, handler => JobLog.RetiredTooEarly(logger, handler.Name));
+        }
+    }
+
+    // A process that has gone can have left another schedule, and an operator can have taken this one for dead.
+    private async Task RestoreAsync(HandlerList list, CancellationToken cancellationToken)
+    {
+        if (OwnJobs.ArePlanned(store, defaults))
+        {
+            await jobs.SaveAsync(store, processes.ExceptThoseOfLater(list, jobs.Names), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        RecordedHandler[] lost = [.. Own.Where(own => !list.Handlers.Any(each => AreSame(each.Handler, own)))];
+        await directory.ChangeAsync([.. lost.Select(HandlerList.Write)], [], cancellationToken).ConfigureAwait(false);
+        Array.ForEach(lost, handler => JobLog.RetiredTooEarly(logger, handler.Name));
+    }
+
+    private async Task RetireAsync(HandlerList list, CancellationToken cancellationToken)
+    {
+        foreach ((string entry, RecordedHandler gone) in _retiring.FindAll(each => !processes.Have(list, each.Handler)))
+        {
+            await directory.ChangeAsync([], [entry], cancellationToken).ConfigureAwait(false);
+            ChangeRuns stop = new(new() { Name = gone.Name, State = JobRunState.Waiting }, RunAction.Stop);
+            if (list.Handlers.All(each => each.Entry == entry || each.Handler.Name != gone.Name)
+                && (await runs.HandleAsync(stop, cancellationToken).ConfigureAwait(false)).Value is > 0 and var count)
+            {
+                JobLog.Retired(logger, gone.Name, count);
+            }
+
+            _retiring.Remove((entry, gone));
         }
     }
 
     private async Task RecordAsync(CancellationToken cancellationToken)
     {
-        HandlerList list = await directory.ExchangeAsync([], [], cancellationToken).ConfigureAwait(false);
+        HandlerList list = await processes.RenewAsync(Own, jobs.Names, cancellationToken).ConfigureAwait(false);
         (string Entry, RecordedHandler Handler)[] before =
             [.. list.Handlers.Where(each => each.Handler.Application == _application)];
         RecordedHandler[] gone =
@@ -85,8 +133,13 @@ internal sealed class HandlerRegistration(
             JobLog.HandlersAreGone(logger, StartReport.List(gone.Select(handler => handler.Name)));
 
         string[] current = [.. Own.Select(own => HandlerList.Write(own with { Replaces = FindReplaced(own) }))];
-        IEnumerable<string> outdated =
-            before.Where(each => !defaults.AreNew || !gone.Contains(each.Handler)).Select(each => each.Entry);
+        _retiring = defaults.AreNew || store.WhyNoQueues is not null ? [] :
+        [
+            .. before.Where(each => gone.Contains(each.Handler) && processes.Have(list, each.Handler)
+                && !Own.SelectMany(own => FindReplaced(own) ?? []).Intersect(each.Handler.Handlers).Any()),
+        ];
+        IEnumerable<string> outdated = before.Except(_retiring)
+            .Where(each => !defaults.AreNew || !gone.Contains(each.Handler)).Select(each => each.Entry);
         await directory.ChangeAsync([.. current.Except(list.Entries)], [.. outdated.Except(current)], cancellationToken)
             .ConfigureAwait(false);
         IsComplete = true;

@@ -1,10 +1,18 @@
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
+using Catga.Starting;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Changes jobs, in a process that can use the store.</summary>
-internal sealed class JobChangeHandler(IRunStore store, DeclaredJobs declared, RunRules rules, TimeProvider clock)
+internal sealed class JobChangeHandler(
+    IRunStore store,
+    DeclaredJobs declared,
+    RunningProcesses processes,
+    RunRules rules,
+    ChosenDefaults defaults,
+    TimeProvider clock)
     : IRequestHandler<ChangeJob, Unit>
 {
     /// <summary>A transaction with a snapshot never sees the record that has overtaken its change.</summary>
@@ -21,6 +29,14 @@ internal sealed class JobChangeHandler(IRunStore store, DeclaredJobs declared, R
             IReadOnlyList<JobRecord> found =
                 await store.FindJobsAsync([request.Name], cancellationToken).ConfigureAwait(false);
             JobRecord? job = found.Count == 0 ? null : found[0];
+            if (defaults.AreNew && job is { IsCreatedAtRunTime: false } && !declared.Names.Contains(job.Name)
+                && request.Action is JobAction.Save or JobAction.Remove
+                && await processes.HaveJobAsync(job.Name, cancellationToken).ConfigureAwait(false))
+            {
+                return CatgaError.Conflict($"The code of another running process declares the job {job.Name}. Change "
+                    + $"it there, or pause the job. {RunningProcesses.HowLong}");
+            }
+
             CatgaResult<JobChanges> planned = job is not null && request.Action == JobAction.Remove
                 ? await RemoveAsync(job, cancellationToken).ConfigureAwait(false)
                 : Change(job, request);

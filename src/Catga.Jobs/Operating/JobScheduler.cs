@@ -19,6 +19,7 @@ internal sealed class JobScheduler(
     RunReader reader,
     EarlyJobs early,
     HandlerDirectory handlers,
+    RunningProcesses processes,
     IServiceProvider services,
     TimeProvider clock,
     ILogger<JobScheduler> logger)
@@ -135,6 +136,11 @@ internal sealed class JobScheduler(
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (rules.Find(name) is not null)
             return CatgaError.Conflict($"This process has the handler {name}. Deploy a version without it first.");
+        if (await processes.FindApplicationAsync(name, cancellationToken).ConfigureAwait(false) is { } application)
+        {
+            return CatgaError.Conflict($"A running process of {application} has the handler {name}. Deploy a version "
+                + $"without it first. {RunningProcesses.HowLong}");
+        }
 
         bool wasRecorded = await handlers.RemoveAsync(name, cancellationToken).ConfigureAwait(false);
         CatgaResult<int> stopped = await StopRunsAsync(

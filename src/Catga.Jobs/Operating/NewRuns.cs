@@ -52,7 +52,9 @@ internal sealed class NewRuns(
         return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
             ? rule
             : throw new InvalidOperationException(
-                $"{command.GetType()} has no handler in this process, so it cannot be sent later.");
+                $"{command.GetType()} has no handler in this process, so it cannot be sent later. If only a worker "
+                + "should run it, register the handler in both, and set Catga:Jobs:QueueLimits of its queue to 0 here. "
+                + "Or enqueue an event in the outbox, which needs its handler only in the worker.");
     }
 
     /// <summary>Creates the run of a command.</summary>

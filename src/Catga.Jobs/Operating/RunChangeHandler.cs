@@ -1,8 +1,5 @@
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
-using Catga.Starting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
@@ -12,18 +9,13 @@ internal sealed class RunChangeHandler(
     JobWriter writer,
     JobHistory history,
     ActiveRuns process,
-    RunRules rules,
+    RepeatedIds repeats,
     CurrentRun current,
-    IOptions<JobOptions> options,
-    ChosenDefaults defaults,
-    TimeProvider clock,
-    ILogger<RunChangeHandler> logger)
+    TimeProvider clock)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
         IRequestHandler<ChangeRuns, int>
 {
     private const int MostChangedAtOnce = 500;
-
-    private bool _hasWarned;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
         AddAsync(request.Run, cancellationToken);
@@ -39,13 +31,8 @@ internal sealed class RunChangeHandler(
             JobRun? stored = attempt > 0 || run is { HasOwnId: true, Queue: not null }
                 ? await FindAsync(run.Id, cancellationToken).ConfigureAwait(false)
                 : null;
-            if (stored is not null && (stored.State != JobRunState.Cancelled || !ReplacesCancelled(run)))
-            {
-                return run.IsDelivery || IsRepeat(stored, run)
-                    ? Unit.Value
-                    : CatgaError.Conflict(
-                        $"The id {run.Id} belongs to another command, a {stored.Message}. Nothing was enqueued.");
-            }
+            if (stored is not null && (stored.State != JobRunState.Cancelled || !repeats.ReplacesCancelled(run)))
+                return repeats.Answer(stored, run);
 
             bool isAdded = stored is null
                 ? await store.TryAddAsync(run, cancellationToken).ConfigureAwait(false)
@@ -125,28 +112,6 @@ internal sealed class RunChangeHandler(
 
         bool holdsKey = stored.HoldsKey && stored.Key == run.Key;
         return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
-    }
-
-    // With the defaults of version 1, an id of the scheduler says that one such command is enough, whatever it
-    // contains. A name that this process lacks can be an earlier name of that command.
-    private bool IsRepeat(JobRun stored, JobRun run)
-    {
-        string? name = rules.Find(stored.Message)?.Target.Name;
-        return run.Queue is null && !defaults.AreNew
-            ? name is null || name == run.Message
-            : (name ?? stored.Message, stored.Content) == (run.Message, run.Content);
-    }
-
-    // Before a cancelled id could be used again, a repeated call of SendAtAsync left it cancelled.
-    private bool ReplacesCancelled(JobRun run)
-    {
-        if (run.IsDelivery)
-            return false;
-
-        bool? chosen = options.Value.ReplacesCancelled ?? (run.Queue is null ? null : true);
-        if (chosen is null && !defaults.AreStrict && !Interlocked.Exchange(ref _hasWarned, value: true))
-            JobLog.ReplacesCancelled(logger, run.Message, run.Id);
-        return chosen ?? true;
     }
 
     private async Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken)

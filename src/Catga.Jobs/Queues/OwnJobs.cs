@@ -1,5 +1,6 @@
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
+using Catga.Starting;
 
 namespace Catga.Jobs.Queues;
 
@@ -19,10 +20,13 @@ internal sealed class OwnJobs(
     private static readonly TimeSpan TimeOfScheduler = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30);
 
+    internal static bool ArePlanned(IRunStore store, ChosenDefaults defaults) =>
+        defaults.AreNew && store is ISharedJobStore && store.WhyNoQueues is null;
+
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         await access.PauseAsync(TimeOfScheduler * 4, clock, cancellationToken).ConfigureAwait(false);
-        await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
+        await declared.SaveAsync(store, declared.Names, cancellationToken).ConfigureAwait(false);
         while (true)
         {
             IReadOnlyList<JobRecord> next =

@@ -69,9 +69,7 @@ internal sealed class QueueHost(
         WorkRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
-            defaults.AreNew && store is ISharedJobStore && store.WhyNoQueues is null
-                ? runner.RunAsync(jobs.RunAsync, stoppingToken)
-                : Task.CompletedTask,
+            OwnJobs.ArePlanned(store, defaults) ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
             runner.RunAsync(token => KeepAsync(queue => ServeLeftQueue(queue, stoppingToken), token), stoppingToken),
             store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -129,7 +127,9 @@ internal sealed class QueueHost(
     // time.
     private void ServeLeftQueue(string queue, CancellationToken cancellationToken)
     {
-        if (_loops.ContainsKey(queue))
+        bool takesNoRuns = defaults.AreNew && !options.Value.QueueLimits.ContainsKey(queue)
+            && rules.Queues.All(own => options.Value.QueueLimits.TryGetValue(own, out int limit) && limit == 0);
+        if (takesNoRuns || _loops.ContainsKey(queue))
             return;
 
         JobLog.ServesLeftQueue(logger, queue);

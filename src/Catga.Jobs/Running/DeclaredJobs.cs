@@ -53,9 +53,9 @@ internal sealed class DeclaredJobs
     /// Stores the jobs that are new or different. A pause stays. If the schedule has changed, the next run is counted
     /// from now.
     /// </summary>
-    internal async Task SaveAsync(IJobStore store, CancellationToken cancellationToken)
+    internal async Task SaveAsync(IJobStore store, IEnumerable<string> names, CancellationToken cancellationToken)
     {
-        foreach (JobRecord[] some in _jobs.Values.Chunk(500))
+        foreach (JobRecord[] some in names.Select(name => _jobs[name]).Chunk(500))
         {
             bool isSaved = false;
             while (!isSaved)

@@ -1,11 +1,18 @@
 using Catga.Jobs.Planning;
+using Catga.Jobs.Queues;
+using Catga.Starting;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
 
 /// <summary>Finds the jobs and the delayed commands whose time has come, or comes soon.</summary>
 internal sealed class DueRuns(
-    IRunStore store, DeclaredJobs declared, RunRules rules, JobOverlap overlap, ILogger<DueRuns> logger)
+    IRunStore store,
+    DeclaredJobs declared,
+    RunRules rules,
+    JobOverlap overlap,
+    ChosenDefaults defaults,
+    ILogger<DueRuns> logger)
 {
     /// <summary>How long before its time a run is stored as running, so that its command is sent on time.</summary>
     internal static readonly TimeSpan Lead = TimeSpan.FromMilliseconds(200);
@@ -17,6 +24,7 @@ internal sealed class DueRuns(
 
     // What this node leaves alone stays at the front of the store, so it must look behind it.
     private readonly HashSet<string> _jobsLeftAlone = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _jobsNamed = new(StringComparer.Ordinal);
     private readonly List<string> _unknownCommands = [];
     private DateTimeOffset _nextDeepLook;
 
@@ -110,7 +118,7 @@ internal sealed class DueRuns(
             // The previous run of a busy job can still end in time.
             if (job.NextRun > (isBusy ? work.Now : work.Now + Lead))
                 work.Expect(job.NextRun, isJob: true);
-            else if (IsDeclared(job) && ReadTiming(job, work.Now) is { } timing)
+            else if (IsDeclared(job, work.Now) && ReadTiming(job, work.Now) is { } timing)
                 Plan(job, timing, queued, isBusy, work);
         }
 
@@ -135,9 +143,16 @@ internal sealed class DueRuns(
     }
 
     // During an upgrade, an older node can lead. It leaves the jobs of the newer nodes alone.
-    private bool IsDeclared(JobRecord job) => job.IsCreatedAtRunTime
-        ? rules.Find(job.Message) is not null || LeaveAlone(job.Name, $"there is no handler for {job.Message}")
-        : declared.Names.Contains(job.Name) || LeaveAlone(job.Name, "this version of the application has no such job");
+    private bool IsDeclared(JobRecord job, DateTimeOffset now)
+    {
+        // A worker plans its own jobs, so only one that stays overdue has no process.
+        bool isUsual = OwnJobs.ArePlanned(store, defaults) && job.NextRun + Soon > now;
+        return job.IsCreatedAtRunTime
+            ? rules.Find(job.Message) is not null
+                || LeaveAlone(job.Name, $"there is no handler for {job.Message}", isUsual)
+            : declared.Names.Contains(job.Name)
+                || LeaveAlone(job.Name, "this version of the application has no such job", isUsual);
+    }
 
     private JobTiming? ReadTiming(JobRecord job, DateTimeOffset now)
     {
@@ -146,9 +161,10 @@ internal sealed class DueRuns(
         return timing;
     }
 
-    private bool LeaveAlone(string name, string reason)
+    private bool LeaveAlone(string name, string reason, bool isUsual = false)
     {
-        if (_jobsLeftAlone.Add(name))
+        _jobsLeftAlone.Add(name);
+        if (!isUsual && _jobsNamed.Add(name))
             JobLog.LeftAlone(logger, name, reason);
         return false;
     }

@@ -59,7 +59,7 @@ internal sealed class Scheduler(
         (_node, _interrupted) = (node, null);
         try
         {
-            await declared.SaveAsync(store, cancellationToken).ConfigureAwait(false);
+            await declared.SaveAsync(store, declared.Names, cancellationToken).ConfigureAwait(false);
             await Loop.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (process.IsStopping && store.FindRefusal(failure) is not null)

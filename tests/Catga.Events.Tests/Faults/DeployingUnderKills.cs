@@ -48,7 +48,15 @@ public sealed class DeployingUnderKills(TestBroker broker, Databases databases)
         if (Rounds.Of(brief: 0, extended: 0, soak: 1) > 0)
             await UntilHealthNamesAsync(web, "Rollout.Score");
 
-        Assert.Equal($"{scores}", await sales.RetireAsync("Score"));
+        string retired = await Poll.UntilAsync(
+            "the lease of the killed worker has expired",
+            async () =>
+            {
+                await Poll.LastAsync(TimeSpan.FromSeconds(1));
+                return await sales.RetireAsync("Score");
+            },
+            TimeSpan.FromMinutes(2));
+        Assert.Equal($"{scores}", retired);
         await SellAsync(sales, Events - sales.Count);
 
         await Task.WhenAll(Steps.Select(step => sales.UntilDoneAsync(step)));

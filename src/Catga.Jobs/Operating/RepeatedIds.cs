@@ -1,0 +1,79 @@
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+using Catga.Starting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Decides what becomes of a new run whose id is stored already.</summary>
+internal sealed class RepeatedIds(
+    RunRules rules,
+    CurrentRun current,
+    IOptions<JobOptions> options,
+    ChosenDefaults defaults,
+    Pitfalls pitfalls,
+    ILogger<RunChangeHandler> logger)
+{
+    // A caller that retries calculates its time again.
+    private static readonly TimeSpan TimeOfRetry = TimeSpan.FromMinutes(1);
+
+    private bool _hasWarned;
+
+    // Before a cancelled id could be used again, a repeated call of SendAtAsync left it cancelled.
+    internal bool ReplacesCancelled(JobRun run)
+    {
+        if (run.IsDelivery)
+            return false;
+
+        bool? chosen = options.Value.ReplacesCancelled ?? (run.Queue is null ? null : true);
+        if (chosen is null && !defaults.AreStrict && !Interlocked.Exchange(ref _hasWarned, value: true))
+            JobLog.ReplacesCancelled(logger, run.Message, run.Id);
+        return chosen ?? true;
+    }
+
+    /// <summary>Answers a caller whose run is not added, and warns if it has probably meant new work.</summary>
+    internal CatgaResult<Unit> Answer(JobRun stored, JobRun run)
+    {
+        if (run.IsDelivery)
+            return Unit.Value;
+        if (!IsRepeat(stored, run))
+        {
+            return CatgaError.Conflict(
+                $"The id {run.Id} belongs to another command, a {stored.Message}. Nothing was enqueued.");
+        }
+
+        if (FindDoubt(stored, run) is not { } doubt)
+            return Unit.Value;
+
+        string problem = $"{run.Message} was not added, because its id belongs to {doubt}";
+        if (defaults.AreNew && IsAboutToBeFree(stored))
+            return CatgaError.Conflict(problem);
+
+        pitfalls.Warn(problem);
+        return Unit.Value;
+    }
+
+    private bool IsAboutToBeFree(JobRun stored) => stored.IsStopping && options.Value.ReplacesCancelled != false;
+
+    private string? FindDoubt(JobRun stored, JobRun run) => stored switch
+    {
+        _ when IsAboutToBeFree(stored) => "a run that is being stopped. Wait for its end, or use another id.",
+        _ when stored.Id == current.Id => "the run of the caller itself. Give each further run another id.",
+        { Queue: not null } when run.Queue is not null && RunKeys.ContextOf(stored) != RunKeys.ContextOf(run) =>
+            "a run with other headers. If that is another tenant, derive the id from the tenant too.",
+        _ when run.StartAt == run.DueAt && (run.DueAt - stored.DueAt).Duration() > TimeOfRetry =>
+            "a run with another time. To reschedule it, call CancelAsync first.",
+        _ => null,
+    };
+
+    // With the defaults of version 1, an id of the scheduler says that one such command is enough, whatever it
+    // contains. A name that this process lacks can be an earlier name of that command.
+    private bool IsRepeat(JobRun stored, JobRun run)
+    {
+        string? name = rules.Find(stored.Message)?.Target.Name;
+        return run.Queue is null && !defaults.AreNew
+            ? name is null || name == run.Message
+            : (name ?? stored.Message, stored.Content) == (run.Message, run.Content);
+    }
+}
