@@ -6,18 +6,26 @@ using Catga.Messaging;
 
 namespace Catga.Dashboard;
 
-/// <summary>Maps the buttons of jobs, and the released routes that repeat or discard what has failed.</summary>
+/// <summary>Maps the buttons of jobs and runs, and the released routes that repeat or discard what has failed.</summary>
 internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
 {
     public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
 
     public void MapJobs(IJobScheduler jobs)
     {
-        Map("jobs/run", (context, token) => jobs.RunNowAsync(JobIn(context), token));
-        Map("jobs/pause", (context, token) => jobs.PauseAsync(JobIn(context), token));
-        Map("jobs/resume", (context, token) => jobs.ResumeAsync(JobIn(context), token));
+        Map("jobs/run", (context, token) => jobs.RunNowAsync(NameIn(context), token));
+        Map("jobs/pause", (context, token) => jobs.PauseAsync(NameIn(context), token));
+        Map("jobs/resume", (context, token) => jobs.ResumeAsync(NameIn(context), token));
         Map("runs/{id:guid}/retry", (context, token) => jobs.RetryRunAsync(IdIn(context), token));
         Map("runs/{id:guid}/discard", (context, token) => jobs.DiscardRunAsync(IdIn(context), token));
+        Map("runs/{id:guid}/start", (context, token) => jobs.StartRunAsync(IdIn(context), token));
+        Map("handlers/retire", async (context, token) =>
+        {
+            if (NameIn(context) is not { Length: > 0 } name)
+                return CatgaError.NotFound("The request names no handler.");
+            CatgaResult<int> stopped = await jobs.RetireHandlerAsync(name, token).ConfigureAwait(false);
+            return stopped.IsSuccess ? Unit.Value : stopped.Error;
+        });
     }
 
     public void MapDeadLetters(OutboxChanges outbox)
@@ -51,8 +59,8 @@ internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
                     limited => press(context, limited), Timeout.InfiniteTimeSpan, token).ConfigureAwait(false));
     }
 
-    // The name of a job can contain every character, so it is not part of the path.
-    private static string JobIn(HttpContext context) => context.Request.Query["name"].ToString();
+    // The name of a job or a handler can contain every character, so it is not part of the path.
+    private static string NameIn(HttpContext context) => context.Request.Query["name"].ToString();
 
     private void Map(string path, Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
         page.MapPost($"dashboard/{path}", async context =>

@@ -6,6 +6,7 @@ using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Requests;
 using Catga.Jobs;
+using Catga.Jobs.Running;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Telemetry;
@@ -56,11 +57,12 @@ public static class DashboardEndpointExtensions
     private static void MapWork(
         RouteGroupBuilder page, IServiceProvider services, NodeQuestions questions, WorkFigures figures)
     {
+        TimeProvider clock = services.GetRequiredService<TimeProvider>();
         Buttons buttons = new(page, figures);
         if (services.GetService<IJobScheduler>() is { } scheduler)
         {
             buttons.MapJobs(scheduler);
-            MapList("runs", new RunList(scheduler));
+            MapList("runs", new RunList(scheduler, services.GetService<RunRules>(), clock));
         }
 
         OutboxChanges changes = ActivatorUtilities.CreateInstance<OutboxChanges>(services);
@@ -68,7 +70,7 @@ public static class DashboardEndpointExtensions
         if (DeadLetterList.Choose(services.GetService<IOutboxOperations>(), services.GetService<IOutboxDeadLetters>())
             is { } outbox)
         {
-            MapList("outbox", new OutboxList(outbox, changes, services.GetRequiredService<TimeProvider>()));
+            MapList("outbox", new OutboxList(outbox, changes, clock));
             page.MapGet("dashboard/dead-letters/{id:guid}", context => MessageContent.WriteAsync(
                 context,
                 async (id, token) => await outbox.FindAsync(id, token).ConfigureAwait(false)

@@ -118,7 +118,7 @@ public interface IJobScheduler
     ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
         string job, int max = 50, CancellationToken cancellationToken = default);
 
-    /// <summary>Reads the runs that have failed for good.</summary>
+    /// <summary>Reads the runs that have failed permanently.</summary>
     /// <param name="max">The maximum number of runs; 1 to 1,000.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>The runs, with the oldest one at the beginning.</returns>
@@ -157,6 +157,17 @@ public interface IJobScheduler
         RunSearch search, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
+    /// <summary>Makes a delayed run due now. It also ends a backoff, and retries a run that has failed.</summary>
+    /// <remarks>The run still waits for its key, and for the concurrency limit of its queue.</remarks>
+    /// <param name="id">The id of the run.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>
+    /// A success; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if the run neither
+    /// waits nor has failed.
+    /// </returns>
+    ValueTask<CatgaResult<Unit>> StartRunAsync(Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
     /// <summary>Stops a run. If it has begun, its handler is cancelled within two seconds.</summary>
     /// <param name="id">The id of the run.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
@@ -167,7 +178,7 @@ public interface IJobScheduler
     ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
-    /// <summary>Attempts failed runs again, and ends the pauses of runs that wait for their next attempt.</summary>
+    /// <summary>Attempts failed runs again, and ends the backoff of runs that wait for their next attempt.</summary>
     /// <param name="search">Describes the runs. It applies to all of them, and not only to one page.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     /// <returns>How many runs were changed.</returns>

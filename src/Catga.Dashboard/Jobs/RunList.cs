@@ -1,11 +1,13 @@
 using System.Text;
 using Catga.Dashboard.Lists;
+using Catga.Delivering;
 using Catga.Jobs;
+using Catga.Jobs.Running;
 
 namespace Catga.Dashboard.Jobs;
 
 /// <summary>Searches, opens and changes the runs of jobs, and of enqueued and delayed commands.</summary>
-internal sealed class RunList(IJobScheduler scheduler) : IWorkList
+internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProvider clock) : IWorkList
 {
     /// <summary>The limit of <see cref="RunSearch.Skip"/>.</summary>
     private const int MostSkipped = 10_000;
@@ -42,6 +44,7 @@ internal sealed class RunList(IJobScheduler scheduler) : IWorkList
         return new OpenedItem(
             Describe(run),
             [
+                new("Handler", HandlerOf(run)),
                 new("Due", At: run.DueAt),
                 new("Began", At: run.BeganAt),
                 new("Ended", At: run.EndedAt),
@@ -72,6 +75,9 @@ internal sealed class RunList(IJobScheduler scheduler) : IWorkList
             _ => await scheduler.DiscardRunsAsync(runs, cancellationToken).ConfigureAwait(false),
         };
     }
+
+    private static string? HandlerOf(JobRun run) =>
+        run.IsDelivery && run.Message.Split(EventTarget.Separator, 2) is [_, var handler] ? handler : null;
 
     private static ItemState StateOf(JobRun run) => run.State switch
     {
@@ -116,6 +122,8 @@ internal sealed class RunList(IJobScheduler scheduler) : IWorkList
     {
         ItemState state = StateOf(run);
         RunProgress? progress = state == ItemState.Running ? run.Progress : null;
+        bool lacksHandler = run is { IsDelivery: true, State: JobRunState.Waiting }
+            && rules is not null && rules.Find(run.Message) is null;
         return new()
         {
             Id = run.Id,
@@ -136,11 +144,18 @@ internal sealed class RunList(IJobScheduler scheduler) : IWorkList
             Activity = (state, run) switch
             {
                 (ItemState.Running, { IsStopping: true }) => "It was told to stop, and its handler has not ended yet.",
+                _ when lacksHandler => "It waits for a process that has its handler. This process lacks it.",
                 (ItemState.Waiting, { IsBlocked: true }) => "It waits for an earlier run with the same key.",
                 _ => ContentText.Shorten(progress?.Text),
             },
             Percent = progress?.Percent,
-            Acts = state == ItemState.Running && run.IsStopping ? [] : FindActs(state),
+            Acts = state switch
+            {
+                ItemState.Running when run.IsStopping => [],
+                _ when lacksHandler => [.. FindActs(state), Act.Retire],
+                ItemState.Waiting when run.StartAt > clock.GetUtcNow() => [Act.Start, .. FindActs(state)],
+                _ => FindActs(state),
+            },
         };
     }
 }

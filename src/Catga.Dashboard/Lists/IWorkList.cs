@@ -25,6 +25,8 @@ internal enum Act
     Retry,
     Stop,
     Discard,
+    Start,
+    Retire,
 }
 
 /// <summary>What has become of a run or a message.</summary>

@@ -1,6 +1,6 @@
-// The buttons Retry, Stop and Discard, for one run or message, or for all that a search finds.
+// The buttons that change one run or message, or all that a search finds.
 import { queryOf } from "./address.js";
-import { ask, tell } from "./connection.js";
+import { ask, press, tell } from "./connection.js";
 import { count, element, list, shortName } from "./elements.js";
 import { kinds } from "./kinds.js";
 import { readAgain } from "./reading.js";
@@ -12,17 +12,34 @@ const adjectives = {
   retried: "that are being retried", failed: "that have failed", running: "that run", waiting: "that wait",
 };
 
-export function showActs(container, view, { id, name: fullName, state, acts }) {
-  const name = shortName(fullName);
-  list(container, acts, act => `${id} ${state} ${act}`, act => element("button", {
+const labels = { Start: "Start now", Retire: "Retire handler" };
+
+export function showActs(container, view, item) {
+  list(container, item.acts, act => `${item.id} ${item.state} ${act}`, act => element("button", {
     type: "button",
-    ariaLabel: `${act} ${name}`,
-    onclick: event => (act === "Retry" || confirm(`${act} ${name}? This cannot be undone.`))
-      && change(event.target, view, act, { state, id }, changed => changed > 0
-        ? describe(name, act, changed)
-        : `Nothing was done, because ${name} has changed in the meantime.`),
-  }, act));
+    ariaLabel: `${labels[act] ?? act} ${shortName(item.name)}`,
+    onclick: event => changeOne(event.target, view, act, item),
+  }, labels[act] ?? act));
 }
+
+function changeOne(button, view, act, { id, name: fullName, state }) {
+  const name = shortName(fullName);
+  if (act === "Start") {
+    if (confirm(`Start ${name} now? It will not run again at its scheduled time.`))
+      press(button, `runs/${id}/start`, `${name} is due now.`).then(readAgain);
+  } else if (act === "Retire") {
+    if (confirm(explainRetiring(fullName)))
+      press(button, `handlers/retire?${queryOf({ name: fullName })}`, `${name} was retired.`).then(readAgain);
+  } else if (act === "Retry" || confirm(`${act} ${name}? This cannot be undone.`)) {
+    change(button, view, act, { state, id }, changed => changed > 0
+      ? describe(name, act, changed)
+      : `Nothing was done, because ${name} has changed in the meantime.`);
+  }
+}
+
+const explainRetiring = name => `Retire the handler ${name}?\n\n`
+  + "All its waiting runs are stopped, and it gets no further messages. This cannot be undone.\n\n"
+  + "Retire it only if it was removed from every process. A worker that still has it would miss these messages.";
 
 export function showActsForAll(container, view, acts, { state, text, queue, name }) {
   const { noun } = kinds[view];

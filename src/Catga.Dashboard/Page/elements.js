@@ -66,4 +66,7 @@ export function showTime(target, value) {
 }
 
 // The name of a class without its namespace, or the end of a name such as "shop.order-placed.v1".
-export const shortName = name => name.match(/^[\w.-]*?([\w-]+(\.v?\d+)*)$/i)?.[1] ?? name;
+const lastPart = name => name.match(/^[\w.+-]*?([\w-]+(\.v?\d+)*)$/i)?.[1] ?? name;
+
+// The run of an event has the name "Event#Handler". A job can have a name such as "Report #1".
+export const shortName = name => /^\S+#[^\d\s]/.test(name) ? name.split("#").map(lastPart).join(" → ") : lastPart(name);

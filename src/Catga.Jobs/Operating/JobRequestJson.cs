@@ -59,7 +59,7 @@ internal enum RunAction
     Discard,
     Stop,
 
-    /// <summary>Retries a failed run, or ends the pause of one that waits for its next attempt.</summary>
+    /// <summary>Retries a failed run, or ends the delay or the backoff of one that waits.</summary>
     RetryNow,
 }
 

@@ -85,6 +85,10 @@ internal sealed class JobScheduler(
     public ValueTask<CatgaResult<Unit>> DiscardRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Discard), cancellationToken);
 
+    // This needs no action of its own, which a leader of an earlier release would not know.
+    public ValueTask<CatgaResult<Unit>> StartRunAsync(Guid id, CancellationToken cancellationToken = default) =>
+        SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.RetryNow), cancellationToken);
+
     public ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Stop), cancellationToken);
 

@@ -159,8 +159,10 @@ internal sealed class RunChangeHandler(
             (RunAction.Discard, JobRunState.Failed) => new JobChanges { RemovedRuns = [run] },
             (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) =>
                 To(run with { State = JobRunState.Waiting, StartAt = now, EndedAt = null, Starts = run.Failures }),
-            (RunAction.RetryNow, JobRunState.Waiting) =>
-                run.StartAt > now ? To(run with { StartAt = now }) : new JobChanges(),
+            (RunAction.RetryNow, JobRunState.Waiting) => run.StartAt > now
+                ? To(run with { StartAt = now, DueAt = run.DueAt > now ? now : run.DueAt })
+                : new JobChanges(),
+            (RunAction.RetryNow, _) => CatgaError.Conflict($"The run does not wait: its state is {run.State}."),
             _ => CatgaError.Conflict($"The run has not failed: its state is {run.State}."),
         };
     }
