@@ -41,6 +41,9 @@ internal sealed record ListItem
     /// <summary>The beginning of the last error.</summary>
     public required string? Error { get; init; }
 
+    /// <summary>The handlers that have failed with a message, separated by commas.</summary>
+    public string? Handlers { get; init; }
+
     /// <summary>What the item does or waits for now, such as the text of its progress.</summary>
     public string? Activity { get; init; }
 

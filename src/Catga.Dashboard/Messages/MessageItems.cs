@@ -19,9 +19,11 @@ internal static class MessageItems
         || (Guid.TryParse(text, out Guid id) && id == message.Id)
         || ContentText.Contains(message.Payload, text);
 
-    public static OpenedItem Open(ListItem item, MessageEnvelope message, string? error, params Fact[] facts) => new(
+    public static OpenedItem Open(
+        ListItem item, MessageEnvelope message, string? error, FailureDetails? details, params Fact[] facts) => new(
         item,
         [
+            new("Handler", details?.Handlers),
             .. facts,
             new("Key", message.Key),
             new("Full name", message.Name),
@@ -30,7 +32,7 @@ internal static class MessageItems
         ],
         ContentText.ForOpened(message.Payload),
         error,
-        StackTrace: null,
+        details?.StackTrace,
         message.Headers);
 
     private static bool Has(string? whole, string part) =>

@@ -59,6 +59,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxChanges changes, TimeP
                 Describe(found),
                 message,
                 message.LastError,
+                FailureDetails.Read(message.StoredError),
                 new("Stored", At: message.CreatedAt),
                 new("Next attempt", At: found.State == MessageState.Failed ? null : message.DueAt))
             : CatgaError.NotFound($"message {id}");
@@ -148,6 +149,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxChanges changes, TimeP
             Attempts = message.Attempts,
             Content = ContentText.ForList(message.Payload),
             Error = ContentText.Shorten(message.LastError),
+            Handlers = FailureDetails.Read(message.StoredError)?.Handlers,
             Acts = FindActs(state),
         };
     }

@@ -128,6 +128,7 @@ internal sealed class ReceivedList(IFailedDeliveries deliveries, NodeQuestions q
             item,
             message,
             message.LastError,
+            message.Details,
             new("Failed", At: message.FailedAt),
             new("Next attempt", At: nextAttempt),
             new("Sender", message.Sender),
@@ -163,6 +164,7 @@ internal sealed class ReceivedList(IFailedDeliveries deliveries, NodeQuestions q
         Attempts = message.Attempts,
         Content = ContentText.ForList(message.Payload),
         Error = ContentText.Shorten(message.LastError),
+        Handlers = message.Details?.Handlers,
         Acts = FindActs(ItemState.Failed),
     };
 }

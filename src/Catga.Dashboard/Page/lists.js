@@ -115,8 +115,9 @@ function showItem(row, item) {
   const [, pill, about] = what.children;
   showState(pill, item.state);
   pill.hidden = item.state.toLowerCase() === shown.search.state;
+  const handlers = item.handlers && `in ${item.handlers.split(", ").map(shortName).join(", ")}`;
   setText(about.firstChild,
-    [item.place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
+    [handlers, item.place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
       .filter(Boolean).join(" · "));
   if (item.time)
     showTime(about.lastChild, item.time.at);

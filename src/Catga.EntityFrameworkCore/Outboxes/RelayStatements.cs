@@ -153,26 +153,26 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     internal async ValueTask<CatgaResult<Unit>> FailAsync(
         FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken)
     {
-        CatgaResult<Unit> counted;
-        try
+        // The column can refuse a text, for example because the application has made it too short. A failure that is
+        // not counted would be repeated for ever, and other messages would wait for it.
+        Func<string, string>[] forms = [error => error, FailureDetails.RemoveFrom, _ => "See the log."];
+        int form = 0;
+        while (true)
         {
-            counted = await CountAsync(
-                token,
-                [.. failures.Select(failure => failure with { Error = StorableText.Clean(failure.Error) })],
-                cancellationToken).ConfigureAwait(false);
+            try
+            {
+                CatgaResult<Unit> counted = await CountAsync(
+                    token,
+                    [.. failures.Select(each => each with { Error = StorableText.Clean(forms[form](each.Error)) })],
+                    cancellationToken).ConfigureAwait(false);
+                watch.Changed.Fire();
+                return counted;
+            }
+            catch (DbException) when (form < forms.Length - 1)
+            {
+                form++;
+            }
         }
-        catch (DbException)
-        {
-            // The column can refuse a text, for example because the application has made it too short. A failure that
-            // is not counted would be repeated for ever, and other messages would wait for it.
-            counted = await CountAsync(
-                token,
-                [.. failures.Select(failure => failure with { Error = "See the log." })],
-                cancellationToken).ConfigureAwait(false);
-        }
-
-        watch.Changed.Fire();
-        return counted;
     }
 
     internal static CatgaError Fenced(FencingToken token, FencingToken newest) => new(

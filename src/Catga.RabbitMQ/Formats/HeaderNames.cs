@@ -42,6 +42,9 @@ internal static class HeaderNames
     /// <summary>Why the last attempt has failed.</summary>
     internal const string Error = "catga-error";
 
+    /// <summary>The handlers and the stack traces of the last attempt.</summary>
+    internal const string ErrorDetails = "catga-error-details";
+
     /// <summary>When the last attempt has failed.</summary>
     internal const string FailedAt = "catga-failed-at";
 

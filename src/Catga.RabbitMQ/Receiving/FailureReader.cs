@@ -28,6 +28,7 @@ internal sealed class FailureReader(
             LastError = properties.ReadText(HeaderNames.Error)
                 ?? properties.ReadText(HeaderNames.MassTransitError)
                 ?? "The broker has given this message up. Perhaps the service always ended while it handled it.",
+            Details = FailureDetails.Read(properties.ReadText(HeaderNames.ErrorDetails)),
             FailedAt = DateTimeOffset.TryParse(
                 failedAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
                 ? time

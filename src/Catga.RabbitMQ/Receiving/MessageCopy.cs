@@ -19,6 +19,7 @@ internal static class MessageCopy
         headers.Remove(HeaderNames.Crashes);
         headers[HeaderNames.FailedAttempts] = note.FailedAttempts;
         headers[HeaderNames.Error] = note.Error[..int.Min(note.Error.Length, LongestError)];
+        headers[HeaderNames.ErrorDetails] = note.Details;
         headers[HeaderNames.FailedAt] = $"{note.FailedAt:O}";
         if (note.Progress.Succeeded.Count > 0)
             headers[HeaderNames.Succeeded] = string.Join('\n', note.Progress.Succeeded);
@@ -114,5 +115,6 @@ internal static class MessageCopy
 /// <param name="Error">Why the last one has failed.</param>
 /// <param name="FailedAt">When it has failed.</param>
 /// <param name="Progress">Which handlers need not run again, and which have to.</param>
+/// <param name="Details">The text of the <see cref="FailureDetails"/>.</param>
 internal sealed record FailureNote(
-    int FailedAttempts, string Error, DateTimeOffset FailedAt, HandlerProgress Progress);
+    int FailedAttempts, string Error, DateTimeOffset FailedAt, HandlerProgress Progress, string Details = "");

@@ -148,7 +148,8 @@ internal sealed class MessageHandling(
             TimeSpan? delay =
                 lane.Attempts.Decide(failure.End, failure.Envelope.Id, failedAttempts - forgiven).RetryAfter;
             Log(failure, ++failedAttempts, delay);
-            FailureNote note = new(failedAttempts, failure.Reason, clock.GetUtcNow(), progress);
+            FailureNote note =
+                new(failedAttempts, failure.Reason, clock.GetUtcNow(), progress, FailureDetails.Write(failure.Cause));
             if (delay is not { } pause)
             {
                 Exception[] causes = [.. failures.SelectMany(each => each.Causes)];

@@ -32,6 +32,7 @@ internal sealed class RetriedMessages(TimeProvider clock)
             Sender = arrival.Delivery.BasicProperties.AppId,
             Attempts = note.FailedAttempts,
             LastError = note.Error,
+            Details = FailureDetails.Read(note.Details),
             FailedAt = note.FailedAt,
         };
         lock (_lock)

@@ -21,7 +21,7 @@ internal sealed class StoreOutboxList(StoreLogClient log, int deadLetterCapacity
 
     // Only the report of a failure can change the time of a message, so this counts as an attempt.
     public ValueTask<CatgaResult<Unit>> RetryNowAsync(Guid messageId, CancellationToken cancellationToken) =>
-        Find(messageId) is { State: MessageState.Retried, Message.LastError: var error }
+        Find(messageId) is { State: MessageState.Retried, Message.StoredError: var error }
             ? log.ProposeAsync<Unit>(
                 new OutboxFail(Token: long.MaxValue, [new(messageId, error ?? "", TimeSpan.Zero)], deadLetterCapacity),
                 cancellationToken)

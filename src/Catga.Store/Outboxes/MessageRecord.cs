@@ -16,7 +16,7 @@ internal static class MessageRecord
         if (message.DueAt is { } due)
             writer.Number(due.UtcTicks);
         writer.Number(message.Attempts);
-        writer.OptionalText(message.LastError);
+        writer.OptionalText(message.StoredError);
         return writer.ToArray();
     }
 

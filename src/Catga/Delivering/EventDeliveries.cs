@@ -177,6 +177,8 @@ internal sealed class EventDeliveries(
             failure = thrown;
         }
 
+        if (failure is not null && target.Subscriptions is [_])
+            FailureDetails.Note(target.HandlerType, failure);
         DeliveryMetrics.Record(arrived.Envelope, arrived.Delivery, target, start, failure);
         return failure;
     }

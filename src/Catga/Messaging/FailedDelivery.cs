@@ -36,4 +36,6 @@ public sealed record FailedDelivery : MessageEnvelope
     /// <summary>When the last attempt has failed.</summary>
     /// <value>Null when the time is not known. Default: null.</value>
     public DateTimeOffset? FailedAt { get; init; }
+
+    internal FailureDetails? Details { get; init; }
 }

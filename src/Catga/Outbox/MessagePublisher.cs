@@ -13,6 +13,9 @@ internal sealed class MessagePublisher(
 
     internal bool HasJitter { get; init; }
 
+    /// <summary>Whether errors get their details. A store of the application expects one short line.</summary>
+    internal bool AddsDetails { get; init; }
+
     /// <summary>Whether this process has shown that it lacks the broker or a handler. Another one may not.</summary>
     internal bool IsUnable { get; set; }
 
@@ -90,6 +93,8 @@ internal sealed class MessagePublisher(
             CatgaInstruments.OutboxDead.Add(1, name);
 
         string error = Failures.Describe(thrown);
-        return new OutboxFailure(message.Id, error[..int.Min(error.Length, LongestError)], retryAfter);
+        string details = AddsDetails && end != AttemptEnd.Unavailable ? FailureDetails.Write(thrown) : "";
+        error = error[..int.Min(error.Length, LongestError)];
+        return new OutboxFailure(message.Id, error + details, retryAfter);
     }
 }

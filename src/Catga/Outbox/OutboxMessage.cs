@@ -33,7 +33,14 @@ public sealed record OutboxMessage : MessageEnvelope
     public bool IsFirst { get; init; }
 
     /// <summary>Why the last attempt failed; null when none has failed.</summary>
-    public string? LastError { get; init; }
+    public string? LastError
+    {
+        get => StoredError is null ? null : FailureDetails.RemoveFrom(StoredError);
+        init => StoredError = value;
+    }
+
+    /// <summary>The last error, followed by its <see cref="FailureDetails"/> if it has any.</summary>
+    internal string? StoredError { get; private init; }
 
     /// <summary>Whether an earlier relay has taken the message, and has ended without an outcome for it.</summary>
     internal bool IsInherited { get; init; }

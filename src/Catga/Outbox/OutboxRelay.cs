@@ -35,7 +35,8 @@ public sealed class OutboxRelay(
 
     internal bool HasResigned => CanResign && Publisher.IsUnable;
 
-    private MessagePublisher Publisher => field ??= new(bus, _options, clock, logger) { HasJitter = HasJitter };
+    private MessagePublisher Publisher =>
+        field ??= new(bus, _options, clock, logger) { HasJitter = HasJitter, AddsDetails = store is IListedOutbox };
 
     /// <summary>Publishes messages until another relay takes over.</summary>
     /// <param name="token">

@@ -1,0 +1,44 @@
+namespace Catga;
+
+/// <summary>Says where a delivery has failed. It is stored as text, so it needs no column and no new format.</summary>
+/// <param name="Handlers">The handlers that have failed; empty if they are not known.</param>
+/// <param name="StackTrace">The exceptions with their stack traces; empty if this process has thrown none.</param>
+internal sealed record FailureDetails(string Handlers, string StackTrace)
+{
+    private const string Marker = "\n--- Failed in: ";
+    private const string HandlerKey = "Catga.FailedIn";
+    private const int Longest = 4_000;
+
+    /// <summary>Notes the handler of an exception, without changing the error that describes it.</summary>
+    internal static void Note(Type handler, Exception thrown)
+    {
+        if (!thrown.Data.IsReadOnly)
+            thrown.Data[HandlerKey] = handler.ToString();
+    }
+
+    /// <summary>Returns the text to store, alone or behind the error. Several exceptions share its length.</summary>
+    internal static string Write(Exception thrown)
+    {
+        Exception[] causes = [.. CausesOf(thrown)];
+        string handlers = string.Join(", ", causes.Select(cause => cause.Data[HandlerKey]).OfType<string>());
+        IEnumerable<string> traces = causes.Where(cause => cause.StackTrace is not null)
+            .Select(cause => Cut(cause.ToString(), Longest / causes.Length));
+        return Cut($"{Marker}{handlers}\n{string.Join("\n\n", traces)}", Longest);
+    }
+
+    internal static FailureDetails? Read(string? stored) =>
+        stored?.Split(Marker, 2) is [_, var details] && details.Split('\n', 2) is [var handlers, var stackTrace]
+            ? new(handlers, stackTrace)
+            : null;
+
+    /// <summary>Returns the error of a stored text.</summary>
+    internal static string RemoveFrom(string stored) => stored.Split(Marker, 2)[0];
+
+    private static IEnumerable<Exception> CausesOf(Exception thrown) =>
+        thrown is AggregateException several && !thrown.Data.Contains(HandlerKey)
+            ? several.InnerExceptions.SelectMany(CausesOf)
+            : [thrown];
+
+    private static string Cut(string text, int length) =>
+        text.Length <= length ? text : text[..(char.IsLowSurrogate(text[length]) ? length - 1 : length)];
+}
