@@ -24,7 +24,10 @@ internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
             if (NameIn(context) is not { Length: > 0 } name)
                 return CatgaError.NotFound("The request names no handler.");
             CatgaResult<int> stopped = await jobs.RetireHandlerAsync(name, token).ConfigureAwait(false);
-            return stopped.IsSuccess ? Unit.Value : stopped.Error;
+            if (!stopped.IsSuccess)
+                return stopped.Error;
+            AuditLog.NoteCount(context, stopped.Value);
+            return Unit.Value;
         });
     }
 
@@ -78,5 +81,5 @@ internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
             context.Response.Headers.XContentTypeOptions = "nosniff"; // The text can contain names from users.
             if (result.Error is { } error)
                 await context.Response.WriteAsync(error.Message, context.RequestAborted).ConfigureAwait(false);
-        });
+        }).WithMetadata(this);
 }

@@ -46,6 +46,7 @@ public static class DashboardEndpointExtensions
         StartCounting(services);
 
         RouteGroupBuilder group = endpoints.MapGroup(pattern);
+        ((IEndpointConventionBuilder)group).Add(ActivatorUtilities.CreateInstance<AuditLog>(services).Watch);
         ((IEndpointConventionBuilder)group).Add(guard.Protect);
         group.MapGet("", page.WritePageAsync);
         group.MapGet("dashboard/{file}", DashboardPage.WriteFileAsync);
@@ -54,11 +55,29 @@ public static class DashboardEndpointExtensions
         return group;
     }
 
+    /// <summary>Requires a further policy for retrying, stopping, discarding and all other changes.</summary>
+    /// <remarks>
+    /// Users who meet only the policy of <c>RequireAuthorization</c> get a read-only page. This policy also applies to
+    /// endpoints that you add, unless they only accept GET or HEAD.
+    /// </remarks>
+    /// <param name="dashboard">The result of <see cref="MapCatgaDashboard"/>.</param>
+    /// <param name="policyName">The name of an authorization policy.</param>
+    /// <returns>The same endpoints.</returns>
+    public static RouteGroupBuilder RequireAuthorizationForChanges(this RouteGroupBuilder dashboard, string policyName)
+    {
+        ArgumentNullException.ThrowIfNull(dashboard);
+        ArgumentException.ThrowIfNullOrWhiteSpace(policyName);
+        ((IEndpointConventionBuilder)dashboard).Add(new ChangePolicy(policyName).Apply);
+        return dashboard;
+    }
+
     private static void MapWork(
         RouteGroupBuilder page, IServiceProvider services, NodeQuestions questions, WorkFigures figures)
     {
         TimeProvider clock = services.GetRequiredService<TimeProvider>();
         Buttons buttons = new(page, figures);
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
+            .Register(() => _ = ChangePolicy.CheckAsync(services, buttons));
         if (services.GetService<IJobScheduler>() is { } scheduler)
         {
             buttons.MapJobs(scheduler);

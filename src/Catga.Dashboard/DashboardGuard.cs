@@ -28,17 +28,17 @@ internal sealed class DashboardGuard(
     }
 
     // AllowAnonymous has priority over a policy. It may be meant for a whole group of endpoints, so it opens nothing.
+    public static bool HasPolicy(EndpointMetadataCollection metadata) =>
+        metadata.GetMetadata<IAllowAnonymous>() is null
+        && metadata.Any(each => each is IAuthorizeData or AuthorizationPolicy);
+
     private bool IsOpen(HttpContext context) =>
-        environment.IsDevelopment()
-        || (context.GetEndpoint()?.Metadata is { } metadata
-            && metadata.GetMetadata<IAllowAnonymous>() is null
-            && (metadata.GetMetadata<IAuthorizeData>() is not null
-                || metadata.GetMetadata<AuthorizationPolicy>() is not null));
+        environment.IsDevelopment() || (context.GetEndpoint() is { } endpoint && HasPolicy(endpoint.Metadata));
 
     // Browsers tell where a request comes from, and scripts cannot change these headers. Other clients send neither.
     private bool IsForged(HttpRequest request)
     {
-        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
+        if (ChangePolicy.IsReading(request.Method))
             return false;
 
         string? origin = request.Headers.Origin;

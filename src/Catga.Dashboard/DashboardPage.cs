@@ -8,7 +8,7 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
 {
     private readonly string _page = ReadPage();
 
-    public Task WritePageAsync(HttpContext context)
+    public async Task WritePageAsync(HttpContext context)
     {
         // The page may move on to another node when this one fails, so it may connect to all of them.
         string nodes = string.Join(' ', NodeAddress.OfAll(coordinator));
@@ -22,11 +22,13 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
         context.Response.ContentType = "text/html; charset=utf-8";
 
         string path = (context.Request.PathBase + context.Request.Path).Value!.TrimEnd('/');
-        return context.Response.WriteAsync(
-            _page.Replace("{{path}}", WebUtility.HtmlEncode(path), StringComparison.Ordinal)
+        bool mayChange = await ChangePolicy.AllowsAsync(context).ConfigureAwait(false);
+        await context.Response.WriteAsync(
+            _page.Replace("{{access}}", mayChange ? "change" : "read", StringComparison.Ordinal)
+                .Replace("{{path}}", WebUtility.HtmlEncode(path), StringComparison.Ordinal)
                 .Replace(
                     "{{panels}}", WebUtility.HtmlEncode(string.Join(' ', panels)), StringComparison.Ordinal),
-            context.RequestAborted);
+            context.RequestAborted).ConfigureAwait(false);
     }
 
     public static async Task WriteFileAsync(HttpContext context)

@@ -53,7 +53,11 @@ internal sealed class ListEndpoints(IWorkList list, NodeQuestions questions, Act
 
             try
             {
-                return await list.ChangeAsync(act, search with { From = 0 }, token).ConfigureAwait(false);
+                CatgaResult<int> count =
+                    await list.ChangeAsync(act, search with { From = 0 }, token).ConfigureAwait(false);
+                if (count.IsSuccess)
+                    AuditLog.NoteCount(context, count.Value);
+                return count;
             }
             finally
             {

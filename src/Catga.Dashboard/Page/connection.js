@@ -5,7 +5,7 @@ const patience = 4000;
 const longestSearch = 2500;
 const usualTimeout = 15000;
 const longestRead = 35000; // The node gives up before that, and says why.
-const loggedOut = "You are no longer logged in. Load the page again.";
+const loggedOut = "You are no longer logged in, or lack the permission. Load the page again.";
 const noAnswer = "The node did not answer. Look whether it was done, before you try again.";
 const folder = new URL(".", import.meta.url).pathname;
 const names = new Map();
@@ -143,7 +143,7 @@ export function tell(text) {
 export async function press(button, path, done) {
   button.disabled = true;
   const answer = await send(`${folder}${path}`, { timeout: usualTimeout });
-  tell(answer?.status === 204 ? done : answer?.ok ? loggedOut : await answer?.text() || noAnswer);
+  tell(!answer ? noAnswer : answer.status === 204 ? done : await explain(answer));
   button.disabled = false;
 }
 
@@ -159,9 +159,14 @@ export async function ask(path, { method = "GET", timeout = longestRead, signal 
     return { value: null };
   if (answer.ok && answer.headers.get("Content-Type")?.startsWith("application/json"))
     return { value: await answer.json() };
-  return {
-    failure: answer.ok || answer.status === 401 ? loggedOut
-      : answer.status === 404 ? "This node has no such list. It may run an earlier version."
-      : await answer.text() || `The node has answered with the status ${answer.status}.`,
-  };
+  return { failure: await explain(answer) };
+}
+
+// A login with cookies refuses a request by redirecting it to a page.
+async function explain(answer) {
+  if (answer.ok || answer.redirected || answer.status === 401)
+    return loggedOut;
+  const usual = { 403: loggedOut, 404: "This node does not know the request. It may run an earlier version." };
+  const text = answer.headers.get("Content-Type")?.match(/html|json/) ? "" : await answer.text();
+  return text || usual[answer.status] || `The node has answered with the status ${answer.status}.`;
 }

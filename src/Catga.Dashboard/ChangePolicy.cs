@@ -1,0 +1,60 @@
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
+using Microsoft.AspNetCore.Authorization.Policy;
+
+namespace Catga.Dashboard;
+
+/// <summary>A policy for the endpoints that change something. The authorization middleware enforces it.</summary>
+internal sealed class ChangePolicy(string name)
+{
+    private readonly AuthorizeAttribute _attribute = new(name);
+
+    public static bool IsReading(string method) => HttpMethods.IsGet(method) || HttpMethods.IsHead(method);
+
+    /// <summary>Says whether the page should show its buttons to the user of a request.</summary>
+    public static async Task<bool> AllowsAsync(HttpContext context)
+    {
+        if (context.GetEndpoint()?.Metadata.GetOrderedMetadata<ChangePolicy>() is not { Count: > 0 } all)
+            return true;
+
+        AuthorizationPolicy policy = (await AuthorizationPolicy.CombineAsync(
+            context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>(),
+            all.Select(each => each._attribute)).ConfigureAwait(false))!;
+        IPolicyEvaluator evaluator = context.RequestServices.GetRequiredService<IPolicyEvaluator>();
+        AuthenticateResult user = await evaluator.AuthenticateAsync(policy, context).ConfigureAwait(false);
+        return (await evaluator.AuthorizeAsync(policy, user, context, context).ConfigureAwait(false)).Succeeded;
+    }
+
+    /// <summary>Warns if the buttons ask for nothing but a login, also through a group around the page.</summary>
+    public static async Task CheckAsync(IServiceProvider services, Buttons buttons)
+    {
+        // The provider of the application can be scoped.
+        AsyncServiceScope scope = services.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            if (scope.ServiceProvider.GetService<IAuthorizationPolicyProvider>() is not { } provider
+                || services.GetService<EndpointDataSource>()?.Endpoints.Select(endpoint => endpoint.Metadata)
+                    .FirstOrDefault(each => each.Contains(buttons)) is not { } metadata
+                || !DashboardGuard.HasPolicy(metadata)
+                || metadata.GetMetadata<IAuthorizationRequirementData>() is not null)
+            {
+                return;
+            }
+
+            AuthorizationPolicy? policy = await AuthorizationPolicy.CombineAsync(
+                provider,
+                metadata.GetOrderedMetadata<IAuthorizeData>(),
+                metadata.GetOrderedMetadata<AuthorizationPolicy>()).ConfigureAwait(false);
+            if (policy?.Requirements.All(each => each is DenyAnonymousAuthorizationRequirement) == true)
+                DashboardLog.AnyUserMayChange(services.GetRequiredService<ILogger<ChangePolicy>>());
+        }
+    }
+
+    public void Apply(EndpointBuilder endpoint)
+    {
+        bool onlyReads = endpoint.Metadata.OfType<IHttpMethodMetadata>().LastOrDefault()?.HttpMethods
+            is { Count: > 0 } methods && methods.All(IsReading);
+        endpoint.Metadata.Add(onlyReads ? this : _attribute);
+    }
+}
