@@ -46,7 +46,7 @@ internal sealed record ListSearch
         {
             { State: null } when state is not (null or "all") => CatgaError.Invalid($"There is no state '{state}'."),
             { Id: null } when id is not null => CatgaError.Invalid($"'{id}' is not an id."),
-            { From: < 0 } => CatgaError.Invalid($"'{from}' is not a place in a list."),
+            { From: < 0 } => CatgaError.Invalid($"'{from}' is not an offset."),
             { Text.Length: > LongestText } => CatgaError.Invalid($"Search for at most {LongestText} characters."),
             _ => search,
         };

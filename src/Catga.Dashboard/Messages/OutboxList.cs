@@ -48,7 +48,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxChanges changes, TimeP
         return new ListPart(items, Next: null)
         {
             Limit = store is DeadLetterList && last == DeadLetterList.Most
-                ? $"This outbox shows only its first {DeadLetterList.Most} failed messages."
+                ? $"This outbox shows only its first {DeadLetterList.Most} dead letters."
                 : null,
         };
     }

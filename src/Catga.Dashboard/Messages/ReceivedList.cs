@@ -71,7 +71,7 @@ internal sealed class ReceivedList(IFailedDeliveries deliveries, NodeQuestions q
         }
 
         return count.Value > MostSearched
-            ? CatgaError.Unavailable("The message is not among the first ones in the queue of failed messages.")
+            ? CatgaError.Unavailable("The message is not among the first ones in the dead-letter queue.")
             : CatgaError.NotFound($"message {id}");
     }
 

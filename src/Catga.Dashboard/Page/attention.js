@@ -1,4 +1,4 @@
-// Says at the top of the page, and in the title of its tab, what needs a person.
+// Says at the top of the page, and in the title of its tab, what needs attention.
 import { byId, duration, element, list, setText } from "./elements.js";
 import { findUnreadable, findWorkProblems } from "./problems.js";
 

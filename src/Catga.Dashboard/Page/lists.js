@@ -38,8 +38,9 @@ export function showCounts(snapshot) {
     return;
   const { view, search } = shown;
   const counts = snapshot && !search.text && !search.name ? kinds[view].count(snapshot, search.queue) : null;
-  list(byId("states"), kinds[view].states, state => state,
-    state => element("a", {}, nameOfState(state), " ", element("span")),
+  list(byId("states"), kinds[view].states, state => `${view} ${state}`,
+    state => element("a", {},
+      state === "failed" && view !== "runs" ? "Dead letters" : nameOfState(state), " ", element("span")),
     (link, state) => {
       link.href = addressOf(view, { ...search, state, from: null });
       link.ariaCurrent = state === search.state ? "true" : null;

@@ -1,4 +1,4 @@
-// Finds the runs and messages that need a person, the worst ones first.
+// Finds the runs and messages that need attention, the worst ones first.
 import { addressOf } from "./address.js";
 import { count, duration, shortName } from "./elements.js";
 import { kinds, nameOfQueue } from "./kinds.js";
@@ -30,8 +30,8 @@ export function findWorkProblems(snapshot) {
       target: addressOf("runs", { state: waiting === 0 && retried > 0 ? "retried" : "waiting", queue: name }),
     })),
     ...(jobs?.jobs ?? []).filter(job => job.skippedFor).map(describeSkipping),
-    describe("outbox", "failed", ofOutbox?.failed, "message", "could not be delivered", deadLetters?.[0]),
-    describe("received", "failed", ofReceived?.failed, "received message", "could not be handled", received?.oldest[0]),
+    describe("outbox", "failed", ofOutbox?.failed, "message", "dead-lettered", deadLetters?.[0]),
+    describe("received", "failed", ofReceived?.failed, "received message", "dead-lettered", received?.oldest[0]),
     describe("runs", "failed", ofRuns?.failed ?? jobs?.failedRuns.length, "run", "failed",
       failedRun && { name: failedRun.job || failedRun.command, error: failedRun.error }),
     describeRetried("outbox", ofOutbox, "message", outbox),

@@ -29,7 +29,7 @@ function describeQueues(snapshot) {
 
 function describeWaiting({ waiting, retried, due, blocked }) {
   const later = waiting + retried - due - blocked;
-  return [[due, "due"], [blocked, "behind their keys"], [later, "for later"]]
+  return [[due, "due"], [blocked, "blocked by their keys"], [later, "scheduled"]]
     .filter(([runs]) => runs > 0).map(([runs, words]) => `${number(runs)} ${words}`).join(" · ");
 }
 

@@ -107,8 +107,8 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
     {
         await EnqueueAsync("lathe", "drill", "saw");
         await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
-        await Expect(window.Page).ToHaveTitleAsync("3 messages could not be delivered");
-        await window.Link("3 messages could not be delivered").ClickAsync();
+        await Expect(window.Page).ToHaveTitleAsync("3 messages dead-lettered");
+        await window.Link("3 messages dead-lettered").ClickAsync();
         ILocator drill = window.Items("The drill is still broken.");
         await Expect(drill.GetByText(Workshop.Markup)).ToBeVisibleAsync();
         await window.TakePicturesAsync("failed-messages");
@@ -118,7 +118,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
 
         IReadOnlyList<string> questions = window.AgreeToAll();
         await window.Button("Discard part-broken.v1").ClickAsync();
-        await Expect(window.Page).ToHaveTitleAsync("2 messages could not be delivered");
+        await Expect(window.Page).ToHaveTitleAsync("2 messages dead-lettered");
         await Expect(window.Page.GetByText("This message is not here any more.")).ToBeVisibleAsync();
         _workshop.Repairs.AreDone = true;
         await window.Page.GoBackAsync();

@@ -17,8 +17,8 @@ public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) 
             await warehouse.SendAsync(new StorePart(part));
         await using BrowserWindow window = await browser.OpenAsync(warehouse.Page);
 
-        await Expect(window.Page).ToHaveTitleAsync("6 received messages could not be handled");
-        await window.Link("6 received messages could not be handled").ClickAsync();
+        await Expect(window.Page).ToHaveTitleAsync("6 received messages dead-lettered");
+        await window.Link("6 received messages dead-lettered").ClickAsync();
         ILocator drill = window.Items("The drill is outside.");
         await Expect(drill).ToContainTextAsync("from factory");
         await Expect(drill.Locator("time")).ToContainTextAsync("ago");
@@ -29,16 +29,16 @@ public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) 
 
         window.AgreeToAll();
         await window.Button("Discard part-made.v1").ClickAsync();
-        await Expect(window.Page).ToHaveTitleAsync("5 received messages could not be handled");
+        await Expect(window.Page).ToHaveTitleAsync("5 received messages dead-lettered");
         await window.ShowAsync("received");
         await window.SearchAsync("paint");
         await Expect(window.Items()).ToHaveCountAsync(2);
         await window.Button("Discard all").ClickAsync();
-        await Expect(window.Page).ToHaveTitleAsync("3 received messages could not be handled");
+        await Expect(window.Page).ToHaveTitleAsync("3 received messages dead-lettered");
         warehouse.Door.IsOpen = true;
         await window.ShowAsync("received");
         await window.Items("The saw is outside.").GetByRole(AriaRole.Button, new() { Name = "Retry" }).ClickAsync();
-        await Expect(window.Page).ToHaveTitleAsync("2 received messages could not be handled");
+        await Expect(window.Page).ToHaveTitleAsync("2 received messages dead-lettered");
         await window.Button("Retry all").ClickAsync();
 
         await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();

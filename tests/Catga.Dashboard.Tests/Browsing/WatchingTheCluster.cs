@@ -15,7 +15,7 @@ public sealed class WatchingTheCluster(Browser browser)
         OrderNode leader = await nodes.AwaitLeaderAsync();
         await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address);
         IPage page = window.Page;
-        await Expect(page).ToHaveTitleAsync("1 message could not be delivered");
+        await Expect(page).ToHaveTitleAsync("1 message dead-lettered");
         await Expect(page.Locator("#attention").GetByText("without glasses")).ToBeVisibleAsync();
         await window.TakePicturesAsync("work-on-a-follower");
         await window.ShowAsync("nodes");

@@ -21,7 +21,7 @@ public sealed class WatchingTheOutbox(Browser browser)
 
         await Expect(window.Page).ToHaveTitleAsync("Nothing sends the messages of the outbox");
         await Expect(window.Page.GetByText("Call AddOutboxProcessor()")).ToBeVisibleAsync();
-        await window.Link("2 messages could not be delivered").ClickAsync();
+        await window.Link("2 messages dead-lettered").ClickAsync();
         await Expect(window.Items().GetByRole(AriaRole.Link)).ToHaveTextAsync(["parcel-lost.v1", "OrderPlaced"]);
         Assert.Empty(window.Errors);
     }

@@ -33,7 +33,7 @@ public sealed class WithoutACluster(Browser browser)
         await using BrowserWindow window = await browser.OpenAsync(new(address, "/catga"));
 
         await Expect(window.Page.Locator("#views a:visible")).ToHaveTextAsync(["Work", "Outbox1"]);
-        await window.Link("1 message could not be delivered").ClickAsync();
+        await window.Link("1 message dead-lettered").ClickAsync();
         await Expect(window.Items()).ToContainTextAsync("The axle is still broken.");
         window.AgreeToAll();
         repairs.AreDone = true;
