@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.Outbox;
 using Catga.Starting;
 using Catga.Store.Machine;
@@ -96,7 +97,7 @@ internal sealed class StoreOutbox(
                 + "them, or raise Catga:Store:DeadLetterCapacity.");
         }
 
-        return log.ProposeAsync<Unit>(new OutboxFail(token.Value, failures, most), cancellationToken);
+        return ReportAsync(new OutboxFail(token.Value, failures, most), cancellationToken);
     }
 
     public async ValueTask<CatgaResult<Unit>> WaitForPendingAsync(
@@ -224,5 +225,27 @@ internal sealed class StoreOutbox(
         // Without rounding up, the timer could end just before the message is due, again and again.
         TimeSpan sleep = TimeSpan.FromMilliseconds(Math.Ceiling(new TimeSpan(nextDue.Value - now).TotalMilliseconds));
         return sleep < MaxSleep ? sleep : MaxSleep;
+    }
+
+    // The stack traces of a whole batch can be too large for one entry of the log.
+    private async ValueTask<CatgaResult<Unit>> ReportAsync(OutboxFail report, CancellationToken cancellationToken)
+    {
+        CatgaResult<Unit> result = await log.ProposeAsync<Unit>(report, cancellationToken).ConfigureAwait(false);
+        if (result.Error?.Code != ClusterErrorCodes.TooLarge || report.Failures is [])
+            return result;
+        if (report.Failures is [var only])
+        {
+            report = report with { Failures = [only with { Error = FailureDetails.RemoveFrom(only.Error) }] };
+            return await log.ProposeAsync<Unit>(report, cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (OutboxFailure[] half in report.Failures.Chunk((report.Failures.Count + 1) / 2))
+        {
+            result = await ReportAsync(report with { Failures = half }, cancellationToken).ConfigureAwait(false);
+            if (!result.IsSuccess)
+                break;
+        }
+
+        return result;
     }
 }
