@@ -50,7 +50,8 @@ try
     if (app.Environment.IsDevelopment())
     {
         // On one machine, each node is a website of its own. If a node fails, its page continues with another one.
-        app.UseCors(policy => policy.AllowClusterNodes(app.Services).WithExposedHeaders(ClusterEndpoint.HandledBy));
+        app.UseCors(policy => policy.AllowClusterNodes(app.Services)
+            .WithExposedHeaders(ClusterEndpoint.HandledBy, ClusterEndpoint.TakenBy));
     }
 
     app.UseHandledBy();

@@ -7,6 +7,7 @@ namespace OrderSystem.Cluster;
 internal static class ClusterEndpoint
 {
     public const string HandledBy = "X-Catga-Handled-By";
+    public const string TakenBy = "X-Taken-By";
 
     public static void MapCluster(this WebApplication app) =>
         app.MapGet("/cluster", (IClusterCoordinator coordinator) =>
@@ -31,7 +32,7 @@ internal static class ClusterEndpoint
             };
         });
 
-    /// <summary>Adds a header with the name of the node that handled the request.</summary>
+    /// <summary>Adds headers that name the node that took the request, and the one that handled it.</summary>
     public static void UseHandledBy(this WebApplication app)
     {
         HandlingNodes nodes = app.Services.GetRequiredService<HandlingNodes>();
@@ -42,6 +43,7 @@ internal static class ClusterEndpoint
             context.Response.OnStarting(() =>
             {
                 context.Response.Headers[HandledBy] = trace.NodeId ?? coordinator.NodeId;
+                context.Response.Headers[TakenBy] = coordinator.NodeId;
                 return Task.CompletedTask;
             });
             return next(context);

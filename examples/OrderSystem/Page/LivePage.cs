@@ -5,7 +5,7 @@ using OrderSystem.Orders;
 
 namespace OrderSystem.Page;
 
-/// <summary>Shows the dashboard at the address of the order system, with a panel that places orders.</summary>
+/// <summary>Shows the shop and the dashboard at the address of the order system.</summary>
 internal static class LivePage
 {
     private const string OrdersPanel = "/page/orders.js";

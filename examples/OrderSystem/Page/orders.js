@@ -1,37 +1,62 @@
-// Adds a panel to the dashboard that places orders and shows which node has handled each of them.
-export default function ({ addPanel, element, send }) {
+// The shop, with which the page opens. It shows which node has taken each order, and which one has run it.
+export default function ({ addHomeView, element, send, watch }) {
+  const patience = 30000;
   const customer = element("input", { name: "customer", value: "Ann", required: true, maxLength: 64 });
   const article = element("select", { name: "article" },
     element("option", { value: "9.50" }, "Tea, 9.50"),
     element("option", { value: "18" }, "Teapot, 18.00"));
   const button = element("button", { className: "main" }, "Place an order");
-  const orders = element("ul", { className: "rows", ariaLive: "polite" });
-
   const form = element("form", {},
     element("label", {}, "Customer", customer), element("label", {}, "Article", article), button);
+  const orders = element("ul", { id: "orders", className: "rows", ariaLive: "polite" });
+  const noOrders = element("p", { className: "empty" }, "You have not ordered anything yet.");
+  const hint = element("p");
+  let follower;
+
+  addHomeView("Shop",
+    element("div", { className: "lead" }, element("h1", {}, "The tea shop"), hint),
+    element("div", { className: "panels" },
+      element("section", {}, element("h2", {}, "New order"), form),
+      element("section", {}, element("h2", {}, "Your last orders"), noOrders, orders)));
+
+  watch(({ members }) => {
+    follower = members.find(member => member.role === "Follower")?.address;
+    hint.textContent = members.length > 1
+      ? "Any node takes your order, and the leader runs it. Stop the leader, and order again."
+      : "One node takes and runs your orders. To see a failover, start three with run-cluster.sh.";
+  });
+
   button.onclick = event => event.detail < 2; // A double click places one order.
   form.onsubmit = async event => {
     event.preventDefault();
-    button.disabled = true;
-    const [sku, price] = [article.selectedOptions[0].text.split(",")[0], Number(article.value)];
-    const answer = await send("/orders", {
-      body: { customerId: customer.value, items: [{ sku, quantity: 1, unitPrice: price }] },
-      timeout: 15000,
-    });
+    button.disabled = noOrders.hidden = true;
+    const [sku, unitPrice] = [article.selectedOptions[0].text.split(",")[0], Number(article.value)];
+    const outcome = element("span", {}, "on its way …");
+    orders.prepend(element("li", {}, `${sku} for ${customer.value}`, outcome));
+    orders.children[3]?.remove();
+    const answer = await place({ customerId: customer.value, items: [{ sku, quantity: 1, unitPrice }] });
     button.disabled = false;
-    orders.prepend(await describe(answer, `${sku} for ${customer.value}`));
-    [...orders.children].slice(3).forEach(old => old.remove());
+    outcome.textContent = await describe(answer);
   };
 
-  async function describe(answer, order) {
-    if (answer?.ok)
-      return element("li", {}, order, element("span", {}, `handled by ${answer.headers.get("X-Catga-Handled-By")}`));
-    if (answer === null)
-      return element("li", {}, `${order} may or may not be placed`, element("span", {}, "The node did not answer."));
-    const { code, detail } = await answer.json();
-    const outcome = code === "catga.outcome_unknown" ? "may or may not be placed" : "was not placed";
-    return element("li", {}, `${order} ${outcome}`, element("span", {}, detail));
+  // A follower gets the order, to show the forwarding. The browser may not reach it, so every second attempt goes to
+  // the node of the page. The idempotency key makes the retries safe.
+  async function place(body) {
+    const headers = { "Idempotency-Key": crypto.getRandomValues(new Uint32Array(4)).join("-") };
+    for (let attempt = 0, end = Date.now() + patience; ; attempt++) {
+      const address = attempt % 2 === 0 ? follower : undefined;
+      const answer = await send("/orders", { body, headers, address, timeout: 5000 });
+      if (answer?.status < 500 || Date.now() > end)
+        return answer;
+      await new Promise(resolve => setTimeout(resolve, 200));
+    }
   }
 
-  addPanel("Place an order", form, orders);
+  async function describe(answer) {
+    if (answer?.ok)
+      return `taken by ${answer.headers.get("X-Taken-By")}, run by ${answer.headers.get("X-Catga-Handled-By")}`;
+    const problem = await answer?.json().catch(() => null);
+    const outcome = answer?.status < 500 ? "was not placed" : "may or may not be placed";
+    return `${outcome}. ${problem?.detail ?? "No node has answered."}`;
+  }
 }

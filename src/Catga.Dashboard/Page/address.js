@@ -1,9 +1,12 @@
 // The end of the address names what the page shows, such as #nodes, #runs?state=failed&text=Ann or #runs/<id>.
 const views = ["work", "runs", "outbox", "received", "nodes"];
 
+// The page opens with the first view.
+export const addFirstView = view => views.unshift(view);
+
 export function readAddress() {
   const [, view, id, query] = location.hash.match(/^#?([^/?]*)(?:\/([\da-f-]{36}))?[^?]*\??(.*)$/is);
-  return { view: views.includes(view) ? view : "work", id, search: Object.fromEntries(new URLSearchParams(query)) };
+  return { view: views.includes(view) ? view : views[0], id, search: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 // Writes a search as a query. Parts without a value are left out.

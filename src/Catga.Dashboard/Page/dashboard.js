@@ -6,7 +6,7 @@ import { showJobs } from "./jobs.js";
 import { showCounts } from "./lists.js";
 import { addNodeButton, showCluster, showSilentCluster } from "./nodes.js";
 import { showRequests } from "./requests.js";
-import { showLinks, showView } from "./views.js";
+import { addHomeView, showLinks, showView } from "./views.js";
 import { showWork } from "./work.js";
 
 const watchers = [];
@@ -16,6 +16,7 @@ const dashboard = {
   element,
   send,
   tell,
+  addHomeView,
   addNodeButton,
   watch: watcher => watchers.push(watcher),
   addPanel: (title, ...children) => addPanel("panels", title, children),
@@ -52,7 +53,10 @@ document.addEventListener("click", event => {
 }, { capture: true });
 
 addEventListener("hashchange", showView);
-showView();
-for (const panel of document.body.dataset.panels.split(" ").filter(Boolean))
-  (await import(new URL(panel, location))).default(dashboard);
+try {
+  for (const panel of document.body.dataset.panels.split(" ").filter(Boolean))
+    (await import(new URL(panel, location))).default(dashboard);
+} finally {
+  showView();
+}
 connect(show, showLoss);

@@ -1,6 +1,6 @@
 // Shows the view that the address names, and the links to the other views.
-import { readAddress } from "./address.js";
-import { byId, number, setText } from "./elements.js";
+import { addFirstView, readAddress } from "./address.js";
+import { byId, number, setText, showText } from "./elements.js";
 import { kinds } from "./kinds.js";
 import { showList } from "./lists.js";
 import { showOpened } from "./opened.js";
@@ -8,13 +8,20 @@ import { stopReading } from "./reading.js";
 
 const links = [...byId("views").children];
 
+// Lets the page open with a view of the application, above the nodes.
+export function addHomeView(title, ...children) {
+  addFirstView("home");
+  showText(byId("home-link"), title);
+  byId("home").append(...children);
+}
+
 export function showView() {
   const { view, id, search } = readAddress();
   const part = !(view in kinds) ? view : id ? "opened" : "list";
   if (document.body.dataset.view !== part)
     scrollTo(0, 0);
   document.body.dataset.view = part;
-  document.querySelectorAll("[data-part]").forEach(each => each.hidden = each.dataset.part !== part);
+  document.querySelectorAll("[data-part]").forEach(each => each.hidden = !each.matches(`[data-part~=${part}]`));
   links.forEach(link => link.ariaCurrent = link.hash === `#${view}` ? "page" : null);
   stopReading();
   if (part === "list")

@@ -13,7 +13,8 @@ public sealed class WatchingTheCluster(Browser browser)
         await using OrderNodes nodes = await OrderNodes.StartAsync();
         await nodes[0].OrderAsync(Bookkeeper.Unreadable);
         OrderNode leader = await nodes.AwaitLeaderAsync();
-        await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address);
+        await using BrowserWindow window =
+            await browser.OpenAsync(nodes.All.First(node => node != leader).Address, "work");
         IPage page = window.Page;
         await Expect(page).ToHaveTitleAsync("1 message dead-lettered");
         await Expect(page.Locator("#attention").GetByText("without glasses")).ToBeVisibleAsync();
@@ -26,9 +27,37 @@ public sealed class WatchingTheCluster(Browser browser)
         await OrderWithoutAsync(window, leader);
         nodes.GiveGlasses();
         await window.ShowAsync("outbox");
+        await Expect(window.Items()).ToContainTextAsync("in Bookkeeper");
         await window.Button("Retry OrderPlaced").ClickAsync();
 
         await Expect(page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        Assert.Empty(window.ErrorsWithout(leader.Address));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_visitor_orders_sees_both_nodes_and_stops_the_leader_without_scrolling()
+    {
+        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        IPage page = window.Page;
+        ILocator newest = page.Locator("#orders li").First;
+        await page.SetViewportSizeAsync(1280, 650);
+        await Expect(page.Locator("#nodes").GetByText("Follower")).ToHaveCountAsync(2);
+
+        await window.Button("Place an order").ClickAsync();
+        await Expect(newest).ToContainTextAsync("taken by node");
+        OrderNode leader = await nodes.AwaitLeaderAsync();
+        await Expect(newest).ToContainTextAsync($"run by {leader.Name}");
+        await Expect(newest).Not.ToContainTextAsync($"taken by {leader.Name}");
+        await window.Button($"Stop {leader.Name}").ClickAsync();
+        await Expect(page).ToHaveTitleAsync($"{leader.Name} does not answer");
+        await page.GetByLabel("Customer").FillAsync("Bob");
+        await OrderWithoutAsync(window, leader);
+
+        foreach (ILocator part in (ILocator[])[page.Locator("header"), newest, page.Locator("#nodes")])
+            await Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
+        await window.TakePicturesAsync("shop");
         Assert.Empty(window.ErrorsWithout(leader.Address));
     }
 
@@ -39,7 +68,8 @@ public sealed class WatchingTheCluster(Browser browser)
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
         await nodes[0].OrderAsync(Bookkeeper.ForTheBank);
         OrderNode leader = await nodes.AwaitLeaderAsync();
-        await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address);
+        await using BrowserWindow window =
+            await browser.OpenAsync(nodes.All.First(node => node != leader).Address, "work");
         window.AgreeToAll();
 
         await window.Link("1 message is being retried").ClickAsync();
@@ -63,7 +93,7 @@ public sealed class WatchingTheCluster(Browser browser)
         foreach (OrderNode node in nodes.All)
             Assert.Equal(HttpStatusCode.NotFound, await node.PostAsync("/orders/unknown/pay"));
 
-        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "work");
         ILocator row = window.Page.Locator("#requests tr").Filter(new() { HasText = "PayOrder" });
 
         await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("2");
@@ -111,8 +141,8 @@ public sealed class WatchingTheCluster(Browser browser)
     {
         LocatorFilterOptions another = new() { HasNotText = failed.Name };
         await Expect(window.Page.GetByText("Live from ").Filter(another)).ToBeVisibleAsync();
-        await window.ShowAsync("work");
+        await window.ShowAsync("home");
         await window.Button("Place an order").ClickAsync();
-        await Expect(window.Page.GetByText("handled by ").Filter(another)).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText(", run by ").Filter(another)).ToBeVisibleAsync();
     }
 }
