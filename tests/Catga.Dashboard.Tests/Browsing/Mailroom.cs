@@ -46,7 +46,8 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         {
             builder.Services
                 .AddRequestHandler<SendInvoice, Unit, SendInvoiceHandler>()
-                .AddRequestHandler<SendReminder, Unit, SendReminderHandler>();
+                .AddRequestHandler<SendReminder, Unit, SendReminderHandler>()
+                .AddNotificationHandler<CustomerLeft, FarewellMail>();
         }
 
         WebApplication application = builder.Build();
@@ -64,6 +65,14 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         await application.Services.GetRequiredService<IOutboxStore>().AppendAsync(
             [.. customers.Select(name => new EnqueuedMessage(writer.Write(new CustomerJoined(name)), delay))],
             Cancelled);
+    }
+
+    public async Task LeaveAsync(string customer)
+    {
+        MessageEnvelope left =
+            application.Services.GetRequiredService<MessageWriter>().Write(new CustomerLeft(customer));
+        await application.Services.GetRequiredService<IOutboxStore>()
+            .AppendAsync([new(left, TimeSpan.Zero)], Cancelled);
     }
 
     public async Task ExecuteAsync(string statement)
@@ -112,6 +121,18 @@ internal sealed record CustomerJoined(string Customer) : INotification;
 internal sealed class WelcomeMail(MailServer server) : INotificationHandler<CustomerJoined>
 {
     public ValueTask HandleAsync(CustomerJoined notification, CancellationToken cancellationToken)
+    {
+        server.Send(notification.Customer);
+        return ValueTask.CompletedTask;
+    }
+}
+
+internal sealed record CustomerLeft(string Customer) : INotification;
+
+[Background(Queue = "mail", FirstPauseSeconds = 3600)]
+internal sealed class FarewellMail(MailServer server) : INotificationHandler<CustomerLeft>
+{
+    public ValueTask HandleAsync(CustomerLeft notification, CancellationToken cancellationToken)
     {
         server.Send(notification.Customer);
         return ValueTask.CompletedTask;

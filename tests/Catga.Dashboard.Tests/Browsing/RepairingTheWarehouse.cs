@@ -26,6 +26,7 @@ public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) 
         await window.TakePicturesAsync("received-messages");
         await drill.GetByRole(AriaRole.Link).ClickAsync();
         await Expect(window.Page.Locator("#opened-content")).ToContainTextAsync("\"drill\"");
+        await Expect(window.Page.Locator("#opened-stack-trace")).ToContainTextAsync(nameof(StorePartHandler));
 
         window.AgreeToAll();
         await window.Button("Discard part-made.v1").ClickAsync();

@@ -94,7 +94,7 @@ internal sealed record StorePart(string Part) : ICommand
 internal sealed class StorePartHandler(Door door) : IRequestHandler<StorePart>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(StorePart request, CancellationToken cancellationToken) =>
-        new(door.IsOpen ? Unit.Value : CatgaError.Unavailable($"The {request.Part} is outside. {Workshop.Markup}"));
+        door.IsOpen ? new(Unit.Value) : throw new IOException($"The {request.Part} is outside. {Workshop.Markup}");
 }
 
 [FromBus(Queue = Queue)]

@@ -40,7 +40,8 @@ internal sealed class DashboardApplication : IAsyncDisposable
     public static async Task<DashboardApplication> StartAsync(
         string environment,
         Action<RouteGroupBuilder>? protect = null,
-        Action<IServiceCollection>? configure = null)
+        Action<IServiceCollection>? configure = null,
+        Func<WebApplication, IEndpointRouteBuilder>? mapParent = null)
     {
         LogLines log = new();
         WebApplicationBuilder builder =
@@ -54,7 +55,7 @@ internal sealed class DashboardApplication : IAsyncDisposable
         configure?.Invoke(builder.Services);
         WebApplication application = builder.Build();
         application.Urls.Add("http://127.0.0.1:0");
-        RouteGroupBuilder dashboard = application.MapCatgaDashboard();
+        RouteGroupBuilder dashboard = (mapParent?.Invoke(application) ?? application).MapCatgaDashboard();
         protect?.Invoke(dashboard);
         await application.StartAsync();
         await application.Services.GetRequiredService<IClusterCoordinator>().WaitForLeadershipAsync();

@@ -50,4 +50,17 @@ public sealed class OpeningThePage
 
         Assert.Equal((HttpStatusCode.Redirect, HttpStatusCode.OK), (stranger.StatusCode, known.StatusCode));
     }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task The_start_warns_if_a_login_is_enough_to_change_things(bool needsRole, int warnings)
+    {
+        await using DashboardApplication application = await DashboardApplication.StartAsync(
+            "Production",
+            needsRole ? page => page.RequireAuthorization(policy => policy.RequireRole("operator")) : null,
+            mapParent: app => app.MapGroup("/api").RequireAuthorization());
+
+        Assert.Equal(warnings, application.Log.Lines.Count(line => line.Contains("Warning: Any logged-in user")));
+    }
 }

@@ -115,6 +115,11 @@ internal static class GuideSamples
         app.MapCatgaDashboard("/catga").RequireAuthorization("operators");
     }
 
+    internal static void MapPageForViewers(WebApplication app)
+    {
+        app.MapCatgaDashboard("/catga").RequireAuthorization("support").RequireAuthorizationForChanges("operators");
+    }
+
     internal static void MapPageWithPanel(WebApplication app)
     {
         app.MapCatgaDashboard("/catga", "/stock-panel.js");
