@@ -6,7 +6,7 @@ using Catga.Messaging;
 
 namespace Catga.Dashboard;
 
-/// <summary>Maps the buttons of jobs and runs, and the released routes that repeat or discard what has failed.</summary>
+/// <summary>Maps the buttons of jobs and runs, and the released routes that retry or discard dead letters.</summary>
 internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
 {
     public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);

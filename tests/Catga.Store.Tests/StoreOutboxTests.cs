@@ -116,4 +116,19 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
 
         internal void Jump(TimeSpan by) => _now += by;
     }
+
+    [Fact]
+    public async Task Failures_whose_stack_traces_exceed_one_entry_of_the_log_are_all_recorded()
+    {
+        string stored = $"It broke.\n--- Failed in: Mailer\n{new string('x', 3_900)}";
+        await Append([.. Enumerable.Range(0, 400).Select(_ => Message("mail"))]);
+        OutboxMessage[] claimed = await ClaimMessages(First, max: 400);
+
+        CatgaResult<Unit> result = await Store.FailAsync(
+            First, [.. claimed.Select(each => new OutboxFailure(each.Id, stored, RetryAfter: null))], Cancelled);
+
+        Assert.Null(result.Error);
+        IReadOnlyList<OutboxMessage> dead = await ((IOutboxDeadLetters)Store).GetDeadAsync(400, Cancelled);
+        Assert.Equal(400, dead.Count(each => each.LastError == "It broke." && each.StoredError == stored));
+    }
 }

@@ -24,13 +24,13 @@ internal static class HeaderReader
         _ => null,
     };
 
-    /// <summary>Reads all headers that have one value.</summary>
+    /// <summary>Reads all headers that have one value, except for the stack trace of an earlier attempt.</summary>
     internal static Dictionary<string, string> ReadHeaders(this IReadOnlyBasicProperties properties)
     {
         Dictionary<string, string> headers = new(StringComparer.Ordinal);
         foreach ((string name, object? value) in properties.Headers ?? new Dictionary<string, object?>())
         {
-            if (ToText(value) is { } text)
+            if (name != HeaderNames.ErrorDetails && ToText(value) is { } text)
                 headers[name] = text;
         }
 
