@@ -131,4 +131,22 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
         IReadOnlyList<OutboxMessage> dead = await ((IOutboxDeadLetters)Store).GetDeadAsync(400, Cancelled);
         Assert.Equal(400, dead.Count(each => each.LastError == "It broke." && each.StoredError == stored));
     }
+
+    [Fact]
+    public async Task The_stack_traces_of_a_backlog_do_not_fill_the_store()
+    {
+        using TestStore store = new(configure: options => options.MaxStoreBytes = 1024 * 1024);
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        string stored = $"It broke.\n--- Failed in: Mailer\n{new string('x', 3_900)}";
+
+        for (int count = 0; count < 300; count++)
+        {
+            Assert.Null((await outbox.AppendAsync([OutboxMessages.New("mail")], Cancelled)).Error);
+            OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
+            await outbox.FailAsync(Token, [new(claimed.Id, stored, TimeSpan.FromHours(1))], Cancelled);
+        }
+
+        IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(300, Cancelled);
+        Assert.Equal((stored, "It broke."), (pending[0].StoredError, pending[^1].StoredError));
+    }
 }

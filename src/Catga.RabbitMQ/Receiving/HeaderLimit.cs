@@ -9,6 +9,9 @@ internal static class HeaderLimit
     private const int MostBytes = 100 * 1024;
     private const int BytesAroundValue = 16;
 
+    /// <summary>Whether a stack trace can be added, so that no later copy has to remove a header for it.</summary>
+    internal static bool HasRoomForDetails(IDictionary<string, object?> headers) => SizeOf(headers) <= MostBytes / 2;
+
     /// <summary>Removes the largest headers if there is no room, and notes how many.</summary>
     internal static void Apply(IDictionary<string, object?> headers)
     {

@@ -19,7 +19,9 @@ internal static class MessageCopy
         headers.Remove(HeaderNames.Crashes);
         headers[HeaderNames.FailedAttempts] = note.FailedAttempts;
         headers[HeaderNames.Error] = note.Error[..int.Min(note.Error.Length, LongestError)];
-        headers[HeaderNames.ErrorDetails] = note.Details;
+        headers.Remove(HeaderNames.ErrorDetails);
+        if (note.Details.Length > 0 && HeaderLimit.HasRoomForDetails(headers))
+            headers[HeaderNames.ErrorDetails] = note.Details;
         headers[HeaderNames.FailedAt] = $"{note.FailedAt:O}";
         if (note.Progress.Succeeded.Count > 0)
             headers[HeaderNames.Succeeded] = string.Join('\n', note.Progress.Succeeded);

@@ -97,6 +97,10 @@ internal sealed class StoreOutbox(
                 + "them, or raise Catga:Store:DeadLetterCapacity.");
         }
 
+        // A stack trace is often larger than its message. Those of a long backlog would leave no room for commands.
+        if (log.State[StoreTable.Messages].Cost + log.State[StoreTable.Dead].Cost > options.Value.MaxStoreBytes / 32)
+            failures = [.. failures.Select(RemoveDetails)];
+
         return ReportAsync(new OutboxFail(token.Value, failures, most), cancellationToken);
     }
 
@@ -227,6 +231,9 @@ internal sealed class StoreOutbox(
         return sleep < MaxSleep ? sleep : MaxSleep;
     }
 
+    private static OutboxFailure RemoveDetails(OutboxFailure failure) =>
+        failure with { Error = FailureDetails.RemoveFrom(failure.Error) };
+
     // The stack traces of a whole batch can be too large for one entry of the log.
     private async ValueTask<CatgaResult<Unit>> ReportAsync(OutboxFail report, CancellationToken cancellationToken)
     {
@@ -235,7 +242,7 @@ internal sealed class StoreOutbox(
             return result;
         if (report.Failures is [var only])
         {
-            report = report with { Failures = [only with { Error = FailureDetails.RemoveFrom(only.Error) }] };
+            report = report with { Failures = [RemoveDetails(only)] };
             return await log.ProposeAsync<Unit>(report, cancellationToken).ConfigureAwait(false);
         }
 
