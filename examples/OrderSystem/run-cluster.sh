@@ -18,7 +18,7 @@ prepare() { :; }
 
 explain() {
   cat <<END
-Open http://$1 in your browser to watch the nodes.
+Open http://$1 in your browser to place orders, and to stop the leader.
 
 Any node takes requests, and the header says which one handled it:
 

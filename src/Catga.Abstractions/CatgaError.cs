@@ -52,7 +52,7 @@ public sealed record CatgaError(string Code, string Message)
     /// <returns>An error with the code <see cref="CatgaErrorCodes.Unavailable"/>.</returns>
     public static CatgaError Unavailable(string message) => new(CatgaErrorCodes.Unavailable, message);
 
-    /// <summary>Creates an error that no retry can cure, so that its message is put aside at once.</summary>
+    /// <summary>Creates an error that no retry can cure, so that its message is dead-lettered at once.</summary>
     /// <remarks>The handler of an event throws it in a <see cref="CatgaException"/>.</remarks>
     /// <param name="message">What is wrong with the message.</param>
     /// <returns>An error with the code <see cref="CatgaErrorCodes.Permanent"/>.</returns>

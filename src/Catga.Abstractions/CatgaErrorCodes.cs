@@ -32,7 +32,7 @@ public static class CatgaErrorCodes
     /// <summary>A handler on another node threw an exception. The exception itself is not sent to the caller.</summary>
     public const string HandlerFailed = "catga.handler_failed";
 
-    /// <summary>No retry can help. The outbox and RabbitMQ put the message aside at once.</summary>
+    /// <summary>No retry can help. The outbox and RabbitMQ dead-letter the message at once.</summary>
     public const string Permanent = "catga.permanent";
 
     /// <summary>A holder with a newer fencing token has taken over. Nothing was written.</summary>

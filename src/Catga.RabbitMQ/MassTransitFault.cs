@@ -14,7 +14,7 @@ public sealed record MassTransitFault<TMessage>(
     Guid? FaultedMessageId = null,
     DateTime Timestamp = default) : INotification;
 
-/// <summary>Says that any consumer has failed for good with any message, like <c>Fault</c> of MassTransit.</summary>
+/// <summary>Says that any consumer has failed permanently with a message, like <c>Fault</c> of MassTransit.</summary>
 /// <param name="Exceptions">What the last attempt has thrown.</param>
 /// <param name="FaultMessageTypes">The types of the message, such as <c>urn:message:Shop:OrderPlaced</c>.</param>
 /// <param name="FaultedMessageId">The id of the message.</param>

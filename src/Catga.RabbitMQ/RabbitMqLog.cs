@@ -19,7 +19,7 @@ internal static partial class RabbitMqLog
         ILogger logger, Exception? exception, string name, Guid messageId, string reason, int attempts, TimeSpan delay);
 
     [LoggerMessage(EventId = 4603, Level = LogLevel.Error,
-        Message = "{Name} {MessageId} could not be handled, and is now in the queue {Queue}. {Reason}")]
+        Message = "{Name} {MessageId} could not be handled, and is now in the dead-letter queue {Queue}. {Reason}")]
     internal static partial void GivenUp(
         ILogger logger, Exception? exception, string name, Guid messageId, string reason, string queue);
 
@@ -37,13 +37,13 @@ internal static partial class RabbitMqLog
 
     [LoggerMessage(EventId = 4607, Level = LogLevel.Information,
         Message = "The queue {Queue} now delivers {Count} messages in advance, as many as can be handled before the "
-            + "broker stops waiting")]
+            + "broker stops waiting. This is its new prefetch count")]
     internal static partial void PrefetchChanged(ILogger logger, string queue, int count);
 
     [LoggerMessage(EventId = 4608, Level = LogLevel.Warning,
-        Message = "The message {MessageId} has another id in its content. Repeats are recognized by the property "
-            + "message_id. Set Catga:RabbitMq:PrefersIdInContent to true if a repeat can have a new property, and "
-            + "otherwise to false")]
+        Message = "The message {MessageId} has another id in its content. Duplicates are recognized by the property "
+            + "message_id. Set Catga:RabbitMq:PrefersIdInContent to true if a duplicate can have a new property, "
+            + "and otherwise to false")]
     internal static partial void TwoIds(ILogger logger, Guid messageId);
 
     [LoggerMessage(EventId = 4609, Level = LogLevel.Warning,

@@ -8,7 +8,7 @@ public sealed class RabbitMqQueueOptions
     }
 
     /// <summary>How many messages of this queue a replica handles at the same time, beside those of others.</summary>
-    /// <value>1 to 1,000. Default: null, which means that it shares the places of the service.</value>
+    /// <value>1 to 1,000. Default: null, which means that it shares the concurrency limit of the service.</value>
     public int? MaxParallelMessages { get; set; }
 
     /// <summary>How long to wait after each failed attempt to handle a message of this queue.</summary>

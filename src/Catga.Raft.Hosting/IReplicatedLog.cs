@@ -10,7 +10,7 @@ public interface IReplicatedLog
     /// <see cref="OperationCanceledException"/> and the command is not executed. Otherwise the result is
     /// <see cref="ProposalOutcome.Unknown"/>, and the command may still be applied.
     /// </param>
-    /// <returns>Whether the command was applied, was refused for good, or has an unknown outcome.</returns>
+    /// <returns>Whether the command was applied, was refused permanently, or has an unknown outcome.</returns>
     ValueTask<ProposalOutcome> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken);
 
     /// <summary>

@@ -27,7 +27,7 @@ internal sealed class FailureReader(
             Attempts = properties.ReadNumber(HeaderNames.FailedAttempts),
             LastError = properties.ReadText(HeaderNames.Error)
                 ?? properties.ReadText(HeaderNames.MassTransitError)
-                ?? "The broker has given this message up. Perhaps the service always ended while it handled it.",
+                ?? "The broker has dead-lettered this message. It may be a poison message that crashes the service.",
             Details = FailureDetails.Read(properties.ReadText(HeaderNames.ErrorDetails)),
             FailedAt = DateTimeOffset.TryParse(
                 failedAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)

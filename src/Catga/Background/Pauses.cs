@@ -1,6 +1,6 @@
 namespace Catga.Background;
 
-/// <summary>Calculates the growing pauses between attempts.</summary>
+/// <summary>Calculates the exponential backoff between attempts.</summary>
 internal static class Pauses
 {
     /// <summary>The pause after a number of failures, which is at least 1.</summary>

@@ -1,6 +1,6 @@
 namespace Catga.Background;
 
-/// <summary>Runs work in the background, logs each of its failures, and starts it again after growing pauses.</summary>
+/// <summary>Runs work in the background, logs each of its failures, and starts it again after a backoff.</summary>
 /// <param name="firstPause">The pause after the first failure. It grows up to 30 times this.</param>
 /// <param name="logFailure">Logs a failure, and the pause that follows it.</param>
 /// <param name="clock">Measures the pauses.</param>

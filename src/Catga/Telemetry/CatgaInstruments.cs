@@ -29,7 +29,7 @@ internal static class CatgaInstruments
         CatgaTelemetry.OutboxFailed, "{attempt}", "Publications from the outbox that failed.");
 
     internal static readonly Counter<long> OutboxDead = Meter.CreateCounter<long>(
-        CatgaTelemetry.OutboxDead, "{message}", "Messages in the outbox that were given up.");
+        CatgaTelemetry.OutboxDead, "{message}", "Messages in the outbox that were dead-lettered.");
 
     internal static readonly Histogram<double> DeliveryDuration = Meter.CreateHistogram<double>(
         CatgaTelemetry.DeliveryDuration, "s", "How long handlers took for messages.", tags: null,

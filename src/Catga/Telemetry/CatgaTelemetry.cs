@@ -35,7 +35,7 @@ public static class CatgaTelemetry
     /// </summary>
     public const string DeliveryDuration = "catga.delivery.duration";
 
-    /// <summary>Counter: received messages that were put aside as failed, by <see cref="DeliveryOrigin"/>.</summary>
+    /// <summary>Counter: received messages that were dead-lettered, by <see cref="DeliveryOrigin"/>.</summary>
     public const string DeliveryGivenUp = "catga.delivery.given_up";
 
     /// <summary>
@@ -48,7 +48,7 @@ public static class CatgaTelemetry
     public const string RunWaitingTime = "catga.run.waiting_time";
 
     /// <summary>
-    /// Counter: runs that have failed for good, and runs of jobs that were skipped or missed, by
+    /// Counter: runs that have failed permanently, and runs of jobs that were skipped or missed, by
     /// <see cref="QueueName"/>, <see cref="RequestName"/> and <see cref="RunState"/>.
     /// </summary>
     public const string RunGivenUp = "catga.run.given_up";
