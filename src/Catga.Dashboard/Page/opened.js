@@ -56,13 +56,19 @@ function show(view, { item, facts, content, error, stackTrace, headers }) {
   }
 }
 
+// The name of a class breaks at a dot, and not in the middle of a word.
+function showName(target, text) {
+  if (target.textContent !== text)
+    target.replaceChildren(...text.split(/(?=[.#])/).flatMap(part => [part, element("wbr")]));
+}
+
 function showFacts(container, facts) {
   list(container, facts, fact => fact.label,
     ({ label, at }) => element("div", {}, element("dt", {}, label),
       element("dd", {}, ...at ? [time(), element("small")] : [])),
     ({ lastChild: value }, { text, at }) => {
       if (!at)
-        return setText(value, text);
+        return showName(value, text);
       showTime(value.firstChild, at);
       setText(value.lastChild, new Date(at).toLocaleString());
     });

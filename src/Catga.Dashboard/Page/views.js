@@ -12,7 +12,7 @@ const links = [...byId("views").children];
 export function addHomeView(title, ...children) {
   addFirstView("home");
   showText(byId("home-link"), title);
-  byId("home").append(...children);
+  byId("home-view").append(...children);
 }
 
 export function showView() {
