@@ -2,9 +2,12 @@ namespace Catga;
 
 /// <summary>Says where a delivery has failed. It is stored as text, so it needs no column and no new format.</summary>
 /// <param name="Handlers">The handlers that have failed; empty if they are not known.</param>
-/// <param name="StackTrace">The exceptions with their stack traces; empty if this process has thrown none.</param>
+/// <param name="StackTrace">The exceptions with their stack traces; empty if none was thrown.</param>
 internal sealed record FailureDetails(string Handlers, string StackTrace)
 {
+    /// <summary>The detail of an error that brings a stack trace back from the node that ran the handler.</summary>
+    internal const string TraceKey = "stackTrace";
+
     private const string Marker = "\n--- Failed in: ";
     private const string HandlerKey = "Catga.FailedIn";
     private const int Longest = 4_000;
@@ -21,8 +24,8 @@ internal sealed record FailureDetails(string Handlers, string StackTrace)
     {
         Exception[] causes = [.. CausesOf(thrown)];
         string handlers = string.Join(", ", causes.Select(cause => cause.Data[HandlerKey]).OfType<string>());
-        IEnumerable<string> traces = causes.Where(cause => cause.StackTrace is not null)
-            .Select(cause => Cut(cause.ToString(), Longest / causes.Length));
+        IEnumerable<string> traces = causes.Select(FindTrace).OfType<string>()
+            .Select(trace => Cut(trace, Longest / causes.Length));
         return Cut($"{Marker}{handlers}\n{string.Join("\n\n", traces)}", Longest);
     }
 
@@ -33,6 +36,14 @@ internal sealed record FailureDetails(string Handlers, string StackTrace)
 
     /// <summary>Returns the error of a stored text.</summary>
     internal static string RemoveFrom(string stored) => stored.Split(Marker, 2)[0];
+
+    internal static string TraceOf(Exception thrown) => Cut(thrown.ToString(), Longest);
+
+    internal static string? TraceIn(CatgaError? error) =>
+        error?.Details?.GetValueOrDefault(TraceKey) is [var trace] ? trace : null;
+
+    private static string? FindTrace(Exception cause) =>
+        TraceIn((cause as CatgaException)?.Error) ?? (cause.StackTrace is null ? null : TraceOf(cause));
 
     private static IEnumerable<Exception> CausesOf(Exception thrown) =>
         thrown is AggregateException several && !thrown.Data.Contains(HandlerKey)

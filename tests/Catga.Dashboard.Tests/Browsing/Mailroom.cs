@@ -130,6 +130,7 @@ internal sealed class WelcomeMail(MailServer server) : INotificationHandler<Cust
 internal sealed record CustomerLeft(string Customer) : INotification;
 
 [Background(Queue = "mail", FirstPauseSeconds = 3600)]
+[Transactional]
 internal sealed class FarewellMail(MailServer server) : INotificationHandler<CustomerLeft>
 {
     public ValueTask HandleAsync(CustomerLeft notification, CancellationToken cancellationToken)

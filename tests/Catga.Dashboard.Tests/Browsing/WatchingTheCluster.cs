@@ -74,6 +74,8 @@ public sealed class WatchingTheCluster(Browser browser)
 
         await window.Link("1 message is being retried").ClickAsync();
         await Expect(window.Items()).ToContainTextAsync("The bank does not answer.");
+        await window.Link("OrderPlaced").ClickAsync();
+        await Expect(window.Page.Locator("#opened-stack-trace")).ToContainTextAsync("Bookkeeper.HandleAsync");
         await window.Button("Stop OrderPlaced").ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("Nothing needs your attention");
         await window.ShowAsync("work");

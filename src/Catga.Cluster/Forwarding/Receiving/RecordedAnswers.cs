@@ -67,7 +67,7 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
         lock (_lock)
         {
             record.EndedAt = clock.GetTimestamp();
-            record.Bytes = answer.Value?.Length ?? 0;
+            record.Bytes = answer.Value?.Length ?? FailureDetails.TraceIn(answer.Error)?.Length ?? 0;
             _bytes += record.Bytes;
             MakeRoom();
         }

@@ -137,6 +137,7 @@ internal sealed class CommandExecutor(
                     Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
                     {
                         [Failures.ExceptionType] = [$"{failure.GetType()}"],
+                        [FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)],
                     },
                 };
 
