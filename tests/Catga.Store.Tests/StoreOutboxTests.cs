@@ -146,6 +146,7 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
             await outbox.FailAsync(Token, [new(claimed.Id, stored, TimeSpan.FromHours(1))], Cancelled);
         }
 
+        store.Clock.Advance(TimeSpan.FromHours(1));
         IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(300, Cancelled);
         Assert.Equal((stored, "It broke."), (pending[0].StoredError, pending[^1].StoredError));
     }
