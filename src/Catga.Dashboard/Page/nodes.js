@@ -92,7 +92,7 @@ function showNode(card, member) {
     : member.behind > 0 ? `${count(member.behind, "entry").replace("entrys", "entries")} behind` : "Up to date";
   setText(card.querySelector(".state"), member.role
     ? [member.term !== latest.term && `Term ${member.term}`, lag, kind].filter(Boolean).join(" · ")
-    : "It has stopped, or the network is interrupted");
+    : "Stopped or unreachable");
   showButtons(card, member);
 }
 

@@ -64,15 +64,15 @@ internal sealed class BrowserWindow : IAsyncDisposable
     /// </summary>
     public async Task TakePicturesAsync(string name)
     {
-        await TakePictureAsync($"{name}-wide", ColorScheme.Light, 1200);
-        await TakePictureAsync($"{name}-phone", ColorScheme.Dark, 400);
+        await TakePictureAsync($"{name}-wide", ColorScheme.Light, 1200, 650);
+        await TakePictureAsync($"{name}-phone", ColorScheme.Dark, 400, 900);
     }
 
     public ValueTask DisposeAsync() => new(Page.CloseAsync());
 
-    private async Task TakePictureAsync(string name, ColorScheme scheme, int width)
+    private async Task TakePictureAsync(string name, ColorScheme scheme, int width, int height)
     {
-        await Page.SetViewportSizeAsync(width, 900);
+        await Page.SetViewportSizeAsync(width, height);
         await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = scheme });
         int contentWidth = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth");
         Assert.True(contentWidth <= width, $"At {width} pixels, the page is {contentWidth} pixels wide.");

@@ -39,7 +39,8 @@ public sealed class WatchingTheCluster(Browser browser)
     public async Task A_visitor_orders_sees_both_nodes_and_stops_the_leader_without_scrolling()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync();
-        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+        OrderNode leader = await nodes.AwaitLeaderAsync();
+        await using BrowserWindow window = await browser.OpenAsync(nodes.All.Last(node => node != leader).Address);
         IPage page = window.Page;
         ILocator newest = page.Locator("#orders li").First;
         await page.SetViewportSizeAsync(1280, 650);
@@ -47,7 +48,6 @@ public sealed class WatchingTheCluster(Browser browser)
 
         await window.Button("Place an order").ClickAsync();
         await Expect(newest).ToContainTextAsync("taken by node");
-        OrderNode leader = await nodes.AwaitLeaderAsync();
         await Expect(newest).ToContainTextAsync($"run by {leader.Name}");
         await Expect(newest).Not.ToContainTextAsync($"taken by {leader.Name}");
         await window.Button($"Stop {leader.Name}").ClickAsync();
