@@ -73,7 +73,7 @@ internal sealed class RunInsertion(
         && CreateBatch(context, run, checksOtherTable: false) is { } batch
         && await group!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The last statement inserts the run. Returns null if the context cannot send a batch.</summary>
+    /// <summary>The last statement inserts the run. Returns null if it needs single statements.</summary>
     private static Statement[]? CreateBatch(DbContext context, JobRun run, bool checksOtherTable)
     {
         (TableRow row, string? skip) = (JobRows.RowOf(run), context.Dialect().SkipDuplicate);
@@ -81,6 +81,10 @@ internal sealed class RunInsertion(
             return null;
         if (!checksOtherTable)
             return [table.Insert(row, skip)];
+
+        // Both kinds of runs must write to the scheduler's table first. Otherwise, two with one id can deadlock.
+        if (run.Queue is null)
+            return null;
 
         TableRow probe = JobRows.RowOf(ProbeOf(run) with { Message = "" });
         return BatchTable.Find(context, probe.GetType()) is { IsPlain: true } other
