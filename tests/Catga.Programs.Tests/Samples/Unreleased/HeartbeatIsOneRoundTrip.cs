@@ -15,7 +15,9 @@ waiter.Requests.Clear();
 
 await UntilAsync("the time has passed", () => BeatsOf(holder) >= Beats);
 
-Assert.All([holder, waiter], gateway => Assert.InRange(gateway.Requests.Count * BeatsPerMinute / Beats, BeatsPerMinute, 208));
+int[] perMinute = [.. new[] { holder, waiter }.Select(gateway => gateway.Requests.Count * BeatsPerMinute / Beats)];
+TestContext.Current.TestOutputHelper?.WriteLine($"{perMinute[0]} round trips a minute with the leases, and {perMinute[1]} without");
+Assert.All(perMinute, count => Assert.InRange(count, BeatsPerMinute, 208));
 await Task.WhenAll(first.StopAsync(), second.StopAsync());
 
 int BeatsOf(Gateway gateway) => gateway.Requests.Count(request => request.Contains("process/%"));
