@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Dialects;
 internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotifications
 {
     // Plain SQL has no statement that raises an error, so this text is converted to a number.
-    private const string MissedRow = "Catga: the run was stopped or has moved. Rows: ";
+    private const string MissedRow = "Catga: the run was stopped or has moved.";
 
     public string Commit => "COMMIT";
 
@@ -54,8 +54,9 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
 
     internal override string EndOwnSession => "SELECT pg_terminate_backend(pg_backend_pid())";
 
-    public string RequireOneRow(string change) => $"WITH changed AS ({change} RETURNING 1) "
-        + $"SELECT ('{MissedRow}' || COUNT(*))::int FROM changed HAVING COUNT(*) <> 1";
+    // The server plans this for each run, and would need longer for an aggregate.
+    public string RequireOneRow(string change) =>
+        $"WITH changed AS ({change} RETURNING '1'::text) SELECT COALESCE((TABLE changed), '{MissedRow}')::int";
 
     public bool HasMissedRow(DbException error) => error.Message.Contains(MissedRow, StringComparison.Ordinal);
 

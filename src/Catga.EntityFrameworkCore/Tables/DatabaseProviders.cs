@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
@@ -9,8 +10,12 @@ internal static class DatabaseProviders
     internal const string RemedyForTests =
         "Give each test a SQLite file of its own, with UseSqlite(\"Data Source=…\").";
 
+    /// <summary>Answers like <c>Database.IsRelational</c>, which searches the options each time.</summary>
+    internal static bool IsRelational(this DbContext context) =>
+        ((IDatabaseFacadeDependenciesAccessor)context.Database).Dependencies is IRelationalDatabaseFacadeDependencies;
+
     /// <summary>Says why Catga cannot use the provider of a context; null if it can.</summary>
-    internal static string? WhyUnusable(this DbContext context) => context.Database.IsRelational()
+    internal static string? WhyUnusable(this DbContext context) => context.IsRelational()
         ? null
         : $"Catga needs transactions and SQL, which {context.Database.ProviderName} lacks. {RemedyForTests}";
 

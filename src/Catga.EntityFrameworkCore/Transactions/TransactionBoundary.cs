@@ -108,7 +108,7 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
     }
 
     private bool IsConnected =>
-        _context.Database.IsRelational() && _context.Database.GetDbConnection().State == ConnectionState.Open;
+        _context.IsRelational() && _context.Database.GetDbConnection().State == ConnectionState.Open;
 
     private async Task<Savepoint> CreateSavepointAsync(CancellationToken cancellationToken)
     {

@@ -44,7 +44,7 @@ internal sealed class TransactionSlots
     /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>
     internal async ValueTask<SemaphoreSlim?> TakeAsync(DbContext context, CancellationToken cancellationToken)
     {
-        if (!context.Database.IsRelational() || context.Database.GetDbConnection().State == ConnectionState.Open
+        if (!context.IsRelational() || context.Database.GetDbConnection().State == ConnectionState.Open
             || Find(context) is not { } pool)
         {
             return null;

@@ -34,8 +34,8 @@ public sealed class InboxBehavior<TRequest, TResponse>(
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>, IIdentified
 {
-    private readonly string _messageName = MessageNames.Of(typeof(TRequest));
-    private readonly string _recordedName = MessageNames.RecordedOf(typeof(TRequest));
+    private static readonly string MessageName = MessageNames.Of(typeof(TRequest));
+    private static readonly string RecordedName = MessageNames.RecordedOf(typeof(TRequest));
 
     /// <inheritdoc/>
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
@@ -43,19 +43,19 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         where TNext : struct, INext<TRequest, TResponse>
     {
         if (request.MessageId == Guid.Empty)
-            return CatgaError.Invalid($"{_messageName} must have a {nameof(IIdentified.MessageId)}, but it is empty.");
+            return CatgaError.Invalid($"{MessageName} must have a {nameof(IIdentified.MessageId)}, but it is empty.");
 
         if (!request.MayBeRepeated)
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        InboxKey key = new(_recordedName, request.MessageId);
+        InboxKey key = new(RecordedName, request.MessageId);
         key = keys?.Complete(key, request) ?? (store as InMemoryInboxStore)?.AddOwner(key) ?? key;
         InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
         if (turn.IsFirst)
             return await HandleFirstAsync(key, request, next, cancellationToken).ConfigureAwait(false);
 
         if (logger is not null)
-            InboxLog.Repeated(logger, _messageName, request.MessageId);
+            InboxLog.Repeated(logger, MessageName, request.MessageId);
         return turn.Reply;
     }
 
