@@ -64,13 +64,14 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
         $"WITH probe AS (DELETE FROM {table.Name} WHERE {table.Id} = $1 AND {table.Message} = '' RETURNING 1) "
         + $"{into} SELECT {values} FROM probe{SkipDuplicate}";
 
-    // A plan that is made for an empty queue must also suit a long one. A pooler may not know prepared statements, and
-    // a driver that prepares by itself must keep its own.
+    // A plan that is made for an empty queue must also suit a long one, and one for a long queue must start no parallel
+    // workers. A pooler may not know prepared statements, and a driver that prepares by itself must keep its own.
     public string? BeginPreparing(DbConnection connection) =>
         connection is NpgsqlConnection && new NpgsqlConnectionStringBuilder(connection.ConnectionString)
             is { MaxAutoPrepare: 0, Multiplexing: false, NoResetOnClose: false }
             ? "SELECT 1, set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false), "
-                + "set_config('enable_seqscan', 'off', false), set_config('enable_sort', 'off', false) "
+                + "set_config('enable_seqscan', 'off', false), set_config('enable_sort', 'off', false), "
+                + "set_config('max_parallel_workers_per_gather', '0', false) "
                 + $"WHERE {IsOwnSession(connection)} AND current_setting('plan_cache_mode', true) IS NOT NULL"
             : null;
 

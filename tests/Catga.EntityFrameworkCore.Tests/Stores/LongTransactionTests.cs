@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Catga.EntityFrameworkCore.Dialects;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
@@ -67,6 +69,29 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
         await Store.Queues.PeekAsync(Queue, [], Cancelled);
         Assert.Equal(late[0].Id, Assert.Single(await ClaimAsync(1)).Id);
         Assert.Equal(late[1].Id, Assert.Single(await ClaimAsync(1)).Id);
+    }
+
+    [Fact]
+    public async Task A_prepared_claim_starts_no_parallel_workers_for_a_backlog()
+    {
+        await Store.SaveAsync(new() { Runs = [.. Enumerable.Range(0, 1_000).Select(_ => CreateRun())] }, Cancelled);
+        await using AsyncServiceScope scope = _services.CreateAsyncScope();
+        QueueContext context = scope.ServiceProvider.GetRequiredService<QueueContext>();
+        await context.Database.OpenConnectionAsync(Cancelled);
+        PostgresDialect dialect = new();
+
+        // With these costs, the planner treats a small table like a large one.
+        string setup = $"""
+            ANALYZE "CatgaWork";
+            SET parallel_setup_cost = 0; SET min_parallel_index_scan_size = 0; SET min_parallel_table_scan_size = 0;
+            {dialect.BeginPreparing(context.Database.GetDbConnection())};
+            PREPARE find AS {BatchTable.Find(context, typeof(WorkRow))!.Create(dialect.FindNext).Text}
+            """;
+        await context.Database.ExecuteSqlRawAsync(setup, Cancelled);
+
+        List<string> plan = await context.Database
+            .SqlQuery<string>($"EXPLAIN EXECUTE find('default', now(), ARRAY[]::text[])").ToListAsync(Cancelled);
+        Assert.DoesNotContain(plan, line => line.Contains("Gather", StringComparison.Ordinal));
     }
 
     // The server sends the plan of each statement as a notice, with the buffers that it has read.
