@@ -28,7 +28,9 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
         await library.StartAsync();
         WriterLoad load = new(library, deliveries, hasKeys);
         await load.RunAsync(writers: 1, TimeSpan.FromMilliseconds(100));
-        await load.RunAsync(WarmUpWriters, TimeSpan.FromSeconds(settings.WarmUp));
+
+        // A short load would otherwise measure how the pool opens its connections.
+        await load.RunAsync(int.Max(WarmUpWriters, settings.Writers.Max()), TimeSpan.FromSeconds(settings.WarmUp));
         foreach (int writers in settings.Writers)
         {
             await WriteAsync(await (writers == 0
