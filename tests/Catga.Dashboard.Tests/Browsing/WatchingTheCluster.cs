@@ -57,8 +57,23 @@ public sealed class WatchingTheCluster(Browser browser)
 
         foreach (ILocator part in (ILocator[])[page.Locator("header"), newest, page.Locator("#nodes")])
             await Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
-        await window.TakePicturesAsync("shop");
+        await Expect(page.GetByText("has stopped.")).ToBeHiddenAsync();
+        await window.TakePicturesAsync("shop"); // The wide one is the picture of the README.
         Assert.Empty(window.ErrorsWithout(leader.Address));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task The_shop_on_one_node_takes_an_order_and_says_how_to_start_three()
+    {
+        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 1);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
+
+        await window.Button("Place an order").ClickAsync();
+
+        await Expect(window.Page.Locator("#orders")).ToContainTextAsync("taken by node0, run by node0");
+        await Expect(window.Page.GetByText("run-cluster.sh")).ToBeVisibleAsync();
+        await window.TakePicturesAsync("shop-on-one-node");
     }
 
     [Fact]
