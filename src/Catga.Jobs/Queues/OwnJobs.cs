@@ -1,6 +1,5 @@
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
-using Catga.Starting;
 
 namespace Catga.Jobs.Queues;
 
@@ -19,9 +18,6 @@ internal sealed class OwnJobs(
 
     private static readonly TimeSpan TimeOfScheduler = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30);
-
-    internal static bool ArePlanned(IRunStore store, ChosenDefaults defaults) =>
-        defaults.AreNew && store is ISharedJobStore && store.WhyNoQueues is null;
 
     internal async Task RunAsync(CancellationToken cancellationToken)
     {

@@ -69,7 +69,7 @@ internal sealed class QueueHost(
         WorkRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
-            OwnJobs.ArePlanned(store, defaults) ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
+            rules.EachProcessPlansItsJobs ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
             runner.RunAsync(token => KeepAsync(queue => ServeLeftQueue(queue, stoppingToken), token), stoppingToken),
             store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,18 +1,11 @@
 using Catga.Jobs.Planning;
-using Catga.Jobs.Queues;
-using Catga.Starting;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
 
 /// <summary>Finds the jobs and the delayed commands whose time has come, or comes soon.</summary>
 internal sealed class DueRuns(
-    IRunStore store,
-    DeclaredJobs declared,
-    RunRules rules,
-    JobOverlap overlap,
-    ChosenDefaults defaults,
-    ILogger<DueRuns> logger)
+    IRunStore store, DeclaredJobs declared, RunRules rules, JobOverlap overlap, ILogger<DueRuns> logger)
 {
     /// <summary>How long before its time a run is stored as running, so that its command is sent on time.</summary>
     internal static readonly TimeSpan Lead = TimeSpan.FromMilliseconds(200);
@@ -146,7 +139,7 @@ internal sealed class DueRuns(
     private bool IsDeclared(JobRecord job, DateTimeOffset now)
     {
         // A worker plans its own jobs, so only one that stays overdue has no process.
-        bool isUsual = OwnJobs.ArePlanned(store, defaults) && job.NextRun + Soon > now;
+        bool isUsual = rules.EachProcessPlansItsJobs && job.NextRun + Soon > now;
         return job.IsCreatedAtRunTime
             ? rules.Find(job.Message) is not null
                 || LeaveAlone(job.Name, $"there is no handler for {job.Message}", isUsual)

@@ -32,6 +32,8 @@ internal sealed class RunRules(
         All.Select(rule => rule.Settings.Queue).Append(BackgroundAttribute.DefaultQueue)
             .Distinct(StringComparer.Ordinal);
 
+    internal bool EachProcessPlansItsJobs => defaults.AreNew && store is ISharedJobStore && store.WhyNoQueues is null;
+
     private Dictionary<string, RunRule> Commands => field ??= Index(
         targets.All.Where(target => !target.IsInternal), target => target.FormerNames.Prepend(target.Name));
 

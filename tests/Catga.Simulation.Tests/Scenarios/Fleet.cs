@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Catga.Jobs.Handlers;
+using Catga.Jobs.Operating;
 using Catga.Simulation.Tests.Applications;
 using Microsoft.Extensions.Hosting;
 

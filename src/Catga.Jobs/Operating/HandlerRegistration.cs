@@ -1,7 +1,7 @@
 using Catga.Background;
 using Catga.Delivering;
 using Catga.Dispatch;
-using Catga.Jobs.Operating;
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
 using Catga.Messaging;
@@ -9,7 +9,7 @@ using Catga.Starting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace Catga.Jobs.Handlers;
+namespace Catga.Jobs.Operating;
 
 /// <summary>Records the handlers of this process. With a database, the start waits for that.</summary>
 /// <remarks>
@@ -95,7 +95,7 @@ internal sealed class HandlerRegistration(
     // A process that has gone can have left another schedule, and an operator can have taken this one for dead.
     private async Task RestoreAsync(HandlerList list, CancellationToken cancellationToken)
     {
-        if (OwnJobs.ArePlanned(store, defaults))
+        if (rules.EachProcessPlansItsJobs)
         {
             await jobs.SaveAsync(store, processes.ExceptThoseOfLater(list, jobs.Names), cancellationToken)
                 .ConfigureAwait(false);
