@@ -72,7 +72,7 @@ internal static partial class JobLog
     internal static partial void Rescued(ILogger logger, string? node, int count);
 
     [LoggerMessage(EventId = 4516, Level = LogLevel.Warning,
-        Message = "Work stands still. {Problems}")]
+        Message = "Work is stuck. {Problems}")]
     internal static partial void StandsStill(ILogger logger, string problems);
 
     [LoggerMessage(EventId = 4517, Level = LogLevel.Warning,

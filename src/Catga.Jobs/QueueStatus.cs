@@ -15,7 +15,7 @@ public sealed record QueueStatus
     /// <summary>The runs whose handlers run.</summary>
     public long Running { get; init; }
 
-    /// <summary>The runs that have failed for good, and wait for the decision of a person.</summary>
+    /// <summary>The runs that have failed permanently, and wait for the decision of a person.</summary>
     public long Failed { get; init; }
 
     /// <summary>How many of the waiting and retried runs could begin now.</summary>

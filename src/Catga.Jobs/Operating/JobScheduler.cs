@@ -127,7 +127,8 @@ internal sealed class JobScheduler(
             await FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false);
         return !found.IsSuccess ? found.Error
             : found.Value is [var run, ..] ? run
-            : CatgaError.NotFound($"There is no run with the id {id}. The history keeps only the newest ones.");
+            : CatgaError.NotFound($"There is no run with the id {id}. The history keeps only the newest ones. "
+                + "A run whose id you choose stays for Catga:Jobs:IdWindow.");
     }
 
     public ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(

@@ -57,7 +57,7 @@ internal sealed class MessageHandling(
         return await RepeatAsync(arrival, readings, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Counts a message that has failed for good, and tells those who expect that, if possible.</summary>
+    /// <summary>Counts a message that has failed permanently, and tries to tell those who expect that.</summary>
     internal async Task ReportAsync(BrokerSession session, Arrival arrival, Replacement replacement)
     {
         if (replacement.FinalCauses is not { } causes)
