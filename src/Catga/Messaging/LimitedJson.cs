@@ -6,18 +6,19 @@ using System.Text.Json.Serialization.Metadata;
 namespace Catga.Messaging;
 
 /// <summary>Writes JSON only up to a limit, so that a huge value costs little memory and time.</summary>
-internal sealed class LimitedJson(int limit) : IBufferWriter<byte>
+internal sealed class LimitedJson(int limit) : IBufferWriter<byte>, IDisposable
 {
     private const int SmallestRequest = 4096;
 
-    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(SmallestRequest);
+    private int _written;
     private bool _isExceeded;
 
     /// <summary>Returns what the serializer writes; null if that has more bytes than the limit.</summary>
     internal static byte[]? Write(object value, JsonTypeInfo contract, int limit)
     {
         JsonSerializerOptions json = contract.Options;
-        LimitedJson output = new(limit);
+        using LimitedJson output = new(limit);
         try
         {
             using Utf8JsonWriter writer = new(output, new()
@@ -28,6 +29,7 @@ internal sealed class LimitedJson(int limit) : IBufferWriter<byte>
                 IndentSize = json.IndentSize,
                 NewLine = json.NewLine,
                 MaxDepth = json.MaxDepth,
+                SkipValidation = true,
             });
             JsonSerializer.Serialize(writer, value, contract);
         }
@@ -36,7 +38,7 @@ internal sealed class LimitedJson(int limit) : IBufferWriter<byte>
             return null;
         }
 
-        return output._buffer.WrittenCount > limit ? null : output._buffer.WrittenSpan.ToArray();
+        return output._written > limit ? null : output._buffer[..output._written];
     }
 
     /// <summary>Counts the bytes of JSON as if each letter were written in UTF-8, and not as <c>\u0416</c>.</summary>
@@ -58,14 +60,34 @@ internal sealed class LimitedJson(int limit) : IBufferWriter<byte>
         return size;
     }
 
-    public void Advance(int count) => _buffer.Advance(count);
+    public void Advance(int count) => _written += count;
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         // The writer asks for three bytes for each character, although most need one.
-        _isExceeded |= _buffer.WrittenCount + (sizeHint / 3) - SmallestRequest > limit;
-        return _isExceeded ? throw new JsonException("The value is too large.") : _buffer.GetMemory(sizeHint);
+        _isExceeded |= _written + (sizeHint / 3) - SmallestRequest > limit;
+        if (_isExceeded)
+            throw new JsonException("The value is too large.");
+
+        if (sizeHint >= _buffer.Length - _written)
+        {
+            long size = (long)_written + int.Max(sizeHint, _written);
+            byte[] larger = ArrayPool<byte>.Shared.Rent((int)long.Min(size, Array.MaxLength));
+            _buffer.AsSpan(0, _written).CopyTo(larger);
+            ReturnBuffer();
+            _buffer = larger;
+        }
+
+        return _buffer.AsMemory(_written);
     }
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public void Dispose() => ReturnBuffer();
+
+    private void ReturnBuffer()
+    {
+        _buffer.AsSpan(0, _written).Clear();
+        ArrayPool<byte>.Shared.Return(_buffer);
+    }
 }

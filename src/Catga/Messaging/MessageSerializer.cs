@@ -34,10 +34,8 @@ public sealed class MessageSerializer
     public byte[] Serialize(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        byte[] payload = Write(message, JsonSerializer.SerializeToUtf8Bytes);
-        if (payload.Length > _options.MaxPayloadBytes)
-            throw new InvalidOperationException($"{message.GetType()} takes {DescribeSize(payload.Length)}");
-        return payload;
+        return Write(message, _options.MaxPayloadBytes)
+            ?? throw new InvalidOperationException($"{message.GetType()} takes {DescribeLimit()}");
     }
 
     /// <summary>Deserializes a message.</summary>
@@ -50,7 +48,7 @@ public sealed class MessageSerializer
     {
         ArgumentNullException.ThrowIfNull(messageType);
         if (payload.Length > _options.MaxPayloadBytes)
-            throw new JsonException($"The payload has {DescribeSize(payload.Length)}");
+            throw new JsonException($"The payload has {payload.Length} bytes, {DescribeLimit()}");
 
         return JsonSerializer.Deserialize(payload, TypeInfoOf(messageType))
             ?? throw new JsonException($"The payload is null and not a {messageType}.");
@@ -63,15 +61,15 @@ public sealed class MessageSerializer
     internal byte[]? SerializeWithin(object message, int maxBytes)
     {
         int limit = (int)long.Min(6L * maxBytes, _options.MaxPayloadBytes);
-        byte[]? json = Write(message, (value, contract) => LimitedJson.Write(value, contract, limit));
+        byte[]? json = Write(message, limit);
         return json is null || (json.Length > maxBytes && LimitedJson.CountAsUtf8(json) > maxBytes) ? null : json;
     }
 
-    private T Write<T>(object message, Func<object, JsonTypeInfo, T> write)
+    private byte[]? Write(object message, int limit)
     {
         try
         {
-            return write(message, TypeInfoOf(message.GetType()));
+            return LimitedJson.Write(message, TypeInfoOf(message.GetType()), limit);
         }
         catch (NotSupportedException refusal)
         {
@@ -87,6 +85,6 @@ public sealed class MessageSerializer
                 $"The JSON options do not contain {messageType}. Add it to a JsonSerializerContext, and insert that "
                 + "context into MessageSerializerOptions.Json.TypeInfoResolverChain.");
 
-    private string DescribeSize(int length) =>
-        $"{length} bytes, more than MessageSerializerOptions.MaxPayloadBytes allows ({_options.MaxPayloadBytes}).";
+    private string DescribeLimit() =>
+        $"more than MessageSerializerOptions.MaxPayloadBytes allows ({_options.MaxPayloadBytes}).";
 }

@@ -39,6 +39,30 @@ public sealed class SizeLimitTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8_000_000);
     }
 
+    [Fact]
+    public void An_event_of_25_MB_is_refused_with_little_memory()
+    {
+        Letter letter = new(new('Ж', 12_500_000));
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Throws<InvalidOperationException>(() => _serializer.Serialize(letter));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8_000_000);
+    }
+
+    [Theory]
+    [InlineData("a", 'a')]
+    [InlineData("Ж", 'a')]
+    [InlineData("\n", 'Ж')]
+    public void A_message_can_have_exactly_the_largest_size(string start, char rest)
+    {
+        Letter letter = new(start + new string(rest, 900_000));
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(letter, JsonSerializerOptions.Web);
+        MessageSerializer exact = new(Options.Create(new MessageSerializerOptions { MaxPayloadBytes = json.Length }));
+
+        Assert.Equal(json, exact.Serialize(letter));
+    }
+
     private sealed record Letter(string Text);
 
     private sealed record Scan(byte[] Image);

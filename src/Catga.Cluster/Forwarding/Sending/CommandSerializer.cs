@@ -36,16 +36,23 @@ internal sealed class CommandSerializer(
         if (FindUnserializable(type, responseType) is { } unknown)
             return unknown;
 
-        byte[] body;
+        // A message of a bus has its own limit.
+        int limit = request is ICarriesMessage || context.Envelope is not null
+            ? int.MaxValue
+            : _options.MaxRequestBytes;
+        byte[]? body;
         try
         {
-            body = JsonSerializer.SerializeToUtf8Bytes(request, _json.GetTypeInfo(type));
+            body = LimitedJson.Write(request, _json.GetTypeInfo(type), limit);
         }
         catch (Exception failure)
         {
             // A property or a converter of the application can throw anything, and the outcome is certain all the same.
             return CatgaError.Invalid($"{type} cannot be sent as JSON, so nothing was sent. {failure.Message}");
         }
+
+        if (body is null)
+            return ClusterErrors.TooLarge(registry.GetName(type), limit, "Cluster:Forwarding:MaxRequestBytes");
 
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
         ForwardedCommand written = new()
@@ -67,7 +74,7 @@ internal sealed class CommandSerializer(
             TraceParent = cause?.Id,
             TraceState = cause?.TraceStateString,
         };
-        if (FindTooLarge(written, request is ICarriesMessage || written.Delivery is not null) is { } tooLarge)
+        if (FindTooLarge(written) is { } tooLarge)
             return tooLarge;
         command = written;
         return null;
@@ -108,14 +115,8 @@ internal sealed class CommandSerializer(
             + "insert that into MessageSerializerOptions.Json.TypeInfoResolverChain.");
     }
 
-    private CatgaError? FindTooLarge(ForwardedCommand command, bool carriesMessage)
+    private static CatgaError? FindTooLarge(ForwardedCommand command)
     {
-        if (command.Body.Length > _options.MaxRequestBytes && !carriesMessage)
-        {
-            return ClusterErrors.TooLarge(
-                command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes");
-        }
-
         if (command.Caller is { } name && Encoding.UTF8.GetByteCount(name) > LongestCaller)
         {
             return CatgaError.Invalid(
