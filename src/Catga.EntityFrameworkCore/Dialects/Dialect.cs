@@ -21,6 +21,9 @@ internal class Dialect
     /// <summary>The size of the driver's pool, unless the connection string sets one; null for no limit.</summary>
     internal virtual int? UsualPoolSize => null;
 
+    /// <summary>The maximum length that gives a column without a limit.</summary>
+    internal virtual int? UnlimitedLength => -1;
+
     /// <summary>Whether rows that are saved together get their numbers in their order.</summary>
     internal virtual bool NumbersRowsInOrder => true;
 
@@ -43,6 +46,15 @@ internal class Dialect
 
     /// <summary>Lets a session report row counts, and answers 0 if it did so; null if all sessions do.</summary>
     internal virtual string? ShowRowCounts => null;
+
+    /// <summary>Stands before a change with parameters, which the settings of a handler must not affect.</summary>
+    internal virtual string? BeforeChange => null;
+
+    /// <summary>The table hint of a query that may skip locked rows; null if queries never wait for them.</summary>
+    internal virtual string? SkipLocked => null;
+
+    /// <summary>The table hint of a query that must not wait for rows outside of its range of an index.</summary>
+    internal virtual string? SeekOnly => null;
 
     /// <summary>Ends the own session, after which the driver empties its pool; null if it would not.</summary>
     internal virtual string? EndOwnSession => null;
@@ -72,6 +84,13 @@ internal class Dialect
     internal DatabaseError Classify(Exception failure) =>
         Find(failure) is { } error ? Interpret(error) : DatabaseError.Other;
 
+    /// <summary>Creates an id that the database sorts by its time, so that an index grows at its end.</summary>
+    internal virtual Guid CreateId(DateTimeOffset now) => Guid.CreateVersion7(now);
+
+    /// <summary>Names the settings of an open connection and of its database that hinder Catga.</summary>
+    internal virtual Task<IReadOnlyList<string>> FindWarningsAsync(
+        DbConnection connection, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+
     /// <summary>The statements that let the database end a transaction whose client stays silent.</summary>
     internal virtual string[] LimitIdleTime(TimeSpan limit) => [];
 
@@ -87,6 +106,6 @@ internal class Dialect
             ? DatabaseError.MissingTable
             : DatabaseError.Unknown;
 
-    private static DbException? Find(Exception? failure) =>
+    protected static DbException? Find(Exception? failure) =>
         failure as DbException ?? (failure is null ? null : Find(failure.InnerException));
 }

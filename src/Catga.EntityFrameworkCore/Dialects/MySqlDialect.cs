@@ -13,6 +13,9 @@ internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
 
     internal override int? UsualPoolSize => 100;
 
+    // Oracle's provider turns -1 into varchar(max), which MySQL does not know.
+    internal override int? UnlimitedLength => IsOfOracle ? null : base.UnlimitedLength;
+
     internal override bool ReleasesSavepoints => true;
 
     internal override bool LosesTransactions => true;
@@ -22,6 +25,8 @@ internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
     internal override string ForShare => "LOCK IN SHARE MODE";
 
     internal override string ResetIdleTime => "SET SESSION wait_timeout = DEFAULT, net_write_timeout = DEFAULT";
+
+    private bool IsOfOracle => provider == "MySql.EntityFrameworkCore";
 
     public string Mark(long process) => $"SELECT {Lock(process)}";
 
@@ -56,7 +61,7 @@ internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
     }
 
     internal override Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) =>
-        provider.EndsWith("EntityFrameworkCore.MySql", StringComparison.Ordinal)
+        IsOfOracle || provider.EndsWith("EntityFrameworkCore.MySql", StringComparison.Ordinal)
             ? row => EF.Property<string>(row!, column) + "." == EF.Functions.Collate(valueWithDot, "utf8mb4_bin")
             : null;
 

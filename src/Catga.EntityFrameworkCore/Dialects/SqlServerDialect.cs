@@ -7,6 +7,12 @@ namespace Catga.EntityFrameworkCore.Dialects;
 /// <summary>SQL Server.</summary>
 internal sealed class SqlServerDialect : Dialect
 {
+    private const string ErrorNumber = "HelpLink.EvtID";
+
+    // The ids of databases differ between this view and DB_ID() on Azure SQL.
+    private const string FindLockingReads =
+        "SELECT name FROM sys.databases WHERE name = DB_NAME() AND is_read_committed_snapshot_on = 0";
+
     internal override int? UsualPoolSize => 100;
 
     // Entity Framework adds several rows with one MERGE statement, which numbers them in any order.
@@ -15,10 +21,63 @@ internal sealed class SqlServerDialect : Dialect
     // A server can have the option NOCOUNT for all sessions, and then each count is -1.
     internal override string ShowRowCounts => "SELECT @@OPTIONS & 512; SET NOCOUNT OFF";
 
+    // With XACT_ABORT, a duplicate would end the transaction. The driver sends a statement with parameters through
+    // sp_executesql, after which the session has its own settings again.
+    internal override string BeforeChange => "SET NOCOUNT OFF; SET XACT_ABORT OFF; ";
+
+    // READPAST alone is not allowed with READ_COMMITTED_SNAPSHOT, nor at a stricter isolation level, which a pooled
+    // session keeps from its last user. It skips only locks of rows, and not those of pages.
+    internal override string SkipLocked => "WITH (READPAST, READCOMMITTEDLOCK, ROWLOCK)";
+
+    // The server prefers to scan a small table, and would meet each row that is not committed.
+    internal override string SeekOnly => "WITH (FORCESEEK)";
+
+    // After a deadlock or a conflict of snapshots, the driver runs further commands without a transaction.
+    internal override bool EndsTransactionSilently(Exception failure) =>
+        Find(failure)?.Data[ErrorNumber] is "1205" or "3960";
+
+    // The server compares the last six bytes first. Version 8 is that of UUIDs with a layout of their own.
+    internal override Guid CreateId(DateTimeOffset now)
+    {
+        string id = Guid.CreateVersion7(now).ToString("N");
+        return Guid.Parse($"{id[20..]}8{id[13..20]}{id[..12]}");
+    }
+
+    internal override async Task<IReadOnlyList<string>> FindWarningsAsync(
+        DbConnection connection, CancellationToken cancellationToken)
+    {
+        List<string> warnings = [];
+        using DbCommand query = connection.CreateCommand();
+        query.CommandText = FindLockingReads;
+        if (await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string name)
+        {
+            warnings.Add($"The database {name} has READ_COMMITTED_SNAPSHOT off, so a transaction that has enqueued or "
+                + "scheduled work can block the outbox, the scheduler and runs with keys until it ends. Run "
+                + $"ALTER DATABASE [{name}] SET READ_COMMITTED_SNAPSHOT ON.");
+        }
+
+        if (HasMars(connection.ConnectionString))
+        {
+            warnings.Add("The connection has MultipleActiveResultSets, with which Entity Framework has no savepoints. "
+                + "So a nested command cannot fail alone, and no handler can join the transaction of its caller. "
+                + "Remove it from the connection string.");
+        }
+
+        return warnings;
+    }
+
+    internal static bool HasMars(string connection)
+    {
+        DbConnectionStringBuilder settings = new() { ConnectionString = connection };
+        return (settings.TryGetValue("MultipleActiveResultSets", out object? value)
+                || settings.TryGetValue("Multiple Active Result Sets", out value))
+            && $"{value}".ToUpperInvariant() is "TRUE" or "YES";
+    }
+
     internal override Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) =>
         row => EF.Property<string>(row!, column) + "." == EF.Functions.Collate(valueWithDot, "Latin1_General_BIN2");
 
-    protected override DatabaseError Interpret(DbException error) => error.Data["HelpLink.EvtID"] switch
+    protected override DatabaseError Interpret(DbException error) => error.Data[ErrorNumber] switch
     {
         "2601" or "2627" => DatabaseError.Duplicate,
         "1205" => DatabaseError.Deadlock,

@@ -55,7 +55,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         bool hasOneWriter = context.Dialect().HasOneWriter;
         Queues = new DatabaseQueues(database, current, _claims)
         {
-            WaitsForHandlers = hasOneWriter,
+            Dialect = context.Dialect(),
             Heartbeats = hasOneWriter ? null : WorkerBeat.Join(heartbeat, context, defaults, options.Value, clock),
         };
         WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null

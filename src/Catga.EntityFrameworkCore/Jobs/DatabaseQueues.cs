@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
@@ -13,9 +14,13 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
 {
     private const int MostRemovedAtOnce = 5_000;
 
-    public required bool WaitsForHandlers { get; init; }
+    public required Dialect Dialect { get; init; }
+
+    public bool WaitsForHandlers => Dialect.HasOneWriter;
 
     public IHeartbeatStore? Heartbeats { get; init; }
+
+    public Guid CreateId(DateTimeOffset now) => Dialect.CreateId(now);
 
     public async ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken)
     {
@@ -30,7 +35,8 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
     {
         IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
             context => RunLine.NeedWorker
-                .Select(stage => Rows(context, new(queue, stage, 1) { Except = stage == RunStage.Ready ? except : [] })
+                .Select(stage => new RunLine(queue, stage, 1) { Except = stage == RunStage.Ready ? except : [] })
+                .Select(line => Rows(context, line, isPoll: true)
                     .OrderBy(run => run.StartAt).Take(1).Select(run => new { run.Stage, run.StartAt }))
                 .Aggregate(Queryable.Concat),
             static row => ((RunStage)row.GetInt32(0), new DateTimeOffset(row.GetDateTime(1).Ticks, TimeSpan.Zero)),
@@ -123,10 +129,13 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
             (nameof(WorkRow.Worker), ended.Worker),
         ]);
 
-    private static IQueryable<WorkRow> Rows(DbContext context, RunLine line)
+    private static IQueryable<WorkRow> Rows(DbContext context, RunLine line, bool isPoll = false)
     {
+        // A later poll finds a run that is locked now. Decisions about keys need all runs.
+        bool maySkip = isPoll || line is { Stage: RunStage.Ready, Keys: null, IsOfHolders: false, IsOfOpen: false };
         (string queue, int stage) = (line.Queue, (int)line.Stage);
-        IQueryable<WorkRow> rows = context.Set<WorkRow>().AsNoTracking();
+        IQueryable<WorkRow> rows =
+            TableStatements.Query<WorkRow>(context, maySkip ? context.Dialect().SkipLocked : null).AsNoTracking();
         rows = line.IsOfHolders
             ? rows.Where(run => run.Stage == (int)RunStage.Ready || run.Stage == (int)RunStage.Running
                 || run.Stage == (int)RunStage.ReturnsKey)

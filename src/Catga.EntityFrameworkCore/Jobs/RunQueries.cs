@@ -72,7 +72,9 @@ internal static class RunQueries
         DbContext context, CancellationToken cancellationToken) =>
         context.ReadQuietlyAsync(Claims, ReadClaim, cancellationToken);
 
-    internal static IQueryable Claims(DbContext context) => context.Set<WorkRow>()
+    // A locked run must not be skipped, because its worker would take it for lost.
+    internal static IQueryable Claims(DbContext context) => TableStatements
+        .Query<WorkRow>(context, context.Dialect().SeekOnly)
         .Where(run => run.Stage == (int)RunStage.Running)
         .Select(run => new { run.Id, run.Worker, run.Version, run.Queue });
 

@@ -69,6 +69,7 @@ internal sealed class DatabaseCheck(
 
             try
             {
+                await CheckSettingsAsync(context, report, cancellationToken).ConfigureAwait(false);
                 if (await CheckTablesAsync(context, report, cancellationToken).ConfigureAwait(false))
                     await CheckOwnerAsync(context, report, cancellationToken).ConfigureAwait(false);
             }
@@ -88,6 +89,22 @@ internal sealed class DatabaseCheck(
         string name = options.ServiceName
             ?? $"{database.ContextType.Assembly.GetName().Name}/{database.ContextType.Name}";
         return name[..int.Min(name.Length, EntityFrameworkOptions.LongestServiceName)];
+    }
+
+    private static async Task CheckSettingsAsync(
+        DbContext context, StartReport report, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IReadOnlyList<string> warnings = await context.Dialect()
+                .FindWarningsAsync(context.Database.GetDbConnection(), cancellationToken).ConfigureAwait(false);
+            foreach (string warning in warnings)
+                report.Warn(warning);
+        }
+        catch (DbException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            report.Warn($"Catga cannot read the settings of the database. {Failures.Describe(failure)}");
+        }
     }
 
     private static async Task<bool> CheckTablesAsync(

@@ -1,4 +1,6 @@
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
@@ -12,21 +14,22 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// </remarks>
 internal static class ColumnConventions
 {
-    private const int Unlimited = -1;
-
     /// <summary>
     /// Lets every column store all values of its property. Call this method before the other rules of a table.
     /// </summary>
     internal static void StoreWholeValues<TRow>(this EntityTypeBuilder<TRow> table)
         where TRow : class
     {
+        int? unlimited = Dialect.Of(FindProvider(table.Metadata.Model)).UnlimitedLength;
         foreach (IMutableProperty column in table.Metadata.GetProperties())
         {
             Type type = Nullable.GetUnderlyingType(column.ClrType) ?? column.ClrType;
             if (type == typeof(string) || type == typeof(byte[]))
             {
                 column.SetColumnType(null);
-                column.SetMaxLength(Unlimited);
+
+                // SetMaxLength would remove a null, and leave the length to the conventions.
+                column.SetAnnotation("MaxLength", unlimited);
                 column.SetIsFixedLength(false);
                 column.SetIsUnicode(type == typeof(string) ? true : null);
             }
@@ -40,4 +43,9 @@ internal static class ColumnConventions
             }
         }
     }
+
+    // No public member tells the provider of a model that is being built. Reflection survives the loss of this one.
+    private static string? FindProvider(IMutableModel model) =>
+        (model.GetType().GetProperty("ScopedModelDependencies")?.GetValue(model) as ModelDependencies)
+            ?.Logger.Definitions.GetType().Assembly.GetName().Name;
 }

@@ -29,6 +29,13 @@ internal static class FenceTable
                     .Where(fence => fence.Token <= token.Value)
                     .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, token.Value), cancellationToken)
                     .ConfigureAwait(false);
+                if (accepted < 0 && context.Dialect().ShowRowCounts is not null)
+                {
+                    // The handler has turned the row counts of its session off.
+                    await RowCounts.ShowAsync(context, cancellationToken).ConfigureAwait(false);
+                    return await EnterAsync(context, resource, token, cancellationToken).ConfigureAwait(false);
+                }
+
                 if (accepted == 1)
                     return null;
                 int newer = await Rows(context, candidate)

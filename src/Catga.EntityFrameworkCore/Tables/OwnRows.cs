@@ -27,6 +27,10 @@ internal static class OwnRows
         }
         catch (DbUpdateException failure) when (context.IsDuplicateKey(failure) != false)
         {
+            // With XACT_ABORT, SQL Server has ended the transaction, and each further statement would commit by itself.
+            if (context.Database.CurrentTransaction?.GetDbTransaction() is { Connection: null })
+                throw;
+
             // In a transaction, Entity Framework has returned to the savepoint that it sets before it saves.
             if (await context.Entry(row).GetDatabaseValuesAsync(cancellationToken).ConfigureAwait(false) is null)
                 throw;

@@ -18,6 +18,22 @@ internal sealed class TableStatements(DbContext context, Type row)
 
     private string Table => _sql.DelimitIdentifier(_table.GetTableName()!, _table.GetSchema());
 
+    private string? BeforeChange => context.Dialect().BeforeChange;
+
+    /// <summary>Begins a query of a table, with a table hint of the dialect if that has one.</summary>
+    internal static IQueryable<TRow> Query<TRow>(DbContext context, string? hint)
+        where TRow : TableRow
+    {
+        if (hint is null)
+            return context.Set<TRow>();
+
+        // An asterisk would leave out the hidden columns of a temporal table.
+        TableStatements table = new(context, typeof(TRow));
+        IEnumerable<string> columns = table._table.GetProperties().Select(column => table.NameOf(column.Name));
+        string select = $"SELECT {string.Join(", ", columns)} FROM {table.Table} {hint}";
+        return context.Set<TRow>().FromSqlRaw(select);
+    }
+
     internal DbCommand Select(params string[] columns) =>
         Create($"SELECT {string.Join(", ", columns.Select(NameOf))} FROM {Table}");
 
@@ -28,7 +44,7 @@ internal sealed class TableStatements(DbContext context, Type row)
         DbCommand command = Create("");
         string columns = string.Join(", ", values.Select(value => NameOf(value.Column)));
         string added = string.Join(", ", values.Select(value => Add(command, value)));
-        command.CommandText = $"INSERT INTO {Table} ({columns}) VALUES ({added})";
+        command.CommandText = $"{BeforeChange}INSERT INTO {Table} ({columns}) VALUES ({added})";
         return command;
     }
 
@@ -44,7 +60,7 @@ internal sealed class TableStatements(DbContext context, Type row)
     {
         DbCommand command = Create("");
         string changes = string.Join(", ", values.Select(value => $"{NameOf(value.Column)} = {Add(command, value)}"));
-        command.CommandText = $"UPDATE {Table} SET {changes} WHERE {Condition(command, where)}";
+        command.CommandText = $"{BeforeChange}UPDATE {Table} SET {changes} WHERE {Condition(command, where)}";
         return command;
     }
 
@@ -54,14 +70,14 @@ internal sealed class TableStatements(DbContext context, Type row)
     {
         DbCommand command = Update(values, where);
         command.CommandText = command.CommandText
-            .Insert($"UPDATE {Table} SET ".Length, $"{NameOf(counter)} = {NameOf(counter)} + 1, ");
+            .Insert($"{BeforeChange}UPDATE {Table} SET ".Length, $"{NameOf(counter)} = {NameOf(counter)} + 1, ");
         return command;
     }
 
     internal DbCommand Delete(params (string Column, object? Value)[] where)
     {
         DbCommand command = Create("");
-        command.CommandText = $"DELETE FROM {Table} WHERE {Condition(command, where)}";
+        command.CommandText = $"{BeforeChange}DELETE FROM {Table} WHERE {Condition(command, where)}";
         return command;
     }
 

@@ -79,7 +79,9 @@ internal sealed class NewRuns(
         DateTimeOffset now = clock.GetUtcNow();
         JobRun run = new()
         {
-            Id = id ?? Guid.CreateVersion7(now),
+            Id = id ?? (defaults.AreNew && store.WhyNoQueues is null
+                ? store.Queues.CreateId(now)
+                : Guid.CreateVersion7(now)),
             Job = "",
             Message = rule.Target.Name,
             Content = Encoding.UTF8.GetString(content),

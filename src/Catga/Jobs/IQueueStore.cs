@@ -14,6 +14,9 @@ internal interface IQueueStore
     /// <summary>Stores the heartbeats; null if they are changes like all others.</summary>
     IHeartbeatStore? Heartbeats => null;
 
+    /// <summary>Creates an id for a run, which this store sorts by its time.</summary>
+    Guid CreateId(DateTimeOffset now) => Guid.CreateVersion7(now);
+
     /// <summary>Finds the first runs of a line, in the order of <see cref="JobRun.StartAt"/>.</summary>
     ValueTask<IReadOnlyList<JobRun>> FindAsync(RunLine line, CancellationToken cancellationToken);
 

@@ -39,3 +39,6 @@ public sealed class PostgresLeaseTests(TestServers servers) : DatabaseLeaseContr
 public sealed class SqliteLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.Sqlite);
 
 public sealed class MariaDbLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.MariaDb);
+
+[Trait("Suite", "Full")]
+public sealed class SqlServerLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.SqlServer);

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Database.Tests.Notes;
 /// <summary>A database with a table of the application, and those of Catga.</summary>
 public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbContext(options)
 {
-    internal static readonly ServerVersion MariaDb = new MariaDbServerVersion(new Version(10, 11));
+    internal static readonly ServerVersion MariaDb = MariaDbServer.Version;
 
     public DbSet<Note> Notes => Set<Note>();
 
@@ -15,16 +15,19 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
     {
         DatabaseKind.Postgres => $"{servers.Postgres};Database=leases_{Guid.NewGuid():N}",
         DatabaseKind.MariaDb => $"{servers.MariaDb};Database=leases_{Guid.NewGuid():N}",
+        DatabaseKind.SqlServer => SqlServerDatabases.ConnectionOf(servers, $"leases_{Guid.NewGuid():N}"),
         _ => $"Data Source={Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db")}",
     };
 
     internal static void Connect(DbContextOptionsBuilder options, DatabaseKind kind, string connection, bool retries = true) =>
         _ = kind switch
         {
+            DatabaseKind.MariaDb when OracleProvider.IsChosen => options.UseOracleProvider(connection),
             DatabaseKind.Postgres when !retries => options.UseNpgsql(connection),
             DatabaseKind.MariaDb when !retries => options.UseMySql(connection, MariaDb),
             DatabaseKind.Postgres => options.UseNpgsql(connection, server => server.EnableRetryOnFailure()),
             DatabaseKind.MariaDb => options.UseMySql(connection, MariaDb, server => server.EnableRetryOnFailure()),
+            DatabaseKind.SqlServer => options.UseSqlServerOrStandIn(connection),
             _ => options.UseSqlite(connection),
         };
 

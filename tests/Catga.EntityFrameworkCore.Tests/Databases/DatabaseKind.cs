@@ -11,4 +11,7 @@ public enum DatabaseKind
 
     /// <summary>A database of its own on a real server. By default, it ignores the case of letters.</summary>
     MariaDb,
+
+    /// <summary>The server that <c>CATGA_SQLSERVER</c> names, or else a stand-in that parses each statement.</summary>
+    SqlServer,
 }

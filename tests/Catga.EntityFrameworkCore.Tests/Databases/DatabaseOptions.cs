@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
-using OutboxShop;
 
 namespace Catga.EntityFrameworkCore.Tests.Databases;
 
@@ -14,8 +13,10 @@ internal static class DatabaseOptions
         Func<ExecutionStrategyDependencies, IExecutionStrategy> strategy) => _ = kind switch
         {
             DatabaseKind.Postgres => options.UseNpgsql(connection, server => server.ExecutionStrategy(strategy)),
+            DatabaseKind.MariaDb when OracleProvider.IsChosen => options.UseOracleProvider(connection, strategy),
             DatabaseKind.MariaDb => options.UseMySql(
-                connection, ShopServices.MariaDb, server => server.ExecutionStrategy(strategy)),
+                connection, MariaDbServer.Version, server => server.ExecutionStrategy(strategy)),
+            DatabaseKind.SqlServer => options.UseSqlServerOrStandIn(connection, strategy),
             _ => options.UseSqlite(connection, file => file.ExecutionStrategy(strategy)),
         };
 }

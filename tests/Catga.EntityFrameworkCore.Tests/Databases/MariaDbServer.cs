@@ -1,10 +1,13 @@
+#pragma warning disable IDE0005 // Only some of the projects that share this file import Entity Framework globally.
 using System.Diagnostics;
 using Catga.Raft.Processes.Tests.Harness;
+using Microsoft.EntityFrameworkCore;
 using MySqlConnector;
 
 namespace Catga.EntityFrameworkCore.Tests.Databases;
 
 /// <summary>A MariaDB server that listens only to a socket in its own folder.</summary>
+/// <remarks>If the variable <c>CATGA_MYSQL</c> names a folder with <c>mysqld</c>, MySQL runs in its place.</remarks>
 /// <param name="folder">The folder for all data. The caller deletes it.</param>
 internal sealed class MariaDbServer(string folder) : IAsyncDisposable
 {
@@ -15,7 +18,16 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
     /// <summary>The server's part of the connection strings.</summary>
     public string Connection => $"Server={_socket};Protocol=unix;User ID=root;Maximum Pool Size=200";
 
-    public static bool IsInstalled => Command.Exists("mariadbd") && Command.Exists("mariadb-install-db");
+    public static bool IsInstalled =>
+        MySql is not null || (Command.Exists("mariadbd") && Command.Exists("mariadb-install-db"));
+
+    /// <summary>The version for which the provider writes its statements.</summary>
+    public static ServerVersion Version { get; } =
+        MySql is null ? new MariaDbServerVersion("10.11") : new MySqlServerVersion("9.0");
+
+    private static string? MySql => Environment.GetEnvironmentVariable("CATGA_MYSQL") is { Length: > 0 } programs
+        ? Path.Combine(programs, "mysqld")
+        : null;
 
     // The server refuses to run as root, unless that is said.
     private static string User => $"--user={Environment.UserName}";
@@ -25,24 +37,26 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
 
     public async Task StartAsync()
     {
+        string[] own = MySql is null
+            ? ["--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"]
+            : ["--initialize-insecure"];
         await Command.RunAsync(
-            "mariadb-install-db", "--no-defaults", User, $"--datadir={_data}", TemporaryTables,
-            "--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve");
+            MySql ?? "mariadb-install-db", ["--no-defaults", User, $"--datadir={_data}", TemporaryTables, .. own]);
         await ContinueAsync();
     }
 
     /// <summary>Ends the server in order, so that it keeps all commits.</summary>
     public async Task StopAsync()
     {
-        await Command.RunAsync("mariadb-admin", "--no-defaults", $"--socket={_socket}", "--user=root", "shutdown");
-        await _server!.WaitForExitAsync();
+        await Command.RunAsync("kill", "-TERM", $"{_server!.Id}");
+        await _server.WaitForExitAsync();
     }
 
     /// <summary>Starts the server with the data that it has.</summary>
     public async Task ContinueAsync()
     {
         _server?.Dispose();
-        string program = File.Exists("/usr/sbin/mariadbd") ? "/usr/sbin/mariadbd" : "mariadbd";
+        string program = MySql ?? (File.Exists("/usr/sbin/mariadbd") ? "/usr/sbin/mariadbd" : "mariadbd");
         _server = Process.Start(new ProcessStartInfo(program)
         {
             UseShellExecute = false,
@@ -52,6 +66,7 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
                 "--max-connections=400", "--open-files-limit=1024", "--table-open-cache=200",
                 "--innodb-flush-log-at-trx-commit=0", "--innodb-buffer-pool-size=64M", TemporaryTables,
                 $"--log-error={Path.Combine(folder, "mariadb.log")}",
+                "--loose-mysqlx=OFF", "--skip-log-bin", "--performance-schema=OFF",
             },
         })!;
         await Poll.UntilAsync("MariaDB answers", AnswersAsync);

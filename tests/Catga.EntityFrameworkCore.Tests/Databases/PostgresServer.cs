@@ -3,6 +3,7 @@ using Catga.Raft.Processes.Tests.Harness;
 namespace Catga.EntityFrameworkCore.Tests.Databases;
 
 /// <summary>A PostgreSQL server that listens only to a socket in its own folder.</summary>
+/// <remarks>The variable <c>CATGA_POSTGRESQL</c> can name the folder with the programs of another version.</remarks>
 /// <param name="folder">The folder for all data. The caller deletes it.</param>
 internal sealed class PostgresServer(string folder) : IAsyncDisposable
 {
@@ -62,6 +63,9 @@ internal sealed class PostgresServer(string folder) : IAsyncDisposable
     // Debian does not add the programs of the server to the path.
     private static string? FindPrograms()
     {
+        if (Environment.GetEnvironmentVariable("CATGA_POSTGRESQL") is { Length: > 0 } named)
+            return named;
+
         const string Debian = "/usr/lib/postgresql";
         string[] installed = Directory.Exists(Debian)
             ? [.. Directory.EnumerateDirectories(Debian).Select(version => Path.Combine(version, "bin"))]

@@ -24,6 +24,7 @@ internal sealed class TestDatabase : IAsyncDisposable
     {
         DatabaseKind.Postgres => $"{servers.Postgres};Database=test_{Guid.NewGuid():N}",
         DatabaseKind.MariaDb => $"{servers.MariaDb};Database=test_{Guid.NewGuid():N}",
+        DatabaseKind.SqlServer => SqlServerDatabases.ConnectionOf(servers, $"test_{Guid.NewGuid():N}"),
         _ => $"Data Source={Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db")}",
     };
 

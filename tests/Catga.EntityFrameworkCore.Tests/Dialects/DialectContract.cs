@@ -15,7 +15,7 @@ public sealed class DialectContract(TestServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory]
-    [EveryDatabase]
+    [EveryDatabase(AlsoSqlServer = true)]
     public Task A_duplicate_and_a_missing_table_are_told_from_other_errors(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
     {
         Assert.Equal(DatabaseError.Duplicate, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], Cancelled)));
@@ -24,11 +24,11 @@ public sealed class DialectContract(TestServers servers)
     });
 
     [Theory]
-    [EveryDatabase]
+    [EveryDatabase(AlsoSqlServer = true)]
     public Task A_transaction_goes_on_after_a_skipped_duplicate(DatabaseKind kind) => RunAsync(kind, SkipDuplicateAsync);
 
     [Theory]
-    [EveryDatabase]
+    [EveryDatabase(AlsoSqlServer = true)]
     public Task After_an_error_a_transaction_goes_on_or_its_check_fails(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
     {
         await own.Database.BeginTransactionAsync(Cancelled);
@@ -43,7 +43,7 @@ public sealed class DialectContract(TestServers servers)
     });
 
     [Theory]
-    [EveryDatabase]
+    [EveryDatabase(AlsoSqlServer = true)]
     public Task Two_writers_that_wait_for_each_other_get_one_error(DatabaseKind kind) => RunAsync(kind, async (own, other) =>
     {
         await own.Database.BeginTransactionAsync(Cancelled);
@@ -61,11 +61,11 @@ public sealed class DialectContract(TestServers servers)
         Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(ChangeAsync(own, "b"), ChangeAsync(other, "a")));
 
         Assert.Equal(DatabaseError.Deadlock, own.Dialect().Classify(failure));
-        Assert.Equal(own.Dialect().LosesTransactions, own.Dialect().EndsTransactionSilently(failure));
+        Assert.Equal(kind != DatabaseKind.Postgres, own.Dialect().EndsTransactionSilently(failure));
     });
 
     [Theory]
-    [EveryDatabase]
+    [EveryDatabase(AlsoSqlServer = true)]
     public Task Texts_are_compared_exactly_and_fences_hold(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
     {
         await using IdleLimit limit = new(own);
@@ -78,7 +78,7 @@ public sealed class DialectContract(TestServers servers)
     });
 
     [Theory]
-    [EveryDatabase]
+    [EveryDatabase(AlsoSqlServer = true)]
     public Task With_named_locks_a_process_is_seen_and_its_transaction_is_ended(DatabaseKind kind) => RunAsync(kind, async (own, other) =>
     {
         ProcessMark mark = new(TimeProvider.System);

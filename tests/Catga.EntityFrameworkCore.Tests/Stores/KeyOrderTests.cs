@@ -21,6 +21,7 @@ public sealed class KeyOrderTests(TestServers servers)
 
     [Theory]
     [EveryDatabase]
+    [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Messages_behind_a_failed_one_let_others_pass_and_keep_their_order(DatabaseKind kind)
     {
         FakeTimeProvider clock = new();
@@ -72,6 +73,7 @@ public sealed class KeyOrderTests(TestServers servers)
 
     [Theory]
     [EveryDatabase]
+    [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Messages_behind_a_failed_one_continue_when_somebody_has_removed_it(DatabaseKind kind)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);

@@ -80,6 +80,7 @@ public sealed class RelayTests(TestServers servers)
 
     [Theory(Timeout = 120_000)]
     [EveryDatabase]
+    [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task A_failed_message_is_published_again_when_it_is_due(DatabaseKind kind)
     {
         RecordingMessageBus bus = new();
@@ -184,6 +185,7 @@ public sealed class RelayTests(TestServers servers)
 
     [Theory]
     [EveryDatabase]
+    [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Two_processes_publish_each_message_once_and_one_continues_when_the_other_ends(DatabaseKind kind)
     {
         RecordingMessageBus bus = new();

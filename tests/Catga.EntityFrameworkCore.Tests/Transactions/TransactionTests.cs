@@ -215,3 +215,5 @@ public sealed class SqliteTransactionTests(TestServers servers) : TransactionTes
 public sealed class PostgresTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.Postgres);
 
 public sealed class MariaDbTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.MariaDb);
+
+public sealed class SqlServerTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.SqlServer);

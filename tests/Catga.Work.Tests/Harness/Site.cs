@@ -164,7 +164,10 @@ internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposa
         {
             StoreKind.Postgres =>
                 options.UseNpgsql($"{servers.Postgres};{own};Connection Idle Lifetime=2;Connection Pruning Interval=1"),
-            StoreKind.MariaDb => options.UseMySql($"{servers.MariaDb};{own}", new MariaDbServerVersion("10.11")),
+            StoreKind.MariaDb when OracleProvider.IsChosen =>
+                options.UseOracleProvider($"{servers.MariaDb};Database={_database}"),
+            StoreKind.MariaDb => options.UseMySql($"{servers.MariaDb};{own}", MariaDbServer.Version),
+            StoreKind.SqlServer => options.UseSqlServerOrStandIn(SqlServerDatabases.ConnectionOf(servers, _database)),
             _ => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, _database)}"),
         };
     }
@@ -192,4 +195,5 @@ public enum StoreKind
     Postgres,
     MariaDb,
     Replicated,
+    SqlServer,
 }

@@ -271,4 +271,7 @@ public sealed class QueuesOnPostgres(TestServers servers) : QueueContract(server
 [Trait("Suite", "Full")]
 public sealed class QueuesOnMariaDb(TestServers servers) : QueueContract(servers, StoreKind.MariaDb);
 
+[Trait("Suite", "Full")]
+public sealed class QueuesOnSqlServer(TestServers servers) : QueueContract(servers, StoreKind.SqlServer);
+
 public sealed class QueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated);

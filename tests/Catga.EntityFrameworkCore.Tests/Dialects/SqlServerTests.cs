@@ -1,0 +1,169 @@
+using System.Data.Common;
+using System.Data.SqlTypes;
+using Catga.EntityFrameworkCore.Dialects;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.EntityFrameworkCore.Tests.Dialects;
+
+/// <summary>What only SQL Server needs. Without <c>CATGA_SQLSERVER</c>, these tests run on the stand-in.</summary>
+public sealed class SqlServerTests(TestServers servers)
+{
+    private const string Queue = "default";
+
+    private static readonly DateTimeOffset Noon = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly string _database = TestDatabase.NewConnection(servers, DatabaseKind.SqlServer);
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public void The_stand_in_refuses_a_statement_of_another_database() =>
+        Assert.Throws<FormatException>(() => SqlServerText.Translate("SELECT a FROM b ORDER BY a LIMIT 1"));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_start_warns_of_a_database_without_snapshot_reads(bool hasSnapshots)
+    {
+        using RecordedLines log = [];
+        using IHost host = await CreateAsync(hasSnapshots, log);
+
+        await host.StartAsync(Cancelled);
+        await host.StopAsync(Cancelled);
+
+        Assert.Equal(hasSnapshots ? 0 : 1, log.Count(line => line.Contains("has READ_COMMITTED_SNAPSHOT off")));
+    }
+
+    [Theory]
+    [InlineData("Database=shop;MultipleActiveResultSets=true", true)]
+    [InlineData("multiple active result sets=Yes", true)]
+    [InlineData("MultipleActiveResultSets=False", false)]
+    [InlineData("Database=shop", false)]
+    public void MARS_is_found_in_each_spelling(string connection, bool isOn) =>
+        Assert.Equal(isOn, SqlServerDialect.HasMars(connection));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_open_enqueue_blocks_neither_the_workers_nor_the_heartbeat(bool hasSnapshots)
+    {
+        using IHost host = await CreateAsync(hasSnapshots);
+        IRunStore store = StoreOf(host);
+        await store.TryAddAsync(CreateRun(), Cancelled);
+        await using AsyncServiceScope scope = host.Services.GetRequiredService<ApplicationDatabase>().Open(out DbContext open);
+        await open.Database.BeginTransactionAsync(Cancelled);
+        await open.TryInsertQuietlyAsync(WorkRow.Create(CreateRun()), Cancelled);
+
+        Assert.Single(await store.Queues.PeekAsync(Queue, [], Cancelled));
+        AssertHint("READPAST, READCOMMITTEDLOCK");
+        Assert.Single(await store.Queues.FindAsync(new(Queue, RunStage.Ready, 10), Cancelled));
+        AssertHint("READPAST, READCOMMITTEDLOCK");
+        Assert.Empty(await store.Queues.ReadClaimsAsync(Cancelled));
+        AssertHint("(FORCESEEK)");
+    }
+
+    [Fact]
+    public async Task A_handler_that_sets_NOCOUNT_ends_its_run_and_passes_a_fence()
+    {
+        using IHost host = await CreateAsync();
+        JobRun run = CreateRun() with { State = JobRunState.Running, Worker = "worker" };
+        await StoreOf(host).TryAddAsync(run, Cancelled);
+        await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
+
+        await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync<DbContext, Unit>(
+            typeof(QueueContext),
+            async (context, token) =>
+            {
+                await context.Database.ExecuteSqlRawAsync("SET NOCOUNT ON", token);
+                Assert.True(await StoreOf(host).Queues.TryEndAsync(run with { Version = 1, State = JobRunState.Succeeded }));
+                Assert.Null(await FenceTable.EnterAsync(context, "books", new(2), token));
+                Assert.Equal(new FencingToken(2), await FenceTable.EnterAsync(context, "books", new(1), token));
+                return Unit.Value;
+            },
+            scope.ServiceProvider.GetRequiredService<QueueContext>(),
+            Cancelled);
+
+        Assert.Empty(await StoreOf(host).Queues.ReadClaimsAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task Old_runs_and_expired_replies_are_removed()
+    {
+        using IHost host = await CreateAsync();
+        RunLine history = new(Queue, RunStage.History, 10);
+        await StoreOf(host).TryAddAsync(CreateRun() with { State = JobRunState.Succeeded }, Cancelled);
+        await using AsyncServiceScope scope = host.Services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
+        ReplyRow expired = new() { Id = Guid.NewGuid(), MessageName = "mail", MessageId = Guid.NewGuid(), ExpiresAt = DateTime.UnixEpoch };
+        await context.InsertAsync([expired], Cancelled);
+
+        await StoreOf(host).Queues.RemoveAsync(history, kept: 0, Cancelled);
+        await host.Services.GetRequiredService<ReplyStatements>().RemoveSomeExpiredAsync(context, Cancelled);
+
+        Assert.Empty(await StoreOf(host).Queues.FindAsync(history, Cancelled));
+        Assert.False(await context.Set<ReplyRow>().AnyAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task The_ids_of_runs_have_the_order_of_their_times_on_the_server()
+    {
+        using IHost host = await CreateAsync();
+
+        SqlGuid[] ids = [.. Enumerable.Range(0, 1000).Select(step => StoreOf(host).Queues.CreateId(Noon.AddMilliseconds(step * step)))];
+
+        Assert.Equal(ids, ids.Order());
+    }
+
+    [Theory]
+    [InlineData("1205", true)]
+    [InlineData("3960", true)]
+    [InlineData("2627", false)]
+    public void A_deadlock_and_a_conflict_of_snapshots_end_the_transaction(string number, bool ends)
+    {
+        ServerException error = new() { Data = { ["HelpLink.EvtID"] = number } };
+
+        Assert.Equal(ends, new SqlServerDialect().EndsTransactionSilently(new DbUpdateException("Not saved.", error)));
+    }
+
+    private static IRunStore StoreOf(IHost host) => (IRunStore)host.Services.GetRequiredService<IJobStore>();
+
+    private static JobRun CreateRun() =>
+        new() { Id = Guid.NewGuid(), Job = "", Message = "mail", Content = "{}", Queue = Queue, DueAt = Noon, StartAt = Noon };
+
+    // The stand-in has no locks, so it can only show what the last statement has asked for.
+    private void AssertHint(string hint)
+    {
+        if (SqlServerDatabases.Server is null)
+            Assert.Contains(hint, SqlServerStandIn.StatementsOf(_database).Last());
+    }
+
+    private async Task<IHost> CreateAsync(bool hasSnapshots = true, RecordedLines? log = null)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        if (log is not null)
+            builder.Logging.AddProvider(log);
+        builder.Services.AddCatga();
+        builder.Services.AddDbContext<QueueContext>(options => options.UseSqlServerOrStandIn(_database));
+        builder.Services.AddCatgaEntityFramework<QueueContext>();
+        IHost host = builder.Build();
+        await using AsyncServiceScope scope = host.Services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
+
+        // Entity Framework turns snapshot reads on in a database that it creates.
+        await context.Database.EnsureCreatedAsync(Cancelled);
+        if (!hasSnapshots)
+            await context.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT OFF WITH ROLLBACK IMMEDIATE", Cancelled);
+        return host;
+    }
+
+    private sealed class ServerException : DbException;
+
+    private sealed class QueueContext(DbContextOptions<QueueContext> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+    }
+}

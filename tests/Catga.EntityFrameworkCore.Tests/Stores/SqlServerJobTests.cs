@@ -1,0 +1,5 @@
+using Catga.EntityFrameworkCore.Tests.Databases;
+
+namespace Catga.EntityFrameworkCore.Tests.Stores;
+
+public sealed class SqlServerJobTests(TestServers servers) : DatabaseJobContract(servers, DatabaseKind.SqlServer);

@@ -1,0 +1,8 @@
+using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Outbox;
+using Catga.Tests.Outbox;
+
+namespace Catga.EntityFrameworkCore.Tests.Stores;
+
+public sealed class SqlServerOutboxTests(TestServers servers)
+    : OutboxStoreContract(clock => TestDatabase.Create(servers, DatabaseKind.SqlServer, clock).Get<IOutboxStore>());
