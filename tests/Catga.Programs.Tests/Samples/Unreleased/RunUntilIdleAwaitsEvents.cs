@@ -11,7 +11,7 @@ clock.Advance(TimeSpan.FromHours(2));
 Assert.Empty(await app.Services.RunUntilIdleAsync());
 
 Assert.Equal(30, (await app.RowsAsync()).Length);
-Assert.Equal(0, Logged("stands still"));
+Assert.Equal(0, Logged("is stuck"));
 
 class Mail(Desk desk) : INotificationHandler<Placed>
 {
