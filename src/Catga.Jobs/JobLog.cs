@@ -100,6 +100,12 @@ internal static partial class JobLog
         Message = "The call that enqueues or schedules {Command} has returned an error: {Error}")]
     internal static partial void NotAdded(ILogger logger, string command, CatgaError error);
 
+    [LoggerMessage(EventId = 4523, Level = LogLevel.Information,
+        Message = "The job {Job} now has the schedule \"{Schedule}\" of this process instead of \"{Former}\". Its next "
+            + "run is due at {NextRun:u}")]
+    internal static partial void Rescheduled(
+        ILogger logger, string job, string schedule, string former, DateTimeOffset? nextRun);
+
     [LoggerMessage(EventId = 4530, Level = LogLevel.Warning,
         Message = "This process cannot record its handlers, so others may not keep their events. The next attempt is "
             + "in {Pause}")]

@@ -14,6 +14,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs;
 
@@ -182,8 +183,11 @@ public static class JobRegistrationExtensions
             : provider.GetRequiredService<IJobStore>() is ISharedJobStore ? "in the process that holds their lease"
             : "in this process";
         RunRules rules = provider.GetRequiredService<RunRules>();
+        JobOptions options = provider.GetRequiredService<IOptions<JobOptions>>().Value;
+        IEnumerable<string> queues = rules.Queues.Select(queue =>
+            options.QueueLimits.TryGetValue(queue, out int limit) && limit == 0 ? $"{queue} (only enqueues)" : queue);
         return $"planned {place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
-            + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartReport.List(rules.Queues)}" : "");
+            + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartReport.List(queues)}" : "");
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)

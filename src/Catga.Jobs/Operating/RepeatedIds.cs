@@ -62,7 +62,8 @@ internal sealed class RepeatedIds(
         _ when stored.Id == current.Id => "the run of the caller itself. Give each further run another id.",
         { Queue: not null } when run.Queue is not null && RunKeys.ContextOf(stored) != RunKeys.ContextOf(run) =>
             "a run with other headers. If that is another tenant, derive the id from the tenant too.",
-        _ when run.StartAt == run.DueAt && (run.DueAt - stored.DueAt).Duration() > TimeOfRetry =>
+        _ when stored.DueAt - run.DueAt > TimeOfRetry
+            || (run.StartAt == run.DueAt && run.DueAt - stored.DueAt > TimeOfRetry) =>
             "a run with another time. To reschedule it, call CancelAsync first.",
         _ => null,
     };

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text;
 using System.Text.Json;
@@ -14,6 +15,10 @@ namespace Catga.Jobs.Running;
 internal sealed class DeclaredJobs
 {
     private readonly Dictionary<string, JobRecord> _jobs = new(StringComparer.Ordinal);
+
+    /// <summary>Each job, as it was when this process last saw its own schedule in the store.</summary>
+    private readonly ConcurrentDictionary<string, JobRecord> _inForce = new(StringComparer.Ordinal);
+    private readonly RunRules _rules;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
 
@@ -26,7 +31,7 @@ internal sealed class DeclaredJobs
         TimeProvider clock,
         ILogger<DeclaredJobs> logger)
     {
-        (_clock, _logger) = (clock, logger);
+        (_rules, _clock, _logger) = (rules, clock, logger);
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
@@ -57,22 +62,58 @@ internal sealed class DeclaredJobs
     {
         foreach (JobRecord[] some in names.Select(name => _jobs[name]).Chunk(500))
         {
-            bool isSaved = false;
-            while (!isSaved)
-            {
-                Dictionary<string, JobRecord> stored =
-                    (await store.FindJobsAsync([.. some.Select(job => job.Name)], cancellationToken)
-                        .ConfigureAwait(false)).ToDictionary(job => job.Name, StringComparer.Ordinal);
-                JobRecord[] changed =
-                [
-                    .. some
-                        .Select(job => JobRecords.Merge(stored.GetValueOrDefault(job.Name), job, _clock.GetUtcNow()))
-                        .OfType<JobRecord>(),
-                ];
-                isSaved = changed.Length == 0
-                    || await store.SaveAsync(new() { Jobs = changed }, cancellationToken).ConfigureAwait(false);
-            }
+            for (bool isSaved = false; !isSaved;)
+                isSaved = await TrySaveAsync(store, some, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<bool> TrySaveAsync(IJobStore store, JobRecord[] jobs, CancellationToken cancellationToken)
+    {
+        Dictionary<string, JobRecord> stored =
+            (await store.FindJobsAsync([.. jobs.Select(job => job.Name)], cancellationToken).ConfigureAwait(false))
+            .ToDictionary(job => job.Name, StringComparer.Ordinal);
+        bool IsRescheduled(JobRecord job) => stored.TryGetValue(job.Name, out JobRecord? old)
+            && (old.Schedule, old.TimeZone) != (job.Schedule, job.TimeZone);
+
+        List<JobRecord> changed = [];
+        foreach (JobRecord own in jobs)
+        {
+            if (JobRecords.Merge(stored.GetValueOrDefault(own.Name), own, _clock.GetUtcNow()) is not { } job)
+                continue;
+
+            changed.Add(
+                IsRescheduled(job) ? await CatchUpAsync(store, job, cancellationToken).ConfigureAwait(false) : job);
+        }
+
+        if (changed.Count > 0
+            && !await store.SaveAsync(new() { Jobs = changed }, cancellationToken).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        foreach (JobRecord job in changed.Where(IsRescheduled))
+            JobLog.Rescheduled(_logger, job.Name, job.Schedule, stored[job.Name].Schedule, job.NextRun);
+        foreach (JobRecord job in stored.Values.Concat(changed))
+            _inForce[job.Name] = job;
+        return true;
+    }
+
+    // A run of this process's schedule can have been due while the schedule of another one was in force.
+    private async Task<JobRecord> CatchUpAsync(IJobStore store, JobRecord job, CancellationToken cancellationToken)
+    {
+        if (!_rules.EachProcessPlansItsJobs || job.IsPaused
+            || _inForce.GetValueOrDefault(job.Name) is not { NextRun: { } due } before)
+        {
+            return job;
+        }
+
+        if (job.LastRunId is not { } id || id == before.LastRunId)
+            return job with { NextRun = due };
+
+        return await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false) is [var last]
+            && JobTiming.TryRead(job.Schedule, job.TimeZone, due, out JobTiming? timing, out _)
+                ? job with { NextRun = last.DueAt < due ? due : timing.Next(last.DueAt, due) }
+                : job;
     }
 
     private static JobRecord Create(

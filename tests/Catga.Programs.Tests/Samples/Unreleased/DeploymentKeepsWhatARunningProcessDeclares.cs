@@ -11,10 +11,15 @@ Assert.Contains("another running process", (await web.Jobs().SaveJobAsync("Place
 
 WebApplication canary = await LaunchWorkerAsync("0 0 1 1 *");
 await ScheduledAsync("0 0 1 1 *");
+DateTimeOffset replaced = DateTimeOffset.UtcNow;
+await UntilAsync("a due time of the worker", () => DateTimeOffset.UtcNow > replaced.AddSeconds(5));
 await canary.StopAsync();
 await ScheduledAsync("00:00:02");
 int mails = (await web.RowsAsync()).Length;
 await UntilAsync("the next run", async () => (await web.RowsAsync()).Length > mails);
+await UntilAsync("the record of the missed run", async () =>
+    (await web.Jobs().ReadRunsAsync("Place").OkAsync()).Any(run => run.State == JobRunState.Missed));
+Assert.NotEqual(0, Logged("now has the schedule \"00:00:02\""));
 Assert.Equal(0, Logged("does not run it"));
 
 await worker.StopAsync();
