@@ -46,7 +46,7 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     internal static async Task KillAsync(SaleReplicas replicas, TimeSpan limit, string name)
     {
         (Times commands, Times events, Times jobs, Times whole) = (new(), new(), new(), new());
-        for (int round = 0; round < Rounds.Of(brief: 2, extended: 2, soak: 30); round++)
+        for (int round = 0; round < Rounds.Of(brief: 2, extended: 5, soak: 30); round++)
         {
             await replicas.LeaderAsync();
             await replicas.RunAWhileAsync();
