@@ -8,7 +8,7 @@ namespace Catga.Jobs.Handlers;
 /// <summary>Knows which handlers and jobs the running processes of a database declare.</summary>
 /// <remarks>
 /// A process has two entries in the directory: <c>lease {id} {end in Unix milliseconds}</c>, which it renews, and
-/// <c>declares {id} {digests}</c>. Ids sort by the time of the start.
+/// <c>declares {id} {digests}</c>. An id begins with the ticks of the start.
 /// </remarks>
 internal sealed class RunningProcesses(
     HandlerDirectory directory, IRunStore store, ActiveRuns process, TimeProvider clock)
@@ -18,8 +18,7 @@ internal sealed class RunningProcesses(
 
     private static readonly TimeSpan Lease = RenewalInterval * 3;
 
-    private readonly string _id =
-        $"{clock.Real().GetUtcNow().ToUnixTimeMilliseconds():D15}-{IHandlerStore.KeyOf(process.Worker)}";
+    private readonly string _id = $"{clock.Real().GetUtcNow().UtcTicks}-{process.Worker}";
 
     internal bool IsUsed => directory.IsUsed && store is ISharedJobStore;
 
@@ -57,7 +56,7 @@ internal sealed class RunningProcesses(
 
     /// <summary>Leaves out the jobs that a process declares which has started after this one.</summary>
     internal IEnumerable<string> ExceptThoseOfLater(HandlerList list, IEnumerable<string> jobs) =>
-        jobs.ExceptBy(FindDigests(list, after: _id), DigestOf);
+        jobs.ExceptBy(FindDigests(list, startedAfter: StartOf(_id)), DigestOf);
 
     internal async Task<bool> HaveJobAsync(string name, CancellationToken cancellationToken) =>
         FindDigests(await ReadAsync(cancellationToken).ConfigureAwait(false)).Contains(DigestOf(name));
@@ -69,6 +68,8 @@ internal sealed class RunningProcesses(
         return list.Handlers.Select(each => each.Handler)
             .FirstOrDefault(each => each.Name == handler && Have(list, each))?.Application;
     }
+
+    private static long StartOf(string id) => long.Parse(id.Split('-')[0], CultureInfo.InvariantCulture);
 
     private static string DigestOf(RecordedHandler handler) => DigestOf($"{handler.Application}\n{handler.Name}");
 
@@ -91,10 +92,10 @@ internal sealed class RunningProcesses(
            select words[1],
     ];
 
-    private IEnumerable<string> FindDigests(HandlerList list, string after = "")
+    private IEnumerable<string> FindDigests(HandlerList list, long startedAfter = 0)
     {
         HashSet<string> running = FindRunning(list);
-        return Find(list, "declares", id => running.Contains(id) && string.CompareOrdinal(id, after) > 0)
+        return Find(list, "declares", id => running.Contains(id) && StartOf(id) > startedAfter)
             .SelectMany(entry => entry.Split(' ').Skip(2));
     }
 }

@@ -97,17 +97,18 @@ internal sealed class QueueSource(
         _nextPoll = request.IsSure ? _nextPoll : now + PollingInterval;
         _nextComparison = request.Known is null ? _nextComparison : now + ComparingInterval;
 
-        // If the request fails, the store may still have given runs to this worker, also somewhat later.
+        // If a request fails, this worker can have runs in the store that it does not know of, also somewhat later.
         DateTimeOffset doubtedUntil = _doubtsUntil;
         (_doubtsUntil, _isDrained) = (now + TimeOfDoubt, false);
         ExchangedRuns answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        List<JobRun> chosen = await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false);
         _doubtsUntil = doubtedUntil;
         _hasKeys |= answer.HasKeys;
         _nextLook = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
         _isDrained = answer.Pause != TimeSpan.Zero && (request.IsSure || answer.Runs.Count > 0);
         if (_isDrained && _nextPoll < _nextLook)
             _nextLook = _nextPoll;
-        return new(await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false), _nextLook);
+        return new(chosen, _nextLook);
     }
 
     /// <summary>Gives back the runs for which this process has no handler, and returns the others.</summary>

@@ -23,7 +23,7 @@ internal sealed class Model(World world, Fleet fleet)
 
         foreach (JobRun run in (JobRun[])[.. await FindAsync(JobRunState.Waiting), .. await FindAsync(JobRunState.Running)])
         {
-            if (run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
+            if (run.State == JobRunState.Running || run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
                 || (AwaitsHealth && !(await ReadHealthAsync()).Contains(run.Message, StringComparison.Ordinal)))
             {
                 return $"{run.Message} {run.Content}, which is {run.Stage}";
