@@ -127,8 +127,11 @@ internal sealed class Model(World world, Fleet fleet)
         foreach ((Effect first, Effect second) in from one in line from other in line where one.Began > other.Began select (one, other))
         {
             (Assignment earlier, Assignment later) = (world.Assignments[first.Number], world.Assignments[second.Number]);
+
+            // A repeated delivery can bring an event to a handler that did not exist at the first one.
+            bool predatesHandler = earlier.Kind == Kind.Event && !earlier.DueHandlers.Contains(first.Handler);
             world.Require(
-                !IsUntouched(earlier)
+                !IsUntouched(earlier) || predatesHandler
                 || !earlier.CallsOf(Verb.Add).Any(add => add.IsAccepted == true && later.Calls.All(call => add.Ended < call.Began)),
                 $"{later} has overtaken {earlier} in {first.Handler}.");
         }
