@@ -9,9 +9,13 @@ namespace Catga.Simulation.Tests;
 [Trait("Kind", "Slow")]
 public sealed class SimulationTests(TestServers servers)
 {
-    [Fact]
-    public async Task All_work_keeps_its_rules_in_three_hundred_histories() =>
-        Assert.StartsWith("300 seeds, 0 with", await SimulateAsync("--seeds", "300"), StringComparison.Ordinal);
+    // Each process has a deadline, and shares the cores with other tests.
+    [Theory]
+    [InlineData("1")]
+    [InlineData("101")]
+    [InlineData("201")]
+    public async Task All_work_keeps_its_rules_in_a_hundred_histories(string first) =>
+        Assert.StartsWith("100 seeds, 0 with", await SimulateAsync("--from", first, "--seeds", "100"), StringComparison.Ordinal);
 
     [Fact]
     public async Task A_seed_has_the_same_history_each_time()
