@@ -20,8 +20,11 @@ internal sealed record LoadSettings(
     /// <summary>Which cases of the queues are measured. Default: all.</summary>
     public required IReadOnlyList<string> Queues { get; init; }
 
-    /// <summary>How long the rate of a queue is measured, after as long a time to warm up. Default: 8.</summary>
+    /// <summary>How long a queue warms up, and how long a case of Catga alone is measured. Default: 8.</summary>
     public required double Seconds { get; init; }
+
+    /// <summary>How many turns of two seconds each library gets when queues are compared. Default: 9.</summary>
+    public required int Turns { get; init; }
 
     public static LoadSettings Read(string[] arguments)
     {
@@ -36,6 +39,7 @@ internal sealed record LoadSettings(
                 .Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
             Queues = given.GetValueOrDefault("queues", AllQueues).Split(',', StringSplitOptions.RemoveEmptyEntries),
+            Turns = int.Parse(given.GetValueOrDefault("turns", "9"), CultureInfo.InvariantCulture),
             Seconds = double.Parse(given.GetValueOrDefault("seconds", "8"), CultureInfo.InvariantCulture),
         };
     }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text.Json;
 using Catga.Jobs.Load;
 using Catga.Jobs.Load.Queues;
 using Catga.Outbox.Load;
@@ -15,8 +13,8 @@ if (args is ["library", string name, string connection, .. string[] rest])
 
 if (args is ["queue", string queue, string address, .. string[] options])
 {
-    Console.WriteLine(
-        JsonSerializer.Serialize(await new QueueRun(address, LoadSettings.Read(options)).RunAsync(queue)));
+    QueueRun run = new(address, LoadSettings.Read(options));
+    await PeerProcess.ServeAsync(_ => run.RunAsync(queue));
     return;
 }
 
@@ -27,7 +25,11 @@ try
 {
     await using PostgresServer server = await PostgresServer.StartAsync(folder);
     List<Measurement> measurements = [];
-    List<(string Name, QueueFigures Figures)> queues = [];
+    List<(string Name, QueueFigures Figures)> queues = await Alternation.RunAsync<QueueFigures>(
+        settings.Queues.Where(QueueRun.TakesTurns),
+        async library => new("queue", library, await server.CreateDatabaseAsync(), args),
+        loads: [""],
+        settings.Turns);
     for (int round = 1; round <= settings.Rounds; round++)
     {
         foreach (string library in settings.Libraries)
@@ -36,7 +38,7 @@ try
             await Console.Error.WriteLineAsync($"round {round}: {measurements[^1]}");
         }
 
-        foreach (string each in settings.Queues)
+        foreach (string each in settings.Queues.Where(each => !QueueRun.TakesTurns(each)))
         {
             queues.Add((each, await MeasureAsync<QueueFigures>("queue", each, await server.CreateDatabaseAsync())));
             await Console.Error.WriteLineAsync($"round {round}: {queues[^1]}");
@@ -54,24 +56,6 @@ finally
 
 async Task<T> MeasureAsync<T>(string kind, string library, string database)
 {
-    using DelayingProxy proxy = new(comparison.Latency);
-    using Process process = Process.Start(new ProcessStartInfo(
-        Environment.ProcessPath!,
-        ["exec", comparison.ProgramOf(library), kind, library, proxy.Lead(database), .. args])
-    {
-        UseShellExecute = false,
-        RedirectStandardOutput = true,
-    })!;
-
-    // Some libraries write to the console, whatever the level of their log.
-    string? measured = null;
-    while (measured is null && await process.StandardOutput.ReadLineAsync() is { } line)
-        measured = line.StartsWith('{') ? line : null;
-
-    // A library that has not finished its jobs would continue with them.
-    process.Kill();
-    await process.WaitForExitAsync();
-    return measured is not null
-        ? JsonSerializer.Deserialize<T>(measured)!
-        : throw new InvalidOperationException($"The process for {library} has ended without a result.");
+    await using PeerProcess process = new(kind, library, database, args);
+    return await process.MeasureAsync<T>();
 }

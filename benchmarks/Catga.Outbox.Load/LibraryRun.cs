@@ -1,13 +1,12 @@
-using System.Text.Json;
 using Catga.Outbox.Load.Libraries;
 using Catga.Outbox.Load.Loads;
-using Catga.Outbox.Load.Reporting;
 using Npgsql;
+using Shared;
 
 namespace Catga.Outbox.Load;
 
 /// <summary>Runs all loads on one library.</summary>
-internal sealed class LibraryRun(string name, string connection, LoadSettings settings, TextWriter output)
+internal sealed class LibraryRun(string name, string connection, LoadSettings settings)
 {
     private const int WarmUpWriters = 16;
 
@@ -31,16 +30,10 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
 
         // A short load would otherwise measure how the pool opens its connections.
         await load.RunAsync(int.Max(WarmUpWriters, settings.Writers.Max()), TimeSpan.FromSeconds(settings.WarmUp));
-        foreach (int writers in settings.Writers)
-        {
-            await WriteAsync(await (writers == 0
-                ? load.RunIdleAsync()
-                : load.RunAsync(writers, TimeSpan.FromSeconds(settings.Seconds))));
-        }
+        await PeerProcess.ServeAsync(writers => writers == "0"
+            ? load.RunIdleAsync()
+            : load.RunAsync(int.Parse(writers, provider: null), TimeSpan.FromSeconds(settings.Seconds)));
     }
-
-    private Task WriteAsync(Measurement measurement) =>
-        output.WriteLineAsync(JsonSerializer.Serialize(measurement with { Library = name }));
 
     private async Task CreateOrdersAsync()
     {

@@ -4,9 +4,9 @@ using Shared;
 namespace Catga.Outbox.Load;
 
 /// <summary>What the command line asks for.</summary>
-/// <param name="Seconds">How long each load is measured. Default: 3.</param>
+/// <param name="Seconds">How long the writers of a turn run. Default: 1.</param>
 /// <param name="WarmUp">Seconds of load before, so that the JIT compiler is done. Default: 4.</param>
-/// <param name="Rounds">How often; the table has the medians. Default: 3.</param>
+/// <param name="Rounds">How often; the table has the medians. Default: 9.</param>
 /// <param name="Writers">How many store messages at once; 0 for an idle service. Default: 0, 1, 16 and 64.</param>
 /// <param name="Libraries">What is measured. Default: all.</param>
 /// <param name="Keys">Whether messages have keys. Default: once without and once with them.</param>
@@ -22,9 +22,9 @@ internal sealed record LoadSettings(
     {
         Dictionary<string, string> given = CommandLineOptions.Read(arguments);
         return new LoadSettings(
-            double.Parse(given.GetValueOrDefault("seconds", "3"), CultureInfo.InvariantCulture),
+            double.Parse(given.GetValueOrDefault("seconds", "1"), CultureInfo.InvariantCulture),
             double.Parse(given.GetValueOrDefault("warm-up", "4"), CultureInfo.InvariantCulture),
-            int.Parse(given.GetValueOrDefault("rounds", "3"), CultureInfo.InvariantCulture),
+            int.Parse(given.GetValueOrDefault("rounds", "9"), CultureInfo.InvariantCulture),
             [.. given.GetValueOrDefault("writers", "0,1,16,64").Split(',').Select(int.Parse)],
             given.GetValueOrDefault("libraries", "catga,catga-id,wolverine,cap,table").Split(','),
             [.. given.GetValueOrDefault("keys", "false,true").Split(',').Select(bool.Parse)]);

@@ -19,6 +19,9 @@ public sealed class Tally
 
     public int Count => Volatile.Read(ref _count);
 
+    /// <summary>Whether another library has its turn, which a polling loop would slow down.</summary>
+    public bool IsResting { get; set; }
+
     public long LastStart => Volatile.Read(ref _lastStart);
 
     /// <summary>Does the work of a command, except for saving it.</summary>

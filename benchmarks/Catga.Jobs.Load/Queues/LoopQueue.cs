@@ -49,7 +49,7 @@ internal sealed class LoopQueue(string connection, Tally tally) : IQueueLibrary
     {
         while (!_stops)
         {
-            if (!await TryWorkAsync())
+            if (tally.IsResting || !await TryWorkAsync())
                 await Task.Delay(IdlePause);
         }
     }

@@ -10,9 +10,16 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     private const int MostWaiting = 500;
     private const int IdleCommands = 21;
 
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
+
     private readonly Tally _tally = new();
+    private IQueueLibrary? _library;
+    private double? _delay;
 
     private TimeSpan Duration => TimeSpan.FromSeconds(settings.Seconds);
+
+    /// <summary>Whether a case is a library that is compared with the others, and so can be measured again.</summary>
+    internal static bool TakesTurns(string name) => !name.Contains('-', StringComparison.Ordinal);
 
     internal async Task<QueueFigures> RunAsync(string name) => name.Split('-') switch
     {
@@ -22,7 +29,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
         ["long", "transaction"] => await CompareBesideTransactionAsync(),
-        _ => await CompareAsync(name switch
+        _ => await CompareAsync(_library ??= name switch
         {
             "catga" => new CatgaQueue(connection, _tally),
             "release" => new CatgaQueue(connection, _tally, isRelease: true),
@@ -33,27 +40,35 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         }),
     };
 
-    // Producers and workers share the processors, so the rate contains the cost of both.
     private async Task<QueueFigures> CompareAsync(IQueueLibrary library)
     {
-        await library.StartAsync();
-        using CancellationTokenSource stop = new();
-        int enqueued = 0;
-        Task producing = Task.WhenAll(Enumerable.Range(0, Producers).Select(_ => Task.Run(async () =>
+        _tally.IsResting = false;
+        if (_delay is null)
         {
-            while (!stop.IsCancellationRequested)
+            await library.StartAsync();
+            await ProduceAsync(library, Duration);
+            _delay = await MeasureDelayAsync(library);
+        }
+
+        QueueFigures figures = await MeasureAsync(() => ProduceAsync(library, Turn));
+        _tally.IsResting = true;
+        return figures with { Delay = _delay.Value };
+    }
+
+    // Producers and workers share the processors, so the rate contains the cost of both.
+    private async Task ProduceAsync(IQueueLibrary library, TimeSpan duration)
+    {
+        (int enqueued, long start) = (_tally.Count, Stopwatch.GetTimestamp());
+        await Task.WhenAll(Enumerable.Range(0, Producers).Select(_ => Task.Run(async () =>
+        {
+            while (Stopwatch.GetElapsedTime(start) < duration)
             {
                 await (Volatile.Read(ref enqueued) - _tally.Count > MostWaiting
                     ? Task.Delay(TimeSpan.FromMilliseconds(10))
                     : library.EnqueueAsync(Interlocked.Increment(ref enqueued)));
             }
         })));
-        await _tally.WaitForAsync(MostWaiting);
-        QueueFigures figures = await MeasureRateAsync();
-        await stop.CancelAsync();
-        await producing;
         await _tally.WaitForAsync(enqueued);
-        return figures with { Delay = await MeasureDelayAsync(library) };
     }
 
     private async Task<QueueFigures> CompareBesideTransactionAsync()
@@ -143,16 +158,21 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     /// <summary>Returns the commands per second, after some time to warm up.</summary>
     private async Task<QueueFigures> MeasureRateAsync()
     {
+        await _tally.WaitForAsync(1);
+        await Task.Delay(Duration);
+        return await MeasureAsync(() => Task.Delay(Duration));
+    }
+
+    private async Task<QueueFigures> MeasureAsync(Func<Task> load)
+    {
         await using NpgsqlConnection database = new(connection);
         await database.OpenAsync();
         ServerProcesses server = new(database.ProcessID);
-        await _tally.WaitForAsync(1);
-        await Task.Delay(Duration);
         (TimeSpan ofServer, TimeSpan ofProcess) = (server.ReadProcessorTime(), Environment.CpuUsage.TotalTime);
         (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
-        await Task.Delay(Duration);
+        await load();
         int count = int.Max(1, _tally.Count - before);
-        return new(count / Stopwatch.GetElapsedTime(start).TotalSeconds)
+        return new(count / Stopwatch.GetElapsedTime(start, _tally.LastStart).TotalSeconds)
         {
             Process = (Environment.CpuUsage.TotalTime - ofProcess).TotalMicroseconds / count,
             Server = (server.ReadProcessorTime() - ofServer).TotalMicroseconds / count,

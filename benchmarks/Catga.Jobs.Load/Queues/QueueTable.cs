@@ -19,11 +19,11 @@ internal static class QueueTable
         {
             string Median(Func<QueueFigures, double> figure, string format) => Show(rounds.Select(figure), format);
 
-            // The load of the machine changes, so the ratios are those within a round.
-            IEnumerable<double> ratios = cases["catga"].Zip(
-                rounds.Where(each => each is { Rate: > 0, Delay: > 0 }), (own, other) => own.Rate / other.Rate);
+            string ratio = QueueRun.TakesTurns(rounds.Key) && rounds.Key != "catga"
+                ? Alternation.Compare(cases["catga"].Select(each => each.Rate), rounds.Select(each => each.Rate))
+                : "";
             writer.WriteLine(
-                $"| {Peers.NameOf(rounds.Key)} | {Median(each => each.Rate, "N0")} | {Show(ratios, "0.00")} "
+                $"| {Peers.NameOf(rounds.Key)} | {Median(each => each.Rate, "N0")} | {ratio} "
                 + $"| {Median(each => each.Delay, "0.0 ms")} | {Median(each => each.Process, "#,0 µs")} "
                 + $"| {Median(each => each.Server, "#,0 µs")} | {Peers.LackOf(rounds.Key)}{rounds.Last().Remark}"
                 + $"{Median(each => each.Megabytes, "'The heap has' 0 MB")} |");

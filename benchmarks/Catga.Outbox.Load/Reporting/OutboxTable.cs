@@ -11,6 +11,12 @@ internal static class OutboxTable
         string[] libraries = [.. all.Select(each => each.Library).Distinct()];
         Measurement[] busy = [.. all.Where(each => each.Writers > 0)];
         Print($"Handled messages per second.{comparison.Network}", busy, each => each.DeliveredPerSecond);
+        PrintCells(
+            $"The throughput of {Describe(libraries[0]).Name} to that of each, with the middle half of the rounds.",
+            busy,
+            (load, library) => Alternation.Compare(
+                load[libraries[0]].Select(each => each.DeliveredPerSecond),
+                load[library].Select(each => each.DeliveredPerSecond)));
         Print("Commands that are committed per second.", busy, each => each.CommittedPerSecond);
         Print("Messages that still wait when the writers stop.", busy, each => each.Backlog);
         Print("Microseconds of the process for each message.", busy, each => each.ProcessorTime);
@@ -23,6 +29,13 @@ internal static class OutboxTable
 
         void Print(string title, IEnumerable<Measurement> rows, Func<Measurement, double> figure, string format = "N0")
         {
+            PrintCells(title, rows, (load, library) =>
+                Comparison.Median(load[library].Select(figure)).ToString(format, CultureInfo.InvariantCulture));
+        }
+
+        void PrintCells(
+            string title, IEnumerable<Measurement> rows, Func<ILookup<string, Measurement>, string, string> cell)
+        {
             writer.WriteLine(title);
             writer.WriteLine();
             writer.WriteLine(
@@ -30,12 +43,10 @@ internal static class OutboxTable
             writer.WriteLine($"|---:|---|{string.Concat(libraries.Select(_ => "---:|"))}");
             foreach (var load in rows.GroupBy(each => (each.Writers, each.HasKeys)).OrderBy(load => load.Key))
             {
-                IEnumerable<string> medians = libraries.Select(library => Comparison
-                    .Median(load.Where(each => each.Library == library).Select(figure))
-                    .ToString(format, CultureInfo.InvariantCulture));
+                ILookup<string, Measurement> turns = load.ToLookup(each => each.Library);
                 writer.WriteLine(
                     $"| {(load.Key.Writers == 0 ? "idle" : load.Key.Writers)} | {(load.Key.HasKeys ? "yes" : "no")} "
-                    + $"| {string.Join(" | ", medians)} |");
+                    + $"| {string.Join(" | ", libraries.Select(library => cell(turns, library)))} |");
             }
 
             writer.WriteLine();
