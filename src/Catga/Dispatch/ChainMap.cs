@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Catga.Dispatch;
 
 /// <summary>
@@ -23,7 +25,13 @@ internal static class ChainMap
     internal static Chain[] Add(Chain[] chains, Chain added)
     {
         if (ReferenceEquals(chains, Empty))
-            return [added];
+        {
+            // Unlike an assignment to the element, this needs no check of the array's type.
+            var first = new Chain[1];
+            MemoryMarshal.GetArrayDataReference(first) = added;
+            return first;
+        }
+
         if (TryPlace(chains, added))
             return chains;
 

@@ -80,7 +80,7 @@ internal sealed class Mediator : IMediator
         Chain chain = chains[slot & (chains.Length - 1)];
         return chain.Slot == slot
             ? Unsafe.As<RequestChain<TRequest, TResponse>>(chain)
-            : BindRequestChain<TRequest, TResponse>();
+            : BindRequestChain<TRequest, TResponse>(slot);
     }
 
     /// <summary>Finds the chain of a stream request whose type is known at compile time.</summary>
@@ -133,15 +133,14 @@ internal sealed class Mediator : IMediator
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private RequestChain<TRequest, TResponse> BindRequestChain<TRequest, TResponse>()
-        where TRequest : IRequest<TResponse> =>
-        FindRequestChain(typeof(TRequest)) switch
-        {
-            RequestChain<TRequest, TResponse> exact => exact,
-            Chain inherited => AddChain(
-                Slot<RequestChain<TRequest, TResponse>>.Number,
-                new DerivedRequestChain<TRequest, TResponse>((RequestChain<TResponse>)inherited)),
-        };
+    private RequestChain<TRequest, TResponse> BindRequestChain<TRequest, TResponse>(int slot)
+        where TRequest : IRequest<TResponse>
+    {
+        Chain chain = FindRequestChain(typeof(TRequest));
+        return chain.Slot == slot
+            ? Unsafe.As<RequestChain<TRequest, TResponse>>(chain)
+            : AddChain(slot, new DerivedRequestChain<TRequest, TResponse>((RequestChain<TResponse>)chain));
+    }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private StreamChain<TRequest, TItem> BindStreamChain<TRequest, TItem>()
