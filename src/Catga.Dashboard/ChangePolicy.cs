@@ -29,6 +29,20 @@ internal sealed class ChangePolicy(string name)
     /// <summary>Warns if the buttons ask for nothing but a login, also through a group around the page.</summary>
     public static async Task CheckAsync(IServiceProvider services, Buttons buttons)
     {
+        ILogger logger = services.GetRequiredService<ILogger<ChangePolicy>>();
+        try
+        {
+            if (await AsksOnlyForLoginAsync(services, buttons).ConfigureAwait(false))
+                DashboardLog.AnyUserMayChange(logger);
+        }
+        catch (Exception failure)
+        {
+            DashboardLog.PolicyNotChecked(logger, failure);
+        }
+    }
+
+    private static async Task<bool> AsksOnlyForLoginAsync(IServiceProvider services, Buttons buttons)
+    {
         // The provider of the application can be scoped.
         AsyncServiceScope scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
@@ -39,15 +53,14 @@ internal sealed class ChangePolicy(string name)
                 || !DashboardGuard.HasPolicy(metadata)
                 || metadata.GetMetadata<IAuthorizationRequirementData>() is not null)
             {
-                return;
+                return false;
             }
 
             AuthorizationPolicy? policy = await AuthorizationPolicy.CombineAsync(
                 provider,
                 metadata.GetOrderedMetadata<IAuthorizeData>(),
                 metadata.GetOrderedMetadata<AuthorizationPolicy>()).ConfigureAwait(false);
-            if (policy?.Requirements.All(each => each is DenyAnonymousAuthorizationRequirement) == true)
-                DashboardLog.AnyUserMayChange(services.GetRequiredService<ILogger<ChangePolicy>>());
+            return policy?.Requirements.All(each => each is DenyAnonymousAuthorizationRequirement) == true;
         }
     }
 

@@ -17,4 +17,9 @@ internal static partial class DashboardLog
             + "only for a login. Require a role or a claim with RequireAuthorization(\"your policy\"), or only for "
             + "the buttons with RequireAuthorizationForChanges(\"your policy\")")]
     internal static partial void AnyUserMayChange(ILogger logger);
+
+    [LoggerMessage(EventId = 5003, Level = LogLevel.Warning,
+        Message = "The authorization policy of the dashboard cannot be read at the start, so Catga has not checked who "
+            + "may change work")]
+    internal static partial void PolicyNotChecked(ILogger logger, Exception failure);
 }

@@ -63,4 +63,13 @@ public sealed class OpeningThePage
 
         Assert.Equal(warnings, application.Log.Lines.Count(line => line.Contains("Warning: Any logged-in user")));
     }
+
+    [Fact]
+    public async Task The_start_warns_of_a_policy_that_does_not_exist()
+    {
+        await using DashboardApplication application =
+            await DashboardApplication.StartAsync("Production", page => page.RequireAuthorization("misspelled"));
+
+        Assert.Single(application.Log.Lines, line => line.Contains("Warning: The authorization policy"));
+    }
 }
