@@ -80,7 +80,7 @@ public static class OutboxRegistrationExtensions
             provider.GetRequiredService<TimeProvider>(),
             provider.GetService<ILogger<OutboxRelay>>())
         {
-            HasJitter = provider.GetRequiredService<ChosenDefaults>().AreNew,
+            HasNewDefaults = provider.GetRequiredService<ChosenDefaults>().AreNew,
 
             // One publication may take as long as its timeout.
             Progress = provider.GetRequiredService<WorkMonitor>()

@@ -13,7 +13,7 @@ internal sealed class MessagePublisher(
 
     internal bool HasJitter { get; init; }
 
-    /// <summary>Whether errors get their details. A store of the application expects one short line.</summary>
+    /// <summary>Whether errors get their details. Older programs and their own stores expect one short line.</summary>
     internal bool AddsDetails { get; init; }
 
     /// <summary>Whether this process has shown that it lacks the broker or a handler. Another one may not.</summary>

@@ -28,15 +28,18 @@ public sealed class OutboxRelay(
     /// <summary>Tells the health check how the relay gets on; null if nobody watches it.</summary>
     internal WorkProgress? Progress { get; init; }
 
-    internal bool HasJitter { get; init; }
+    internal bool HasNewDefaults { get; init; }
 
     /// <summary>Whether the relay ends when it cannot publish, so that another process can try.</summary>
     internal bool CanResign { get; set; }
 
     internal bool HasResigned => CanResign && Publisher.IsUnable;
 
-    private MessagePublisher Publisher =>
-        field ??= new(bus, _options, clock, logger) { HasJitter = HasJitter, AddsDetails = store is IListedOutbox };
+    private MessagePublisher Publisher => field ??= new(bus, _options, clock, logger)
+    {
+        HasJitter = HasNewDefaults,
+        AddsDetails = HasNewDefaults && store is IListedOutbox,
+    };
 
     /// <summary>Publishes messages until another relay takes over.</summary>
     /// <param name="token">

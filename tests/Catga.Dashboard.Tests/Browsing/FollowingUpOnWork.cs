@@ -12,7 +12,7 @@ public sealed class FollowingUpOnWork(Browser browser)
     [Fact]
     public async Task A_failed_event_shows_its_handler_and_its_stack_trace_beside_the_plain_error()
     {
-        await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();
+        await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>("--Catga:Defaults=2");
         await mailroom.JoinAsync(["Ann"]);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "outbox?state=retried");
         IPage page = window.Page;

@@ -23,14 +23,14 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     /// <summary>Starts the application with the tables of a version.</summary>
-    public static async Task<Mailroom> StartAsync<TContext>()
+    public static async Task<Mailroom> StartAsync<TContext>(params string[] settings)
         where TContext : DbContext
     {
         string folder = Directory.CreateTempSubdirectory("catga-mailroom-").FullName;
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
         [
             "--environment=Development", "--urls=http://127.0.0.1:0",
-            "--Catga:Outbox:FirstRetryDelay=01:00:00", "--Catga:Outbox:MaxRetryDelay=01:00:00",
+            "--Catga:Outbox:FirstRetryDelay=01:00:00", "--Catga:Outbox:MaxRetryDelay=01:00:00", .. settings,
         ]);
         builder.Logging.ClearProviders();
         builder.Services

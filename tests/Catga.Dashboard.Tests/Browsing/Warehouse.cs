@@ -36,6 +36,7 @@ public sealed class Warehouse : IAsyncLifetime
         _application = await DashboardApplication.StartAsync(
             "Development",
             configure: services => services
+                .UseDefaults(2)
                 .AddSingleton(Door)
                 .AddSingleton<TimeProvider, QuickSnapshots>()
                 .AddRequestHandler<StorePart, Unit, StorePartHandler>()

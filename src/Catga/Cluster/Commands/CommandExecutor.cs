@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Messaging;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Commands;
@@ -10,7 +11,8 @@ internal sealed class CommandExecutor(
     IServiceScopeFactory scopes,
     TimeProvider clock,
     HungHandlers? hung = null,
-    LateSuccesses? late = null)
+    LateSuccesses? late = null,
+    ChosenDefaults? defaults = null)
 {
     /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
     /// <param name="received">The command.</param>
@@ -127,19 +129,19 @@ internal sealed class CommandExecutor(
     }
 
     // The bus that has delivered the message can be on another node, and learns of the exception only by this error.
-    private static CatgaError Describe(Exception failure, CommandContext context) =>
-        context.Envelope is null
-            ? new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure))
-            : failure is CatgaException { Error.Code: CatgaErrorCodes.Permanent } permanent
-                ? permanent.Error
-                : new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure))
-                {
-                    Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
-                    {
-                        [Failures.ExceptionType] = [$"{failure.GetType()}"],
-                        [FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)],
-                    },
-                };
+    private CatgaError Describe(Exception failure, CommandContext context)
+    {
+        if (context.Envelope is null)
+            return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure));
+        if (failure is CatgaException { Error.Code: CatgaErrorCodes.Permanent } permanent)
+            return permanent.Error;
+
+        Dictionary<string, IReadOnlyList<string>> details =
+            new(StringComparer.Ordinal) { [Failures.ExceptionType] = [$"{failure.GetType()}"] };
+        if (defaults is { AreNew: true })
+            details[FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)];
+        return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure)) { Details = details };
+    }
 
     // While leadership is handed over, no new command is admitted. But a command that a running handler sends belongs
     // to that handler, which has to finish.
