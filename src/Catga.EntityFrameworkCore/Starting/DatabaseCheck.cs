@@ -3,6 +3,7 @@ using Catga.Background;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Transactions;
 using Catga.Messaging;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
@@ -57,6 +58,11 @@ internal sealed class DatabaseCheck(
                 return;
 
             CheckContexts(scope.ServiceProvider, context, report);
+            if (TransactionSlots.FindPoolSize(context) is < TransactionSlots.FewestSpare and var size)
+            {
+                report.Warn($"The connection pool has a maximum size of {size}, and Catga keeps up to three "
+                    + "connections open, so requests can find it exhausted. Raise Maximum Pool Size to 10 or more.");
+            }
             TimeSpan longest = report.IsStrict ? options.Value.StartTimeout : ShortWait;
             using TimeLimit limit = new(longest, clock, cancellationToken);
             if (await ConnectAsync(context, repeats: report.IsStrict, limit.Token).ConfigureAwait(false) is { } problem)

@@ -22,7 +22,7 @@ internal sealed class TransactionSlots
     private const int MostKnown = 10_000;
 
     // Catga itself keeps up to three connections open.
-    private const int FewestSpare = 4;
+    internal const int FewestSpare = 4;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
