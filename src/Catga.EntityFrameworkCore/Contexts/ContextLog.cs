@@ -56,4 +56,10 @@ internal static partial class ContextLog
             + "a second connection needs a distributed transaction, and EnableRetryOnFailure needs the scope inside of "
             + "an execution strategy. If one of these was the cause, give the handler [NotTransactional]")]
     internal static partial void ScopeAborted(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4810, Level = LogLevel.Warning,
+        Message = "Catga checks the id of {Request} in a Serializable transaction, so unrelated commands can fail with "
+            + "a deadlock or a serialization failure on its tables. Retry the transaction, or use ReadCommitted. A "
+            + "TransactionScope is Serializable unless its options say otherwise")]
+    internal static partial void IsSerializable(ILogger logger, string request);
 }

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Transactions;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -90,6 +92,19 @@ internal sealed class ContextRules(
             ContextLog.ScopeAborted(logger, request.Name);
         }
     };
+
+    /// <summary>Warns if the search for an id also locks the ids beside it.</summary>
+    internal void CheckIsolation(DbContext context, string request)
+    {
+        if (!context.IsRelational() || context.Dialect().HasOneWriter)
+            return;
+
+        bool isSerializable = context.Database.CurrentTransaction is { } begun
+            ? begun.GetDbTransaction().IsolationLevel == System.Data.IsolationLevel.Serializable
+            : Transaction.Current?.IsolationLevel == IsolationLevel.Serializable;
+        if (isSerializable && IsFirst(nameof(CheckIsolation), context.GetType(), context.GetType()))
+            ContextLog.IsSerializable(logger, request);
+    }
 
     /// <summary>Whether a context can take part in the transaction of another one.</summary>
     internal bool CanShare(DbContext borrower, DbContext lender) =>

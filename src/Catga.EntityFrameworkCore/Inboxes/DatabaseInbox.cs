@@ -29,6 +29,7 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
             ReplyRow? reply = await transaction.WriteAsync(
                 context => replies.BeginAsync(context, replies.CreateRow(replyKey), cancellationToken),
                 cancellationToken).ConfigureAwait(false);
+            transaction.NoteCheckedId(key.MessageName);
 
             // A behavior has returned to a savepoint, and tries again.
             if (reply is null && transaction.Reply?.Id == replyKey.Id)

@@ -26,6 +26,8 @@ internal sealed class RunInsertion(
     {
         bool isAdded = await StoreAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
         claims.NoteStored(run);
+        if (checksOtherTable)
+            current.Transaction?.NoteCheckedId(run.Message);
         return isAdded;
     }
 

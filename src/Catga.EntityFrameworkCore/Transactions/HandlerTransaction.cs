@@ -126,6 +126,8 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
             Broken ??= failure;
     }
 
+    internal void NoteCheckedId(string request) => parts.Contexts.CheckIsolation(context, request);
+
     /// <summary>Writes rows of Catga while the handler runs.</summary>
     internal async Task<T> WriteAsync<T>(Func<DbContext, Task<T>> write, CancellationToken cancellationToken)
     {
@@ -200,7 +202,7 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
 
         await WriteReplyAsync(cancellationToken).ConfigureAwait(false);
 
-        // If the relay can wait for this transaction, and no other process would end it, the database has to.
+        // If an older relay can wait for this transaction, and no other process would end it, the database has to.
         if (messages.Length > 0 && !IsOfCaller && context.Dialect().RelayWaitsForWriters
             && !parts.Options.EndsFrozenTransactions)
         {
