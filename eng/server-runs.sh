@@ -33,13 +33,14 @@ run_on_server() {
         postgresql)
             echo "Contracts on $("$programs/postgres" --version | cut -d ' ' -f 2,3 | tr -d '()'):"
             CATGA_POSTGRESQL=$programs run_contracts postgresql Postgres -class '*.PostgresCommitTests' \
-                -class '*.PostgresSaveTests' -class '*.LongTransactionTests'
+                -class '*.PostgresSaveTests' -class '*.LongTransactionTests' -class '*.ReadyRowsTests'
             ;;
         mysql)
             echo "Contracts on MySQL $("$programs/mysqld" --version | sed -E 's/.* Ver ([^ ]+).*/\1/'):"
-            CATGA_MYSQL=$programs run_contracts mysql MariaDb
+            CATGA_MYSQL=$programs run_contracts mysql MariaDb -class '*.OpenTransactionTests'
             echo "The same with Oracle's provider:"
-            CATGA_MYSQL=$programs CATGA_MYSQL_PROVIDER=oracle run_contracts oracle MariaDb -class '*.ConventionTests'
+            CATGA_MYSQL=$programs CATGA_MYSQL_PROVIDER=oracle run_contracts oracle MariaDb -class '*.ConventionTests' \
+                -class '*.OpenTransactionTests'
             ;;
         rabbitmq)
             echo "Contracts on RabbitMQ 4:"

@@ -58,6 +58,7 @@ public static class EntityFrameworkRegistrationExtensions
         AddTransactions<TDbContext>(services);
 
         services.AddSingleton<OutboxWatch>();
+        services.AddSingleton<ReadyRows>();
         services.AddSingleton<RelayStatements>();
         services.AddSingleton<DatabaseOutbox>();
         services.AddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<DatabaseOutbox>());

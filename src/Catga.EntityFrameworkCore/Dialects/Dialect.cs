@@ -32,8 +32,8 @@ internal class Dialect
     /// <summary>Whether a transaction can end unnoticed, so that each further statement commits by itself.</summary>
     internal virtual bool LosesTransactions => false;
 
-    /// <summary>Whether a statement of the relay can wait for a message that is not committed.</summary>
-    internal virtual bool RelayWaitsForWriters => false;
+    /// <summary>Whether a change locks all rows that it reads, and so waits for uncommitted ones.</summary>
+    internal virtual bool LocksScannedRows => false;
 
     /// <summary>Fails if an error has ended the transaction; null if the commit would fail then too.</summary>
     internal virtual string? CheckTransaction => null;
@@ -55,6 +55,9 @@ internal class Dialect
 
     /// <summary>The table hint of a query that must not wait for rows outside of its range of an index.</summary>
     internal virtual string? SeekOnly => null;
+
+    /// <summary>The table hint against dirty reads; null if the pool resets the isolation level of a session.</summary>
+    internal virtual string? ReadCommitted => null;
 
     /// <summary>Ends the own session, after which the driver empties its pool; null if it would not.</summary>
     internal virtual string? EndOwnSession => null;
@@ -83,6 +86,9 @@ internal class Dialect
     /// <summary>Says what the error of the database in an exception or its causes means.</summary>
     internal DatabaseError Classify(Exception failure) =>
         Find(failure) is { } error ? Interpret(error) : DatabaseError.Other;
+
+    /// <summary>Lets an update or a deletion of Entity Framework find its rows only by their primary keys.</summary>
+    internal virtual string ForcePrimaryKey(string change) => change;
 
     /// <summary>Creates an id that the database sorts by its time, so that an index grows at its end.</summary>
     internal virtual Guid CreateId(DateTimeOffset now) => Guid.CreateVersion7(now);

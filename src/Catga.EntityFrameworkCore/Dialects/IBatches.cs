@@ -22,6 +22,12 @@ internal interface IBatches
     /// <remarks>The values are the first three of <see cref="Claim"/>.</remarks>
     string FindNext { get; }
 
+    /// <summary>Reads the first messages of the outbox. The values are their state and the limit.</summary>
+    string ReadMessages { get; }
+
+    /// <summary>Answers with a row if the fence with a name has a token above the second value.</summary>
+    string FindNewerToken { get; }
+
     /// <summary>Locks the fence with a name until the transaction ends, and adds it if it is missing.</summary>
     string LockFence { get; }
 

@@ -1,12 +1,13 @@
 using System.Data.Common;
 using System.Linq.Expressions;
+using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Dialects;
 
 /// <summary>MySQL and MariaDB, which have the same providers.</summary>
 /// <remarks>Named locks belong to sessions, and their names to the whole server.</remarks>
-internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
+internal sealed partial class MySqlDialect(string provider) : Dialect, INamedLocks
 {
     // The list would ignore the case of the database's name.
     private const string OwnSessions = "information_schema.PROCESSLIST WHERE HEX(DB) = HEX(DATABASE())";
@@ -20,13 +21,19 @@ internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
 
     internal override bool LosesTransactions => true;
 
-    internal override bool RelayWaitsForWriters => true;
+    internal override bool LocksScannedRows => true;
 
     internal override string ForShare => "LOCK IN SHARE MODE";
 
     internal override string ResetIdleTime => "SET SESSION wait_timeout = DEFAULT, net_write_timeout = DEFAULT";
 
     private bool IsOfOracle => provider == "MySql.EntityFrameworkCore";
+
+    [GeneratedRegex(
+        @"^(?:UPDATE|(?<delete>DELETE)(?: `\w+`)?\s+FROM) (?<table>(?<name>`[^\n]+?`)(?: AS (?<name>`\w+`))?)\s",
+        RegexOptions.Multiline,
+        Timeout.Infinite)]
+    private static partial Regex ChangedTable { get; }
 
     public string Mark(long process) => $"SELECT {Lock(process)}";
 
@@ -53,6 +60,13 @@ internal sealed class MySqlDialect(string provider) : Dialect, INamedLocks
     public string IsFree(long key) => $"SELECT IS_FREE_LOCK('catga/{key}')";
 
     public string IsHeldHere(long key) => $"SELECT COUNT(*) FROM {OwnSessions} AND ID = IS_USED_LOCK('catga/{key}')";
+
+    // A deletion takes a hint only in its form for several tables.
+    internal override string ForcePrimaryKey(string change) => ChangedTable.Replace(
+        change,
+        static head => (head.Groups["delete"].Success ? $"DELETE {head.Groups["name"]} FROM" : "UPDATE")
+            + $" {head.Groups["table"]} FORCE INDEX (PRIMARY)\n",
+        count: 1);
 
     internal override string[] LimitIdleTime(TimeSpan limit)
     {

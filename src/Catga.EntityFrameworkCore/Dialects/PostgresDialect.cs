@@ -38,6 +38,12 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
             (SELECT $2 FROM [] WHERE [Stage] = {RunStage.ReturnsKey:D} AND [Queue] = $1 ORDER BY [StartAt] LIMIT 1))
         """;
 
+    // With an equality, a generic plan could take the order from the primary key, and pass all delayed messages.
+    public string ReadMessages =>
+        "SELECT [*] FROM [] WHERE [State] BETWEEN $1 AND $1 ORDER BY [State], [Position] LIMIT $2";
+
+    public string FindNewerToken => "SELECT 1 FROM [] WHERE [Resource] = $1 AND [Token] > $2";
+
     public string LockFence =>
         "INSERT INTO [] ([Resource], [Token]) VALUES ($1, 1) ON CONFLICT ([Resource]) DO UPDATE SET [Token] = 1";
 

@@ -29,6 +29,8 @@ internal sealed class SqlServerDialect : Dialect
     // session keeps from its last user. It skips only locks of rows, and not those of pages.
     internal override string SkipLocked => "WITH (READPAST, READCOMMITTEDLOCK, ROWLOCK)";
 
+    internal override string ReadCommitted => "WITH (READCOMMITTED)";
+
     // The server prefers to scan a small table, and would meet each row that is not committed.
     internal override string SeekOnly => "WITH (FORCESEEK)";
 

@@ -92,7 +92,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
                 part =
                     await FindTimeAsync(old.OrderBy(run => run.StartAt).Skip(MostRemovedAtOnce)).ConfigureAwait(false);
                 DateTime until = part ?? newest;
-                await old.Where(run => run.StartAt <= until).ExecuteDeleteAsync(cancellationToken)
+                await old.Where(run => run.StartAt <= until).DeleteAsync<WorkRow, Guid>(context, cancellationToken)
                     .ConfigureAwait(false);
             }
         }

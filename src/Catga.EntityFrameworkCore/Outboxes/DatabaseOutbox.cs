@@ -111,7 +111,7 @@ internal sealed class DatabaseOutbox(
                     .Where(row => row.MessageId == messageId && row.State != OutboxState.Dead);
                 string? key = await message.Where(row => row.Attempts != 0).Select(row => row.Key)
                     .FirstOrDefaultAsync(token).ConfigureAwait(false);
-                int deleted = await message.ExecuteDeleteAsync(token).ConfigureAwait(false);
+                int deleted = await message.DeleteAsync(context, token).ConfigureAwait(false);
                 if (key is not null)
                     await HeldMessages.ReleaseAsync(context, key, Now, token).ConfigureAwait(false);
                 return deleted;
@@ -143,7 +143,7 @@ internal sealed class DatabaseOutbox(
 
                 // Two callers can replay the same message at the same time. One of them deletes the row.
                 return row is not null
-                    && await dead.ExecuteDeleteAsync(token).ConfigureAwait(false) == 1
+                    && await dead.DeleteAsync(context, token).ConfigureAwait(false) == 1
                     && await context.TryInsertAsync(row.Replay(Now), token).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);
@@ -158,7 +158,7 @@ internal sealed class DatabaseOutbox(
         await database.RunAsync(
             (context, token) => context.Set<OutboxRow>()
                 .Where(row => row.MessageId == messageId && row.State == OutboxState.Dead)
-                .ExecuteDeleteAsync(token),
+                .DeleteAsync(context, token),
             cancellationToken).ConfigureAwait(false) == 0
             ? CatgaError.NotFound($"dead letter {messageId}")
             : CatgaResult.Success();

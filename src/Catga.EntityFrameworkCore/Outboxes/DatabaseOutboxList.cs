@@ -59,7 +59,7 @@ internal sealed class DatabaseOutboxList(
         int changed = await database.RunAsync(
             (context, token) => Select(context, MessageState.Retried)
                 .Where(row => row.MessageId == messageId)
-                .ExecuteUpdateAsync(row => row.SetProperty(to => to.DueAt, now), token),
+                .UpdateAsync(context, row => row.SetProperty(to => to.DueAt, now), token),
             cancellationToken).ConfigureAwait(false);
         wake();
         return changed == 0 ? ListedMessage.NotRetried(messageId) : Unit.Value;

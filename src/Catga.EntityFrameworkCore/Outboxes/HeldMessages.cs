@@ -55,7 +55,8 @@ internal static class HeldMessages
             long[] positions = [.. part.Select(row => row.Position)];
             await context.Set<OutboxRow>()
                 .Where(row => positions.Contains(row.Position))
-                .ExecuteUpdateAsync(
+                .UpdateAsync(
+                    context,
                     row => row
                         .SetProperty(to => to.State, held)
                         .SetProperty(to => to.Attempts, to => to.Attempts == Successor ? 0 : to.Attempts),
@@ -67,7 +68,8 @@ internal static class HeldMessages
         await context.Set<OutboxRow>()
             .Where(row => row.State == OutboxState.Ready && row.Position > first && row.Position <= last)
             .WhereExactly(context, nameof(OutboxRow.Key), key)
-            .ExecuteUpdateAsync(row => row.SetProperty(to => to.State, held), cancellationToken).ConfigureAwait(false);
+            .UpdateAsync(context, row => row.SetProperty(to => to.State, held), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Releases the next messages of a key, because the failed one is published or a dead letter.</summary>
@@ -87,7 +89,8 @@ internal static class HeldMessages
             long successor = next[^1];
             await context.Set<OutboxRow>()
                 .Where(row => row.Position == successor)
-                .ExecuteUpdateAsync(
+                .UpdateAsync(
+                    context,
                     row => row
                         .SetProperty(to => to.State, OutboxState.Waiting)
                         .SetProperty(to => to.DueAt, now)
@@ -100,7 +103,7 @@ internal static class HeldMessages
         {
             await context.Set<OutboxRow>()
                 .Where(row => released.Contains(row.Position))
-                .ExecuteUpdateAsync(row => row.SetProperty(to => to.State, OutboxState.Ready), cancellationToken)
+                .UpdateAsync(context, row => row.SetProperty(to => to.State, OutboxState.Ready), cancellationToken)
                 .ConfigureAwait(false);
         }
     }

@@ -11,8 +11,8 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// Each change first updates the row with the newest fencing token, in the same transaction. A former relay therefore
 /// cannot change anything once its successor has claimed messages. It can only remove a message that it has published.
 /// </remarks>
-internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch watch, TimeProvider clock)
-    : IDisposable
+internal sealed class RelayStatements(
+    ApplicationDatabase database, OutboxWatch watch, ReadyRows ready, TimeProvider clock) : IDisposable
 {
     /// <summary>How long messages are read without a search for delayed ones that have become due.</summary>
     private static readonly TimeSpan LongestReading = TimeSpan.FromSeconds(1);
@@ -48,7 +48,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
     {
         long before = Interlocked.Read(ref _newestToken);
         if (token.Value == before && !_mayHaveFailed && clock.GetElapsedTime(_lastTransaction) < LongestReading
-            && await TryReadAsync(token, max, cancellationToken).ConfigureAwait(false) is { } read)
+            && await ready.TryReadAsync(token, max, cancellationToken).ConfigureAwait(false) is { } read)
         {
             return Success(read);
         }
@@ -97,32 +97,10 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
             long[] positions = [.. part.Select(row => row.Position)];
             await context.Set<OutboxRow>()
                 .Where(row => positions.Contains(row.Position))
-                .ExecuteUpdateAsync(row => row.SetProperty(to => to.IsClaimed, true), cancellationToken)
+                .UpdateAsync(context, row => row.SetProperty(to => to.IsClaimed, true), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
-
-    /// <summary>Reads messages with one short statement, if none of them must be changed.</summary>
-    /// <returns>The messages; null when they must be claimed in a transaction.</returns>
-    private async Task<IReadOnlyList<OutboxRow>?> TryReadAsync(
-        FencingToken token, int max, CancellationToken cancellationToken)
-    {
-        // The relay runs this query for almost every message with a key, so it is compiled, once for each model.
-        OutboxRow[] rows = await database.RunAsync(
-            (context, cancelled) => context.Model
-                .GetOrAddRuntimeAnnotationValue("Catga:ReadyMessages", static _ => CompileRead(), 0)(
-                    context, token.Value, max)
-                .ToArrayAsync(cancelled).AsTask(),
-            cancellationToken).ConfigureAwait(false);
-        return rows.Length == 0 || rows.Any(row => !row.IsClaimed) ? null : rows;
-    }
-
-    private static Func<DbContext, long, int, IAsyncEnumerable<OutboxRow>> CompileRead() =>
-        EF.CompileAsyncQuery((DbContext context, long token, int max) => context.Set<OutboxRow>().AsNoTracking()
-            .Where(row => row.State == OutboxState.Ready
-                && !context.Set<FenceRow>().Any(fence => fence.Resource == FenceRow.Outbox && fence.Token > token))
-            .OrderBy(row => row.Position)
-            .Take(max));
 
     /// <summary>Removes messages that were published.</summary>
     internal async ValueTask<CatgaResult<Unit>> CompleteAsync(
@@ -135,7 +113,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
             token,
             async (context, cancellationToken) =>
             {
-                await Select(context, messageIds).ExecuteDeleteAsync(cancellationToken).ConfigureAwait(false);
+                await Select(context, messageIds).DeleteAsync(context, cancellationToken).ConfigureAwait(false);
                 foreach (string key in messageIds.Select(_blocking.GetValueOrDefault).OfType<string>().Distinct())
                     await HeldMessages.ReleaseAsync(context, key, Now, cancellationToken).ConfigureAwait(false);
                 return Unit.Value;
@@ -190,7 +168,7 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
                 IQueryable<FenceRow> newer = FindNewer(context, token);
                 int deleted = await Select(context, messageIds)
                     .Where(_ => !newer.Any())
-                    .ExecuteDeleteAsync(cancellationToken).ConfigureAwait(false);
+                    .DeleteAsync(context, cancellationToken).ConfigureAwait(false);
                 if (deleted == messageIds.Count)
                     return Unit.Value;
 
@@ -213,7 +191,8 @@ internal sealed class RelayStatements(ApplicationDatabase database, OutboxWatch 
                 {
                     DateTime dueAt = now + (failure.RetryAfter ?? TimeSpan.Zero);
                     OutboxState state = failure.RetryAfter is null ? OutboxState.Dead : OutboxState.Waiting;
-                    await Select(context, [failure.MessageId]).ExecuteUpdateAsync(
+                    await Select(context, [failure.MessageId]).UpdateAsync(
+                        context,
                         row => row
                             .SetProperty(
                                 message => message.Attempts,

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Text.Json;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -103,6 +104,25 @@ public class OutboxRow : TableRow
             IsClaimed = isClaimed,
         };
     }
+
+    /// <summary>Reads all columns but the position.</summary>
+    internal static OutboxRow Read(BatchTable table, DbDataReader row) => new()
+    {
+        MessageId = table.Read<Guid>(row, nameof(MessageId)),
+        Name = table.Read<string>(row, nameof(Name)),
+        ContentType = table.Read<string>(row, nameof(ContentType)),
+        Payload = table.Read<byte[]>(row, nameof(Payload)),
+        Key = table.Read<string?>(row, nameof(Key)),
+        TraceParent = table.Read<string?>(row, nameof(TraceParent)),
+        TraceState = table.Read<string?>(row, nameof(TraceState)),
+        Headers = table.Read<string?>(row, nameof(Headers)),
+        CreatedAt = table.Read<DateTime>(row, nameof(CreatedAt)),
+        State = table.Read<OutboxState>(row, nameof(State)),
+        DueAt = table.Read<DateTime>(row, nameof(DueAt)),
+        Attempts = table.Read<int>(row, nameof(Attempts)),
+        LastError = table.Read<string?>(row, nameof(LastError)),
+        IsClaimed = table.Read<bool>(row, nameof(IsClaimed)),
+    };
 
     /// <summary>Creates the row of a dead letter that is published again, behind all other messages.</summary>
     internal OutboxRow Replay(DateTime now) => new()

@@ -50,7 +50,7 @@ internal sealed class ReplyStatements(
     {
         while (true)
         {
-            ReplyRow? earlier = await context.Set<ReplyRow>().AsNoTracking()
+            ReplyRow? earlier = await TableStatements.QueryCommitted<ReplyRow>(context)
                 .FirstOrDefaultAsync(row => row.Id == reply.Id, cancellationToken).ConfigureAwait(false);
             if (earlier is not null && IsReply(earlier))
                 return earlier;
@@ -129,7 +129,7 @@ internal sealed class ReplyStatements(
 
     private async Task<ReplyRow?> FindAsync(DbContext context, Guid id, CancellationToken cancellationToken)
     {
-        ReplyRow? row = await context.Set<ReplyRow>().AsNoTracking()
+        ReplyRow? row = await TableStatements.QueryCommitted<ReplyRow>(context)
             .FirstOrDefaultAsync(row => row.Id == id, cancellationToken).ConfigureAwait(false);
         return row is not null && IsReply(row) ? row : null;
     }
@@ -145,7 +145,8 @@ internal sealed class ReplyStatements(
             return false;
 
         Guid[] ids = await oldest.Select(row => row.Id).ToArrayAsync(cancellationToken).ConfigureAwait(false);
-        await expired.Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(cancellationToken).ConfigureAwait(false);
+        await expired.Where(row => ids.Contains(row.Id)).DeleteAsync<ReplyRow, Guid>(context, cancellationToken)
+            .ConfigureAwait(false);
         return ids.Length == OutboxRow.MaxParameters;
     }
 

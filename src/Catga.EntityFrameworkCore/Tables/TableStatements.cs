@@ -34,6 +34,12 @@ internal sealed class TableStatements(DbContext context, Type row)
         return context.Set<TRow>().FromSqlRaw(select);
     }
 
+    /// <summary>Begins a query that makes no dirty reads, whatever isolation level a pooled session has kept.</summary>
+    internal static IQueryable<TRow> QueryCommitted<TRow>(DbContext context)
+        where TRow : TableRow =>
+        Query<TRow>(context, context.Database.CurrentTransaction is null ? context.Dialect().ReadCommitted : null)
+            .AsNoTracking();
+
     internal DbCommand Select(params string[] columns) =>
         Create($"SELECT {string.Join(", ", columns.Select(NameOf))} FROM {Table}");
 

@@ -203,7 +203,7 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
         await WriteReplyAsync(cancellationToken).ConfigureAwait(false);
 
         // If an older relay can wait for this transaction, and no other process would end it, the database has to.
-        if (messages.Length > 0 && !IsOfCaller && context.Dialect().RelayWaitsForWriters
+        if (messages.Length > 0 && !IsOfCaller && context.Dialect().LocksScannedRows
             && !parts.Options.EndsFrozenTransactions)
         {
             string set = await limit.PrepareAsync(parts.Options.RelayLease, cancellationToken).ConfigureAwait(false);

@@ -17,6 +17,12 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
         return result;
     }
 
+    public override DbCommand CommandInitialized(CommandEndEventData eventData, DbCommand result)
+    {
+        BulkChanges.AddHint(result, eventData);
+        return result;
+    }
+
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
         RequireAsync(eventData, CancellationToken.None).GetAwaiter().GetResult();

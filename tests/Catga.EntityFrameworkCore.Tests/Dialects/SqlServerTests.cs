@@ -3,7 +3,11 @@ using System.Data.SqlTypes;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Inbox;
 using Catga.Jobs;
+using Catga.Messaging;
+using Catga.Outbox;
+using Catga.Tests;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -66,6 +70,22 @@ public sealed class SqlServerTests(TestServers servers)
         AssertHint("READPAST, READCOMMITTEDLOCK");
         Assert.Empty(await store.Queues.ReadClaimsAsync(Cancelled));
         AssertHint("(FORCESEEK)");
+    }
+
+    [Fact]
+    public async Task The_relay_and_the_inbox_make_no_dirty_reads_on_a_pooled_session()
+    {
+        using IHost host = await CreateAsync(clock: new FakeTimeProvider());
+        IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
+        MessageEnvelope mail = new() { Id = Guid.NewGuid(), Name = "mail", ContentType = "text/plain", Payload = "Hi"u8.ToArray() };
+        await outbox.AppendAsync([new(mail, TimeSpan.Zero)], Cancelled);
+        await outbox.ClaimAsync(new(1), 10, Cancelled);
+
+        // Only the first claim has a transaction.
+        Assert.Single((await outbox.ClaimAsync(new(1), 10, Cancelled)).Value);
+        AssertHint("(READCOMMITTED)");
+        Assert.True((await host.Services.GetRequiredService<IInboxStore>().BeginAsync<Unit>(new("mail", mail.Id), Cancelled)).IsFirst);
+        AssertHint("(READCOMMITTED)");
     }
 
     [Fact]
@@ -142,12 +162,12 @@ public sealed class SqlServerTests(TestServers servers)
             Assert.Contains(hint, SqlServerStandIn.StatementsOf(_database).Last());
     }
 
-    private async Task<IHost> CreateAsync(bool hasSnapshots = true, RecordedLines? log = null)
+    private async Task<IHost> CreateAsync(bool hasSnapshots = true, RecordedLines? log = null, TimeProvider? clock = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         if (log is not null)
             builder.Logging.AddProvider(log);
-        builder.Services.AddCatga();
+        builder.Services.AddSingleton(clock ?? TimeProvider.System).AddCatga();
         builder.Services.AddDbContext<QueueContext>(options => options.UseSqlServerOrStandIn(_database));
         builder.Services.AddCatgaEntityFramework<QueueContext>();
         IHost host = builder.Build();

@@ -4,15 +4,15 @@ using System.Diagnostics;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.EntityFrameworkCore.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Catga.EntityFrameworkCore.Jobs;
+namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>
 /// Sends the enqueues and claims that belong to no transaction. Those that arrive during one round trip share the next
-/// one and its commit. Nobody waits for a timer, and each caller waits for the commit.
+/// one and its commit. Nobody waits for a timer, and each caller waits for the commit. While it is busy, it keeps a
+/// connection, and prepares its statements there.
 /// </summary>
 /// <remarks>Its times are real ones, because the clock of a test can stand.</remarks>
 internal sealed class GroupCommit(ApplicationDatabase database)
