@@ -21,7 +21,7 @@ internal sealed class TransactionSlots
     // A password in a connection string can change again and again.
     private const int MostKnown = 10_000;
 
-    // Catga itself keeps up to three connections open.
+    // Catga itself keeps up to three connections open. A busy relay keeps the one that it would borrow anyway.
     internal const int FewestSpare = 4;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
