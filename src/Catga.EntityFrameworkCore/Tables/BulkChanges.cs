@@ -54,6 +54,9 @@ internal static class BulkChanges
         string key = context.Model.FindEntityType(typeof(TRow))!.FindPrimaryKey()!.Properties[0].Name;
         List<TKey> keys =
             await rows.Select(row => EF.Property<TKey>(row, key)).ToListAsync(cancellationToken).ConfigureAwait(false);
+
+        // After a crash between two statements, no message may be left whose successor is already removed.
+        keys.Sort();
         int changed = 0;
         foreach (TKey[] some in keys.Chunk(OutboxRow.MaxParameters))
         {
