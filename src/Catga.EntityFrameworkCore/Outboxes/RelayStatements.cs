@@ -159,7 +159,7 @@ internal sealed class RelayStatements(
         + "itself the leader, call AddDatabaseEngine(). If the cluster has lost its data and counts from the beginning "
         + "again, delete the row 'outbox' of the table CatgaFences.");
 
-    /// <summary>Removes messages with one statement, which also compares the fencing token.</summary>
+    /// <summary>Removes messages without a transaction. Each statement also compares the fencing token.</summary>
     private async Task<CatgaResult<Unit>> DeleteAsync(
         FencingToken token, IReadOnlyList<Guid> messageIds, CancellationToken cancellationToken) =>
         await database.RunAsync<CatgaResult<Unit>>(

@@ -63,6 +63,7 @@ internal sealed class DatabaseCheck(
                 report.Warn($"The connection pool has a maximum size of {size}, and Catga keeps up to three "
                     + "connections open, so requests can find it exhausted. Raise Maximum Pool Size to 10 or more.");
             }
+
             TimeSpan longest = report.IsStrict ? options.Value.StartTimeout : ShortWait;
             using TimeLimit limit = new(longest, clock, cancellationToken);
             if (await ConnectAsync(context, repeats: report.IsStrict, limit.Token).ConfigureAwait(false) is { } problem)

@@ -64,7 +64,7 @@ public abstract class HandlerRoute : Route
     /// <summary>Creates a chain in which delegates connect the behaviors and the handler.</summary>
     private protected abstract Chain LinkChain(object handler, object[] behaviors);
 
-    // GetRequiredService first searches the interfaces of the container, so it only reports a missing handler.
+    // GetRequiredService is slower than GetService, so it is called only for its error about a missing handler.
     private object HandlerOf(BoundRoute bound, IServiceProvider services) =>
         (bound.ReplacementHandler is { } replacement ? services.GetService(replacement) : null)
         ?? services.GetService(Handler.Type)
