@@ -270,7 +270,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         Func<Guid[], Expression<Func<TRow, bool>>> filter,
         Func<TRow, T> read,
         CancellationToken cancellationToken)
-        where TRow : class
+        where TRow : TableRow
     {
         List<T> found = [];
         foreach (Guid[] some in ids.Distinct().Chunk(OutboxRow.MaxParameters))
@@ -286,10 +286,10 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         Func<DbContext, IQueryable<TRow>, IQueryable<TRow>> query,
         Func<TRow, T> read,
         CancellationToken cancellationToken)
-        where TRow : class
+        where TRow : TableRow
     {
         Task<List<TRow>> ReadAsync(DbContext context, CancellationToken cancellationToken) =>
-            query(context, context.Set<TRow>().AsNoTracking()).ToListAsync(cancellationToken);
+            query(context, TableStatements.QueryCommitted<TRow>(context)).ToListAsync(cancellationToken);
 
         // A transaction sees its own changes.
         List<TRow> rows = await (_current.Transaction is { IsElsewhere: false } transaction

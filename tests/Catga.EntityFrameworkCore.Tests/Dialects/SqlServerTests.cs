@@ -89,6 +89,22 @@ public sealed class SqlServerTests(TestServers servers)
     }
 
     [Fact]
+    public async Task The_searches_for_runs_and_jobs_make_no_dirty_reads_on_a_pooled_session()
+    {
+        using IHost host = await CreateAsync();
+        IRunStore store = StoreOf(host);
+        foreach (JobRun run in (JobRun[])[CreateRun(), CreateRun() with { Queue = null }])
+        {
+            await store.TryAddAsync(run, Cancelled);
+            Assert.Equal(run.Id, Assert.Single(await store.FindRunsAsync([run.Id], Cancelled)).Id);
+            AssertHint("(READCOMMITTED)");
+        }
+
+        Assert.Empty(await store.FindNextJobsAsync(10, Cancelled));
+        AssertHint("(READCOMMITTED)");
+    }
+
+    [Fact]
     public async Task A_handler_that_sets_NOCOUNT_ends_its_run_and_passes_a_fence()
     {
         using IHost host = await CreateAsync();
