@@ -22,10 +22,12 @@ public sealed class AppHost : IDisposable
     [Fact(Explicit = true)]
     public async Task It_starts_three_nodes_that_take_an_order_and_stops_them_when_it_ends()
     {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test finds the processes of the nodes through /proc.");
         string data = Directory.CreateTempSubdirectory("catga-app-host-").FullName;
         ConcurrentQueue<string> output = [];
         int firstPort = ClusterScript.ChooseBasePort();
         using Process appHost = Start(firstPort, data, output);
+        Process[] nodes = [];
         try
         {
             string handledBy = await Poll.UntilAsync("an order is placed", () => appHost.HasExited
@@ -35,6 +37,8 @@ public sealed class AppHost : IDisposable
 
             Assert.Matches("^node[0-2]$", handledBy);
             Assert.Equal(["node0", "node1", "node2"], cluster!.Members.Select(member => member.NodeId).Order());
+            await Poll.UntilAsync("all nodes have opened their files", () =>
+                Task.FromResult((nodes = [.. Process.GetProcesses().Where(process => HasFileIn(process, data))]).Length == Nodes));
         }
         finally
         {
@@ -43,7 +47,24 @@ public sealed class AppHost : IDisposable
             await appHost.WaitForExitAsync();
             for (int port = firstPort; port < firstPort + Nodes; port++)
                 await Poll.UntilAsync("the node has stopped", async () => await AskAsync(port) is null);
+
+            // A node writes its JIT profile after it has closed its port, and the app host does not wait for that.
+            await Poll.UntilAsync("the processes of the nodes have ended", () => Task.FromResult(nodes.All(node => node.HasExited)));
             Directory.Delete(data, recursive: true);
+        }
+    }
+
+    private static bool HasFileIn(Process process, string folder)
+    {
+        try
+        {
+            return new DirectoryInfo($"/proc/{process.Id}/fd").EnumerateFiles()
+                .Any(file => file.LinkTarget?.StartsWith(folder, StringComparison.Ordinal) == true);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The process has ended, or belongs to another user.
+            return false;
         }
     }
 
