@@ -11,7 +11,7 @@ public sealed class DatabaseEngineOptions
     public TimeSpan Lease { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Whether another node takes over after about a second when the process of the leader has ended. The others learn
+    /// Whether another node takes over before the lease ends when the process of the leader is gone. The others learn
     /// of that when the leader's session in the database is gone, and its address refuses connections.
     /// </summary>
     /// <value>

@@ -19,7 +19,7 @@ public sealed class BackgroundAttribute : Attribute, IRunsInBackground
     public const string DefaultQueue = "default";
 
     /// <summary>The name of the queue. <see cref="JobOptions.AddQueue"/> gives it limits.</summary>
-    /// <value>1 to 50 small letters, digits, hyphens, underscores or dots. Default: <c>default</c>.</value>
+    /// <value>1 to 50 lowercase letters, digits, hyphens, underscores or dots. Default: <c>default</c>.</value>
     public string Queue { get; set; } = DefaultQueue;
 
     /// <summary>How often a failed run is attempted in total. The schedule of a job can replace it.</summary>

@@ -23,7 +23,7 @@ public sealed class OutboxProcessor : SingletonTaskRunner
     /// <param name="relay">Publishes the messages.</param>
     /// <param name="store">The store of the outbox, which the relay uses.</param>
     /// <param name="logger">The log.</param>
-    /// <param name="clock">Measures the pauses after failures.</param>
+    /// <param name="clock">Measures the backoff after failures.</param>
     /// <param name="commands">Marks the work that the messages cause, which a full store also accepts.</param>
     public OutboxProcessor(
         IClusterCoordinator coordinator,

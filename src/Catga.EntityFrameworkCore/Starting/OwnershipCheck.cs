@@ -177,7 +177,7 @@ internal sealed class OwnershipCheck(
                     $"{other.GetType().Name} is not part of the transactions of these handlers",
                     BorrowedConnection.IsPossible(other, own)
                         ? "It sets its connections up in another way, so they must save it themselves. If that does "
-                            + "not limit its rights, set Catga:Database:SharesDespiteInterceptors to true."
+                            + "not limit its privileges, set Catga:Database:SharesDespiteInterceptors to true."
                         : "It has another connection string. Those that change it need [NotTransactional].");
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)

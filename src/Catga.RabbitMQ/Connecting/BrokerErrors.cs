@@ -28,7 +28,7 @@ internal static class BrokerErrors
     /// <summary>Describes why the broker has closed a connection or a channel.</summary>
     internal static string Describe(ShutdownEventArgs reason) => reason.ReplyCode switch
     {
-        AccessRefused => $"The user of the connection misses a right: {reason.ReplyText}. Give it the right. If "
+        AccessRefused => $"The user of the connection lacks a permission: {reason.ReplyText}. Grant it. If "
             + "only declaring is forbidden, set RabbitMqOptions.DeclaresTopology to false.",
         NotFound => $"Something does not exist on the broker: {reason.ReplyText}.",
         PreconditionFailed when reason.ReplyText.Contains("timed out", StringComparison.Ordinal) =>

@@ -32,8 +32,8 @@ public abstract class SingletonTaskRunner : BackgroundService
     /// <summary>Creates the task.</summary>
     /// <param name="coordinator">Tells when this node leads.</param>
     /// <param name="logger">The log, which the task can use as <c>_logger</c>.</param>
-    /// <param name="checkInterval">The pause before a failed task starts again; more than zero. Default: 1 s.</param>
-    /// <param name="clock">Measures the pauses. Default: the system clock.</param>
+    /// <param name="checkInterval">The delay before a failed task starts again; more than zero. Default: 1 s.</param>
+    /// <param name="clock">Measures the backoff. Default: the system clock.</param>
     protected SingletonTaskRunner(
         IClusterCoordinator coordinator, ILogger logger, TimeSpan? checkInterval = null, TimeProvider? clock = null)
     {

@@ -123,11 +123,11 @@ public sealed class SendingTests(TestBroker broker)
 
         BusUnavailableException refusal =
             await Assert.ThrowsAsync<BusUnavailableException>(() => shop.PublishAsync(new MonthClosed("May")));
-        await shop.WaitForHealthAsync(HealthStatus.Unhealthy, "misses a right");
+        await shop.WaitForHealthAsync(HealthStatus.Unhealthy, "lacks a permission");
         await broker.AllowAllAsync(BrokerServer.UserWithoutSending);
         await Poll.UntilAsync("The message is sent", async () => await TrySendAsync(shop));
 
-        Assert.Contains("misses a right", refusal.Message);
+        Assert.Contains("lacks a permission", refusal.Message);
         Assert.Equal(HealthStatus.Healthy, (await shop.CheckHealthAsync()).Status);
         Assert.False(session.Ended.IsCompleted);
     }
@@ -158,7 +158,7 @@ public sealed class SendingTests(TestBroker broker)
 
         await using TestService refused =
             await TestService.StartAsync(broker, bus => bus.Broker = address, name: owner.Name);
-        await refused.WaitForHealthAsync(HealthStatus.Unhealthy, "misses a right");
+        await refused.WaitForHealthAsync(HealthStatus.Unhealthy, "lacks a permission");
         await using TestService guest = await TestService.StartAsync(
             broker,
             bus =>
