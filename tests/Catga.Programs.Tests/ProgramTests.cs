@@ -40,7 +40,7 @@ public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
     // These cases also run without --all.
     [Theory]
     [InlineData("19c72f5/HandlersShareAScopedService")]
-    [InlineData("Unreleased/OwningAGraphOfEntities")]
+    [InlineData("afc9352/OwningAGraphOfEntities")]
     public Task A_typical_program_passes(string name) => A_program_passes_when_it_is_compiled_again(name);
 
     private async Task RunAsync(SampleProgram program, byte[] assembly, Libraries libraries)
