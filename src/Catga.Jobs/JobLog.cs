@@ -127,4 +127,10 @@ internal static partial class JobLog
         Message = "No process has the handler {Handler} any more, so it is retired, and its {Count} waiting runs are "
             + "stopped. With Catga:Defaults = 2, they would wait until you retire it")]
     internal static partial void Retired(ILogger logger, string handler, int count);
+
+    [LoggerMessage(EventId = 4534, Level = LogLevel.Warning,
+        Message = "This application has removed the handler {Handler}. It is also retired for {Application}, which "
+            + "does not run, so that its events no longer hold up other handlers. If that application starts again, "
+            + "the handler misses the events until then. With AddCatgaModel(version: 2), they would wait in a queue")]
+    internal static partial void RetiredForOther(ILogger logger, string handler, string application);
 }

@@ -37,6 +37,7 @@ internal sealed class HandlerRegistration(
 
     private readonly string _application = environment?.ApplicationName ?? "";
     private List<(string Entry, RecordedHandler Handler)> _retiring = [];
+    private (string Entry, RecordedHandler Handler)[] _abandoned = [];
 
     internal bool IsComplete { get; private set; }
 
@@ -81,7 +82,7 @@ internal sealed class HandlerRegistration(
             await RecordAsync(cancellationToken).ConfigureAwait(false);
 
         while (processes.IsUsed
-            ? Own.Length + jobs.Names.Count + _retiring.Count > 0
+            ? Own.Length + jobs.Names.Count + _retiring.Count + _abandoned.Length > 0
             : defaults.AreNew && Own.Length > 0)
         {
             TimeSpan pause = processes.IsUsed ? RunningProcesses.RenewalInterval : CheckInterval;
@@ -120,7 +121,29 @@ internal sealed class HandlerRegistration(
 
             _retiring.Remove((entry, gone));
         }
+
+        (string Entry, RecordedHandler Handler)[] stopped = Array.FindAll(
+            _abandoned, each => each.Handler.Application == _application || !processes.Have(list, each.Handler));
+        await directory.ChangeAsync([], [.. stopped.Select(each => each.Entry)], cancellationToken)
+            .ConfigureAwait(false);
+        foreach ((_, RecordedHandler other) in stopped.Where(each => each.Handler.Application != _application))
+            JobLog.RetiredForOther(logger, other.Name, other.Application);
+        _abandoned = [];
     }
+
+    // Without queues, an event waits in the outbox for an absent handler, and holds up its key for all others. So a
+    // handler that this application has removed is also retired for the applications that do not run, unless they
+    // start before the next renewal. The own record stays until then, so that a restart begins this again.
+    private (string, RecordedHandler)[] FindAbandoned(
+        HandlerList list, IEnumerable<(string Entry, RecordedHandler Handler)> removed) =>
+    [
+        .. from own in removed
+           from other in list.Handlers
+           where other.Handler.Application != _application && AreSame(own.Handler, other.Handler)
+               && !processes.Have(list, other.Handler)
+           from record in new[] { own, other }
+           select record,
+    ];
 
     private async Task RecordAsync(CancellationToken cancellationToken)
     {
@@ -133,12 +156,14 @@ internal sealed class HandlerRegistration(
             JobLog.HandlersAreGone(logger, StartReport.List(gone.Select(handler => handler.Name)));
 
         string[] current = [.. Own.Select(own => HandlerList.Write(own with { Replaces = FindReplaced(own) }))];
-        _retiring = defaults.AreNew || store.WhyNoQueues is not null ? [] :
+        (string Entry, RecordedHandler Handler)[] removed = defaults.AreNew ? [] :
         [
-            .. before.Where(each => gone.Contains(each.Handler) && processes.Have(list, each.Handler)
+            .. before.Where(each => gone.Contains(each.Handler)
                 && !Own.SelectMany(own => FindReplaced(own) ?? []).Intersect(each.Handler.Handlers).Any()),
         ];
-        IEnumerable<string> outdated = before.Except(_retiring)
+        _retiring = store.WhyNoQueues is null ? [.. removed.Where(each => processes.Have(list, each.Handler))] : [];
+        _abandoned = store.WhyNoQueues is null ? [] : [.. FindAbandoned(list, removed).Distinct()];
+        IEnumerable<string> outdated = before.Except(_retiring).Except(_abandoned)
             .Where(each => !defaults.AreNew || !gone.Contains(each.Handler)).Select(each => each.Entry);
         await directory.ChangeAsync([.. current.Except(list.Entries)], [.. outdated.Except(current)], cancellationToken)
             .ConfigureAwait(false);
