@@ -29,7 +29,9 @@ internal static class BrokerErrors
     internal static string Describe(ShutdownEventArgs reason) => reason.ReplyCode switch
     {
         AccessRefused => $"The user of the connection lacks a permission: {reason.ReplyText}. Grant it. If "
-            + "only declaring is forbidden, set RabbitMqOptions.DeclaresTopology to false.",
+            + "only declaring is forbidden, set RabbitMqOptions.DeclaresTopology to false. Catga then only checks that "
+            + "exchanges and queues exist, for which RabbitMQ 4.2.6 and 4.3.0 still demand the permission configure. "
+            + "Later versions accept any permission on them.",
         NotFound => $"Something does not exist on the broker: {reason.ReplyText}.",
         PreconditionFailed when reason.ReplyText.Contains("timed out", StringComparison.Ordinal) =>
             $"The broker has waited too long for the end of a handler: {reason.ReplyText}. This "
