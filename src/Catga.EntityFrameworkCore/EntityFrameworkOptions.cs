@@ -82,7 +82,28 @@ public sealed class EntityFrameworkOptions
 
     /// <summary>Whether a rollback gives the contexts back the entities that they tracked before the command.</summary>
     /// <value>Default: true. With false, they forget all entities, also those of the caller.</value>
-    public bool KeepsEntitiesOfCaller { get; set; } = true;
+    public bool KeepsEntitiesOfCaller
+    {
+        get => EntitiesOfCallerChoice ?? true;
+        set => EntitiesOfCallerChoice = value;
+    }
+
+    /// <summary>
+    /// Whether the reload before a handler with <c>[OneAtATime]</c> also replaces the concurrency tokens of the
+    /// caller's unchanged entities. Use true only if no caller relies on a token that it has checked.
+    /// </summary>
+    /// <value>Default: null, which means false, and a warning if a token is out of date.</value>
+    public bool? ReloadsConcurrencyTokens { get; set; }
+
+    /// <summary>
+    /// Whether the scheduler changes runs and jobs, as <c>CancelAsync</c> does, in a transaction that the application
+    /// has begun on its context. With false, a rollback does not undo such a change. New runs are not affected.
+    /// </summary>
+    /// <value>
+    /// Default: null, which means true. With the defaults of version 1, it means that only with the tables of version
+    /// 2, and a rollback then causes a warning.
+    /// </value>
+    public bool? JobChangesJoinTransaction { get; set; }
 
     /// <summary>Whether a handler fails if its success would leave changes behind that nothing saves.</summary>
     /// <value>
@@ -109,6 +130,8 @@ public sealed class EntityFrameworkOptions
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     internal bool? UnsavedChangesChoice { get; private set; }
+
+    internal bool? EntitiesOfCallerChoice { get; private set; }
 
     internal List<DomainEventSource> DomainEvents { get; } = [];
 

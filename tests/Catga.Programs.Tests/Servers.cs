@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.RabbitMQ.Tests.Broker;
+using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Programs.Tests;
 
@@ -28,8 +29,13 @@ public sealed class Servers : IAsyncDisposable
         return _folders[^1];
     }
 
+    // NextVersionTests runs a copy of the tests on a later version.
+    private static void RequireProviders() => Assert.SkipUnless(
+        typeof(DbContext).Assembly.GetName().Version!.Major == 10, "Only the provider for SQLite is installed.");
+
     private async Task<string> StartPostgresAsync()
     {
+        RequireProviders();
         Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");
         PostgresServer server = new(CreateFolder());
         _started.Add(server);
@@ -39,6 +45,7 @@ public sealed class Servers : IAsyncDisposable
 
     private async Task<string> StartMariaDbAsync()
     {
+        RequireProviders();
         Assert.SkipUnless(MariaDbServer.IsInstalled, "MariaDB is not installed.");
         MariaDbServer server = new(CreateFolder());
         _started.Add(server);

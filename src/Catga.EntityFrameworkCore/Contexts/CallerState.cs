@@ -41,7 +41,9 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
             if (!isKept)
                 continue;
 
-            snapshot.Restore();
+            EntityEntry[] restored = snapshot.Restore();
+            if (!isRetry && rules.NamesKeptChanges)
+                (scope.Kept ??= new(rules)).Watch(snapshot.Context, restored, requestType);
             foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
                 Dropped.Watch(entry, requestType, origin);
             foreach (EntityEntry entry in failure is DbUpdateConcurrencyException ? refused : [])

@@ -36,18 +36,7 @@ internal static class CarriedEntities
         _ => ObjectSnapshot.FieldsOf(type?.ClrType ?? value.GetType()).Select(field => field.GetValue(value)),
     };
 
-    private static object?[] ItemsOf(IEnumerable collection)
-    {
-        try
-        {
-            return [.. collection];
-        }
-        catch (InvalidOperationException)
-        {
-            // It is the default value of an ImmutableArray, or another thread changes it.
-            return [];
-        }
-    }
+    private static object?[] ItemsOf(IEnumerable collection) => ObjectSnapshot.ItemsOf(collection) ?? [];
 
     private static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 

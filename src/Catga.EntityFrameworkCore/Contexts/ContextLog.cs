@@ -18,7 +18,8 @@ internal static partial class ContextLog
     [LoggerMessage(EventId = 4802, Level = LogLevel.Warning,
         Message = "The handler of {Request} saves {Context} outside of its transaction, so these changes stay if it "
             + "fails. A context takes part if it comes from the handler's scope and not from a factory, has the same "
-            + "connection string and interceptors, and Catga:Database:SharesTransaction is true")]
+            + "connection string and interceptors, and Catga:Database:SharesTransaction is true. If other interceptors "
+            + "limit no privileges, set Catga:Database:SharesDespiteInterceptors to true")]
     internal static partial void SavesOutside(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4803, Level = LogLevel.Warning,
@@ -62,4 +63,30 @@ internal static partial class ContextLog
             + "a deadlock or a serialization failure on its tables. Retry the transaction, or use ReadCommitted. A "
             + "TransactionScope is Serializable unless its options say otherwise")]
     internal static partial void IsSerializable(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4811, Level = LogLevel.Warning,
+        Message = "Somebody has changed a {Entity} since the caller of {Request} loaded it. The entity keeps its "
+            + "concurrency token, so a save of it fails with a conflict. If the handler should work with the newest "
+            + "row, let the caller read with AsNoTracking(), or set Catga:Database:ReloadsConcurrencyTokens to true. "
+            + "Either value turns this warning off")]
+    internal static partial void KeepsToken(ILogger logger, string request, string entity);
+
+    [LoggerMessage(EventId = 4812, Level = LogLevel.Warning,
+        Message = "A save writes the change of a {Entity} that the caller had made before {Request} was rolled back. "
+            + "If that change belongs to the command, make it in the handler, or set "
+            + "Catga:Database:KeepsEntitiesOfCaller to false. Either value turns this warning off")]
+    internal static partial void SavesKept(ILogger logger, string request, string entity);
+
+    [LoggerMessage(EventId = 4813, Level = LogLevel.Warning,
+        Message = "The handler of {Request} has left changes in {Context}, which Catga does not save, because this "
+            + "context sets its connections up in another way. Save it yourself. If its interceptors limit no "
+            + "privileges, set Catga:Database:SharesDespiteInterceptors to true")]
+    internal static partial void HasOwnSetup(ILogger logger, string request, string context);
+
+    [LoggerMessage(EventId = 4814, Level = LogLevel.Warning,
+        Message = "A transaction of {Context} has ended without a commit, which has also undone a call of "
+            + "IJobScheduler, such as CancelAsync. The run or the job is as it was before. If such calls should take "
+            + "effect at once, set Catga:Database:JobChangesJoinTransaction to false. Either value turns this warning "
+            + "off")]
+    internal static partial void UndoesJobChange(ILogger logger, string context);
 }

@@ -25,6 +25,9 @@ internal sealed class ContextRules(
     /// <summary>Whether a handler can succeed without the changes whose error it has caught.</summary>
     internal bool SkipsFailedSave => defaults.AreNew;
 
+    /// <summary>Whether the program can be one whose rollbacks have also discarded the changes of the caller.</summary>
+    internal bool NamesKeptChanges => Options.EntitiesOfCallerChoice is null && !defaults.AreNew;
+
     private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.AreStrict || Options.SharesTransaction);
 
     /// <summary>Whether a handler can succeed although it leaves changes, which its sender may save.</summary>
@@ -64,6 +67,33 @@ internal sealed class ContextRules(
     {
         if (IsFirst(nameof(WarnOfStaleParts), request, entity))
             ContextLog.StaysStale(logger, request.Name, entity.Name);
+    }
+
+    /// <summary>Whether an entity of the caller gets the concurrency token that its row has by now.</summary>
+    /// <remarks>The caller may have compared the old one with the version that its user has edited.</remarks>
+    internal bool ReloadsToken(Type request, Type entity)
+    {
+        if (Options.ReloadsConcurrencyTokens is null && IsFirst(nameof(ReloadsToken), request, entity))
+            ContextLog.KeepsToken(logger, request.Name, entity.Name);
+        return Options.ReloadsConcurrencyTokens == true;
+    }
+
+    internal void WarnOfKeptChange(Type request, Type entity)
+    {
+        if (IsFirst(nameof(WarnOfKeptChange), request, entity))
+            ContextLog.SavesKept(logger, request.Name, entity.Name);
+    }
+
+    internal void WarnOfOwnSetup(Type request, DbContext context)
+    {
+        if (IsFirst(nameof(WarnOfOwnSetup), request, context.GetType()))
+            ContextLog.HasOwnSetup(logger, request.Name, context.GetType().Name);
+    }
+
+    internal void WarnOfUndoneJobChange(Type context)
+    {
+        if (IsFirst(nameof(WarnOfUndoneJobChange), context, context))
+            ContextLog.UndoesJobChange(logger, context.Name);
     }
 
     /// <summary>Reports a change of an entity that a rollback has detached.</summary>

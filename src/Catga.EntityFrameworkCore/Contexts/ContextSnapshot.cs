@@ -17,7 +17,9 @@ internal sealed class ContextSnapshot : IDisposable
     internal ContextSnapshot(DbContext context, object? request)
     {
         (Context, _tracker) = (context, context.ChangeTracker);
-        _entities = [.. _tracker.Entries().Select(entry => new EntitySnapshot(entry))];
+        EntityEntry[] entries = [.. _tracker.Entries()];
+        _entities = TrackedEntries.WithoutDetection(
+            context, () => Array.ConvertAll(entries, static entry => new EntitySnapshot(entry)));
         foreach (var carried in request is null ? [] : CarriedEntities.Find(request, context.Model))
             _carried.Add(carried.Entity, new(carried.Entity, carried.Type));
         _tracker.Tracked += NoteArrival;
@@ -33,8 +35,9 @@ internal sealed class ContextSnapshot : IDisposable
     /// <param name="resets">Selects the entities that get the values with which they were loaded.</param>
     internal List<(EntityEntry Entry, EntryOrigin Origin)> Clear(bool isRetry, Func<object, bool> resets)
     {
+        TrackedEntries tracked = new(Context);
         Arrival[] arrivals = [.. _arrivals
-            .Where(each => EntryValues.IsInContext(each.Value.Entry) && !_carried.ContainsKey(each.Key))
+            .Where(each => tracked.FindNewest(each.Value.Entry) is not null && !_carried.ContainsKey(each.Key))
             .Select(each => each.Value)];
 
         // Otherwise, nobody could see that the same value is assigned again.
@@ -53,16 +56,17 @@ internal sealed class ContextSnapshot : IDisposable
         return [.. arrivals.Select(each => (each.Entry, each.Origin))];
     }
 
-    /// <summary>Gives the empty context the entities of the snapshot.</summary>
-    internal void Restore()
+    /// <summary>Gives the empty context the entities of the snapshot, and returns their entries.</summary>
+    internal EntityEntry[] Restore()
     {
         Array.ForEach(_entities, static entity => entity.RestoreObject());
-        foreach (EntitySnapshot entity in _entities.OrderBy(static entity => entity.TrackingOrder))
-            entity.Track(Context);
+        EntityEntry[] entries = TrackedEntries.WithoutDetection(
+            Context, () => _entities.OrderBy(each => each.TrackingOrder).Select(each => each.Track(Context)).ToArray());
 
         // Tracking has put deleted entities back into the collections from which the caller has removed them.
         Array.ForEach(_entities, static entity => entity.RestoreCollections());
         _arrivals.Clear();
+        return entries;
     }
 
     public void Dispose()

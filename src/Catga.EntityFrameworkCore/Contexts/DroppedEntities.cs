@@ -23,15 +23,17 @@ internal sealed class DroppedEntities(ContextRules rules)
 
     private void Check(object? context, SavingChangesEventArgs saving)
     {
+        TrackedEntries now = new((DbContext)context!);
         foreach ((object entity, (EntryValues entry, Type request, EntryOrigin origin)) in _dropped)
         {
-            if (!ReferenceEquals(entry.Context, context))
+            if (!ReferenceEquals(entry.Entry.Context, context))
                 continue;
 
+            bool isTracked = now.FindNewest(entry.Entry) is not null;
             bool isLost = origin == EntryOrigin.Conflict
                 ? entry.IsResolved
-                : !entry.IsTracked && (entry.HasOtherValues || entry.HasOtherRelations);
-            if (isLost || entry.IsTracked)
+                : !isTracked && (entry.HasOtherValues || entry.HasOtherRelations);
+            if (isLost || isTracked)
                 _dropped.Remove(entity);
             if (isLost)
                 rules.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);

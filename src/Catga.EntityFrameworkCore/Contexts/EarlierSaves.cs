@@ -25,8 +25,8 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
     internal bool IsGivenUp(DbContext context) =>
         rules.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
         && context.ChangeTracker.HasChanges()
-        && EntryValues.OfUnsaved(context).Length == left.Entries.Length
-        && left.Entries.All(entry => entry.IsSame);
+        && new TrackedEntries(context) is var now && now.Unsaved.Count() == left.Entries.Length
+        && left.Entries.All(entry => entry.IsSame(now));
 
     internal Task SaveAsync(DbContext context, CancellationToken cancellationToken)
     {
@@ -36,10 +36,13 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         if (_left.Remove(context, out var left))
         {
             context.ChangeTracker.DetectChanges();
-            EntryValues[] saved = left.HasFailed ? [] : [.. left.Entries.Where(entry => entry.IsSame)];
-            Array.ForEach(saved, static entry => entry.Accept());
-            bool isCorrected = left.HasFailed && !left.Entries.All(entry => entry.IsSame);
-            if (!isCorrected && left.Entries.FirstOrDefault(entry => entry.IsPending) is { } repeated)
+            TrackedEntries now = new(context);
+            EntryValues[] saved = left.HasFailed ? [] : [.. left.Entries.Where(entry => entry.IsSame(now))];
+            Array.ForEach(saved, static entry => TrackerInternals.AcceptChanges(entry.Entry));
+            bool isCorrected = left.HasFailed && !left.Entries.All(entry => entry.IsSame(now));
+            EntryValues? repeated =
+                Array.Find(left.Entries, entry => TrackedEntries.IsUnsaved(now.FindNewest(entry.Entry)));
+            if (!isCorrected && repeated is not null)
                 rules.WarnOfRepeatedSave(request, repeated.Type.ClrType);
         }
 

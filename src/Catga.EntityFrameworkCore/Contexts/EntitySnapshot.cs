@@ -1,14 +1,11 @@
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>An entity, and what the change tracker knows about it, at one moment.</summary>
-[SuppressMessage("Usage", "EF1001", Justification = "No public method tracks an owned entity with its shadow key.")]
+/// <remarks>The automatic detection of changes must be off while a snapshot is taken or tracked.</remarks>
 internal sealed class EntitySnapshot
 {
     private readonly object _entity;
@@ -21,17 +18,16 @@ internal sealed class EntitySnapshot
 
     internal EntitySnapshot(EntityEntry entry)
     {
-        InternalEntityEntry tracked = entry.GetInfrastructure();
         (_entity, _type, _state) = (entry.Entity, entry.Metadata, entry.State);
         _object = new(_entity, _type);
-        _values = [.. _type.GetFlattenedProperties().Select(property => new Value(
-            property,
-            property.GetValueComparer().Snapshot(tracked[property]),
-            tracked.CanHaveOriginalValue(property) ? tracked.GetOriginalValue(property) : null,
-            tracked.HasTemporaryValue(property),
-            tracked.IsModified(property),
-            IsInTracker: property.IsShadowProperty() && !tracked.IsUnknown(property)))];
-        _loaded = [.. Navigations.Where(tracked.IsLoaded)];
+        _values = [.. _type.GetFlattenedProperties().Select(entry.Property).Select(each => new Value(
+            each.Metadata,
+            each.Metadata.GetValueComparer().Snapshot(each.CurrentValue),
+            entry.AsUpdateEntry().CanHaveOriginalValue(each.Metadata) ? each.OriginalValue : null,
+            each.IsTemporary,
+            each.IsModified,
+            IsInTracker: each.Metadata.IsShadowProperty() && !TrackerInternals.IsUnknown(entry, each.Metadata)))];
+        _loaded = [.. Navigations.Where(navigation => entry.Navigation(navigation).IsLoaded)];
         _modifiedCollections = [.. entry.ComplexCollections.Where(one => one.IsModified).Select(one => one.Metadata)];
     }
 
@@ -50,43 +46,46 @@ internal sealed class EntitySnapshot
 
     internal void RestoreCollections() => _object.RestoreCollections();
 
-    /// <summary>Tracks the entity again, in a context that has forgotten it.</summary>
-    internal void Track(DbContext context)
+    /// <summary>Tracks the entity again, in a context that has forgotten it, and returns its entry.</summary>
+    internal EntityEntry Track(DbContext context)
     {
-        InternalEntityEntry tracked = context.GetService<IStateManager>().GetOrCreateEntry(_entity, _type);
+        EntityEntry entry = TrackerInternals.EntryOf(context, _entity, _type);
         foreach (Value value in _values)
         {
             // A value that is stored in one column, such as an array, can have been changed in place.
             ValueComparer comparer = value.Property.GetValueComparer();
+            PropertyEntry property = entry.Property(value.Property);
             if (value.IsTemporary)
-                tracked.SetTemporaryValue(value.Property, value.Current, setModified: false);
-            else if (value.IsInTracker || !comparer.Equals(tracked[value.Property], value.Current))
-                tracked[value.Property] = comparer.Snapshot(value.Current);
+                TrackerInternals.SetTemporaryValue(entry, value.Property, value.Current);
+            else if (value.IsInTracker || !comparer.Equals(property.CurrentValue, value.Current))
+                property.CurrentValue = comparer.Snapshot(value.Current);
         }
 
-        tracked.SetEntityState(_state == EntityState.Modified ? EntityState.Unchanged : _state);
+        entry.State = _state == EntityState.Modified ? EntityState.Unchanged : _state;
         foreach (Value value in _state == EntityState.Added ? [] : _values)
         {
-            if (!value.Property.IsKey() && tracked.CanHaveOriginalValue(value.Property)
+            if (!value.Property.IsKey() && entry.AsUpdateEntry().CanHaveOriginalValue(value.Property)
                 && !value.Property.GetValueComparer().Equals(value.Current, value.Original))
             {
-                tracked.SetOriginalValue(value.Property, value.Original);
+                entry.Property(value.Property).OriginalValue = value.Original;
             }
 
             if (value.IsModified)
-                tracked.SetPropertyModified(value.Property);
+                entry.Property(value.Property).IsModified = true;
         }
 
         foreach (IComplexProperty collection in _modifiedCollections)
-            tracked.ToEntityEntry().ComplexCollection(collection).IsModified = true;
+            entry.ComplexCollection(collection).IsModified = true;
 
         // A lazy loader remembers what the handler has loaded, and would not load it again.
-        foreach (INavigationBase navigation in Navigations)
+        foreach (NavigationEntry navigation in Navigations.Select(entry.Navigation))
         {
-            bool wasLoaded = _loaded.Contains(navigation);
-            if (wasLoaded || navigation.IsCollection || tracked[navigation] is null)
-                tracked.SetIsLoaded(navigation, wasLoaded);
+            bool wasLoaded = _loaded.Contains(navigation.Metadata);
+            if (wasLoaded || navigation.Metadata.IsCollection || navigation.CurrentValue is null)
+                navigation.IsLoaded = wasLoaded;
         }
+
+        return entry;
     }
 
     private readonly record struct Value(

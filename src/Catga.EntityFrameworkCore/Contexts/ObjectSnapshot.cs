@@ -23,8 +23,11 @@ internal sealed class ObjectSnapshot
         _collections =
         [
             .. from collection in _values.OfType<IEnumerable>()
-               where collection is not (string or Array) && FindInterface(collection) is not null
-               select (collection, collection.Cast<object?>().ToArray()),
+               where collection is not (string or Array or IList { IsReadOnly: true })
+                   && FindInterface(collection) is not null
+               let items = ItemsOf(collection)
+               where items is not null
+               select (collection, items),
         ];
         _parts =
         [
@@ -34,6 +37,20 @@ internal sealed class ObjectSnapshot
                where part is not null
                select new ObjectSnapshot(part, property.ComplexType),
         ];
+    }
+
+    /// <summary>Copies the items of a collection. Returns null if it cannot be read.</summary>
+    internal static object?[]? ItemsOf(IEnumerable collection)
+    {
+        try
+        {
+            return [.. collection];
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or NullReferenceException)
+        {
+            // It is the default value of a struct, such as ImmutableArray, or another thread changes it.
+            return null;
+        }
     }
 
     internal void Restore()

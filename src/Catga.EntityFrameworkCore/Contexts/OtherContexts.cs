@@ -77,15 +77,17 @@ internal sealed class OtherContexts : IDisposable
     /// <summary>Throws an exception if the commit would leave changes of the handler behind.</summary>
     internal void RequireNoChangesOutside()
     {
-        if (_rules.WatchesUnsavedChanges && _outside.Find(ScopeContexts.HasChanges) is { } left
-            && !_rules.ToleratesUnsaved(_request, left))
+        foreach (DbContext left in _outside.Where(ScopeContexts.HasChanges))
         {
-            throw Refuse(left);
+            if (_rules.WatchesUnsavedChanges && !_rules.ToleratesUnsaved(_request, left))
+                throw Refuse(left);
+            if (IsOutsideForItsSetup(left))
+                _rules.WarnOfOwnSetup(_request, left);
         }
     }
 
     /// <summary>Lets the handler see the rows as they are now, also those that its caller has loaded before.</summary>
-    /// <param name="keepsVersioned">Whether entities with a concurrency token stay, so that a conflict shows.</param>
+    /// <param name="keepsVersioned">Whether entities with a concurrency token keep their other values too.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     internal async Task ReloadAsync(bool keepsVersioned, CancellationToken cancellationToken)
     {
@@ -99,7 +101,8 @@ internal sealed class OtherContexts : IDisposable
             IEnumerable<IEntityType> types = entries.Select(entry => entry.Metadata).Distinct();
             foreach (IEntityType type in types.Where(FreshRows.StaysPartlyStale))
                 _rules.WarnOfStaleParts(_request, type.ClrType);
-            await FreshRows.ReloadAsync(entries, cancellationToken).ConfigureAwait(false);
+            await FreshRows.ReloadAsync(entries, type => _rules.ReloadsToken(_request, type.ClrType), cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 
@@ -135,13 +138,15 @@ internal sealed class OtherContexts : IDisposable
         if (!context.ChangeTracker.HasChanges() || IsJoinedByHand(context))
             return;
 
-
         // A context that stays outside only for its interceptors has saved in earlier releases.
-        if (_rules.Options.SharesTransaction && !BorrowedConnection.IsPossible(context, _own))
+        if (_rules.Options.SharesTransaction && !IsOutsideForItsSetup(context))
             throw Refuse(context);
 
         _rules.WarnOfSaveOutside(_request, context);
     }
+
+    private bool IsOutsideForItsSetup(DbContext context) =>
+        _rules.Options.SharesTransaction && BorrowedConnection.IsPossible(context, _own);
 
     internal bool IsJoinedByHand(DbContext context) =>
         context.Database.IsRelational()
@@ -150,9 +155,14 @@ internal sealed class OtherContexts : IDisposable
 
     private InvalidOperationException Refuse(DbContext context) => new(
         $"The handler of {_request.Name} has changed {context.GetType().Name}, which is not part of the transaction of "
-        + $"{_own.GetType().Name}, so nothing is saved. " + (_rules.Options.SharesTransaction
-            ? "Give both contexts the same connection string and interceptors, or make the change in the handler of an "
-                + "event."
-            : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, make "
-                + "the change in the handler of an event."));
+        + $"{_own.GetType().Name}, so nothing is saved. " + FindRemedy(context));
+
+    private string FindRemedy(DbContext context) => IsOutsideForItsSetup(context)
+        ? "It sets its connections up in another way, so the handler must save it itself. If that does not limit its "
+            + "privileges, set Catga:Database:SharesDespiteInterceptors to true."
+        : _rules.Options.SharesTransaction
+        ? "Give both contexts the same connection string and interceptors, or make the change in the handler of an "
+            + "event."
+        : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, make the "
+            + "change in the handler of an event.";
 }

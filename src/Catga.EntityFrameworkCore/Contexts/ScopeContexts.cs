@@ -20,6 +20,9 @@ internal sealed class ScopeContexts
     /// <summary>The entities that rollbacks have detached; null before the first one.</summary>
     internal DroppedEntities? Dropped { get; set; }
 
+    /// <summary>The unsaved changes that rollbacks have given back to the caller; null before the first one.</summary>
+    internal KeptChanges? Kept { get; set; }
+
     /// <summary>Whether the application has not disposed a context.</summary>
     internal static bool IsAlive(DbContext context)
     {

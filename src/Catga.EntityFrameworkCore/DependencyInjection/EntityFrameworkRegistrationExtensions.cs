@@ -66,6 +66,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<IOutboxDeadLetters>(static provider => provider.GetRequiredService<DatabaseOutbox>());
         services.AddSingleton<IInboxStore, DatabaseInbox>();
         services.AddSingleton<IInboxKeys, DatabaseInboxKeys>();
+        services.AddSingleton<SchedulerCalls>();
         services.AddSingleton<IJobStore, DatabaseJobStore>();
         services.AddHostedService<ReplyCleaner>();
         services.AddSingleton<RelayNotifications>();
@@ -100,6 +101,7 @@ public static class EntityFrameworkRegistrationExtensions
     private static void AddTransactions<TDbContext>(IServiceCollection services)
         where TDbContext : DbContext
     {
+        TrackerInternals.Require();
         services.AddSingleton<CurrentTransaction>();
         services.AddSingleton<ReplyStatements>();
         services.AddSingleton<TransactionParts>();

@@ -73,8 +73,7 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
     // A plan that is made for an empty queue must also suit a long one, and one for a long queue must start no parallel
     // workers. A pooler may not know prepared statements, and a driver that prepares by itself must keep its own.
     public string? BeginPreparing(DbConnection connection) =>
-        connection is NpgsqlConnection && new NpgsqlConnectionStringBuilder(connection.ConnectionString)
-            is { MaxAutoPrepare: 0, Multiplexing: false, NoResetOnClose: false }
+        connection is NpgsqlConnection && !HasAny(connection, "Max Auto Prepare", "Multiplexing", "No Reset On Close")
             ? "SELECT 1, set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false), "
                 + "set_config('enable_seqscan', 'off', false), set_config('enable_sort', 'off', false), "
                 + "set_config('max_parallel_workers_per_gather', '0', false) "
@@ -155,6 +154,14 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
         "42P01" => DatabaseError.MissingTable,
         _ => error.IsTransient ? DatabaseError.Transient : DatabaseError.Other,
     };
+
+    // Npgsql removes settings in new versions, so they are read by their names. It writes each with its usual name.
+    private static bool HasAny(DbConnection connection, params string[] settings)
+    {
+        DbConnectionStringBuilder given =
+            new() { ConnectionString = new NpgsqlConnectionStringBuilder(connection.ConnectionString).ToString() };
+        return settings.Any(name => given.TryGetValue(name, out object? value) && value is not ("0" or "False"));
+    }
 
     // The second lock names the transaction itself, because the number of its session means nothing behind a pooler.
     private static string MarkAndName(long process, int serial) =>

@@ -25,7 +25,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly RunInsertion _insertion;
     private readonly QueueClaims _claims;
     private readonly RelayNotifications _notifications;
-    private readonly CallerTransactions _callers;
+    private readonly SchedulerCalls _calls;
     private readonly ChosenDefaults _defaults;
     private readonly System.Data.IsolationLevel? _isolation;
 
@@ -37,7 +37,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         ServedDatabase served,
         RelayNotifications notifications,
         ProcessHeartbeat heartbeat,
-        CallerTransactions callers,
+        SchedulerCalls calls,
         ChosenDefaults defaults,
         IOptions<EntityFrameworkOptions> options,
         TimeProvider clock,
@@ -47,7 +47,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         _lease = new(database, heartbeat, options, clock, logger) { Resource = FenceRow.Jobs, EndsInSilence = false };
         _lease.Register();
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
-        (_callers, _defaults, _isolation) = (callers, defaults, options.Value.IsolationLevel);
+        (_calls, _defaults, _isolation) = (calls, defaults, options.Value.IsolationLevel);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
         GroupCommit? group = defaults.AreNew && GroupCommit.IsPossible(context) ? new(database) : null;
@@ -102,10 +102,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             WhyNoQueues is null ? ids : [], some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken)
             .ConfigureAwait(false);
         IReadOnlyList<JobRun> others = await FindAllAsync<JobRunRow, JobRun>(
-            [.. ids.Except(queued.Select(run => run.Id))],
-            some => run => some.Contains(run.Id),
-            run => run.ToRun(),
-            cancellationToken).ConfigureAwait(false);
+            ids, some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken).ConfigureAwait(false);
         return [.. queued, .. others];
     }
 
@@ -169,12 +166,9 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             _notifications.WakeWorkers(queue);
     }
 
-    // Older programs can call the scheduler while their context is busy, for example with a reader.
     public ValueTask<T> RunForCallerAsync<T>(
-        IServiceProvider? scope, bool isChange, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
-        scope is not null && (_defaults.AreNew || (isChange && WhyNoQueues is null))
-            ? _callers.JoinAsync(scope, call, cancellationToken)
-            : call();
+        IServiceProvider? scope, SchedulerCall kind, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
+        scope is null ? call() : _calls.RunAsync(scope, kind, WhyNoQueues is null, call, cancellationToken);
 
     // With this level, the updates of different runs would make their handlers conflict.
     public bool CanEndInTransaction(JobRun run) => _isolation != System.Data.IsolationLevel.Serializable;
@@ -190,7 +184,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
     public async ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken)
     {
-        bool checksOtherTable = run is { HasOwnId: true, IsDelivery: false } && WhyNoQueues is null;
+        bool checksOtherTable = run is { HasOwnId: true, IsDelivery: false, SharesId: false } && WhyNoQueues is null;
         if (run.Queue is null && _current.Transaction?.IsOfCaller != true && Transaction.Current is null)
         {
             if (!checksOtherTable)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Catga.EntityFrameworkCore.Contexts;
@@ -11,6 +12,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 internal sealed class CallerTransactions(CurrentTransaction current, ApplicationDatabase database)
 {
     private readonly ConditionalWeakTable<DbContext, PendingWakes> _waiting = [];
+    private readonly ConcurrentDictionary<Guid, Action> _afterRollback = new();
 
     internal static bool ExistsIn(DbContext context) =>
         context.Database.CurrentTransaction is not null || Transaction.Current is not null;
@@ -71,8 +73,23 @@ internal sealed class CallerTransactions(CurrentTransaction current, Application
         _waiting.AddOrUpdate(context, pending);
     }
 
-    internal void NoteCommit(DbContext? context)
+    /// <summary>Calls a function if the transaction that a context has begun ends without a commit.</summary>
+    internal void AfterRollback(DbContext context, IServiceProvider scope, Action call)
     {
+        // No interceptor learns of a transaction that is only disposed.
+        if (context.Database.CurrentTransaction?.TransactionId is { } id && _afterRollback.TryAdd(id, call))
+            AfterEnd(context, scope, () => NoteRollback(id));
+    }
+
+    internal void NoteRollback(Guid transaction)
+    {
+        if (_afterRollback.TryRemove(transaction, out Action? call))
+            call();
+    }
+
+    internal void NoteCommit(DbContext? context, Guid transaction)
+    {
+        _afterRollback.TryRemove(transaction, out _);
         if (context is not null && _waiting.TryGetValue(context, out PendingWakes? pending))
             pending.Dispose();
     }

@@ -143,7 +143,8 @@ internal sealed class HandlerRun<TState, TResponse>(
 
         IEnumerable<EntityEntry> stale = first.Context.ChangeTracker.Entries()
             .Where(entry => conflicts.Any(conflict => ReferenceEquals(conflict.Entity, entry.Entity)));
-        await FreshRows.ReloadAsync(stale, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await FreshRows.ReloadAsync(stale, takesToken: static _ => true, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Whether the last attempt was committed; null when the database does not answer.</summary>

@@ -30,7 +30,7 @@ internal sealed class TransactionGuard(CurrentTransaction current, CallerTransac
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
-        callers.NoteCommit(eventData.Context);
+        callers.NoteCommit(eventData.Context, eventData.TransactionId);
 
     public override Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
@@ -41,6 +41,7 @@ internal sealed class TransactionGuard(CurrentTransaction current, CallerTransac
 
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)
     {
+        callers.NoteRollback(eventData.TransactionId);
         if (Find(eventData) is { } own)
         {
             own.Broken ??= new InvalidOperationException(

@@ -199,7 +199,9 @@ internal sealed class JobScheduler(
         IsDirect
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
-                isChange: handler is not RunReader,
+                handler is RunReader ? SchedulerCall.Read
+                    : request is AddRun or EnqueueRun ? SchedulerCall.Add
+                    : SchedulerCall.Change,
                 () =>
                 {
                     // To detect changes takes time for each entity, and a loop can enqueue a command for each.

@@ -32,6 +32,11 @@ internal sealed class RepeatedIds(
         return chosen ?? true;
     }
 
+    /// <summary>Whether a delayed command that is in no queue is added beside an enqueued one with its id.</summary>
+    /// <remarks>Programs give both the id of an order, because they have been stored apart from the start.</remarks>
+    internal bool CanShareId(JobRun stored, JobRun run) =>
+        run.Queue is null && stored is { Queue: not null, State: not JobRunState.Cancelled } && !IsEqual(stored, run);
+
     /// <summary>Answers a caller whose run is not added, and warns if it has probably meant new work.</summary>
     internal CatgaResult<Unit> Answer(JobRun stored, JobRun run)
     {
@@ -70,11 +75,12 @@ internal sealed class RepeatedIds(
 
     // With the defaults of version 1, an id of the scheduler says that one such command is enough, whatever it
     // contains. A name that this process lacks can be an earlier name of that command.
-    private bool IsRepeat(JobRun stored, JobRun run)
-    {
-        string? name = rules.Find(stored.Message)?.Target.Name;
-        return run.Queue is null && !defaults.AreNew
-            ? name is null || name == run.Message
-            : (name ?? stored.Message, stored.Content) == (run.Message, run.Content);
-    }
+    private bool IsRepeat(JobRun stored, JobRun run) => run.Queue is null && !defaults.AreNew
+        ? (FindName(stored) ?? run.Message) == run.Message
+        : IsEqual(stored, run);
+
+    private bool IsEqual(JobRun stored, JobRun run) =>
+        (FindName(stored) ?? stored.Message, stored.Content) == (run.Message, run.Content);
+
+    private string? FindName(JobRun stored) => rules.Find(stored.Message)?.Target.Name;
 }

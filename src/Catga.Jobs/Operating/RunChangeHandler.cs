@@ -28,14 +28,17 @@ internal sealed class RunChangeHandler(
     {
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
         {
-            JobRun? stored = attempt > 0 || run is { HasOwnId: true, Queue: not null }
-                ? await FindAsync(run.Id, cancellationToken).ConfigureAwait(false)
-                : null;
+            IReadOnlyList<JobRun> found = attempt > 0 || run is { HasOwnId: true, Queue: not null }
+                ? await store.FindRunsAsync([run.Id], cancellationToken).ConfigureAwait(false)
+                : [];
+            JobRun? stored = found.FirstOrDefault(each => each.Identity == run.Identity)
+                ?? found.FirstOrDefault(each => !repeats.CanShareId(each, run));
             if (stored is not null && (stored.State != JobRunState.Cancelled || !repeats.ReplacesCancelled(run)))
                 return repeats.Answer(stored, run);
 
             bool isAdded = stored is null
-                ? await store.TryAddAsync(run, cancellationToken).ConfigureAwait(false)
+                ? await store.TryAddAsync(run with { SharesId = found.Count > 0 }, cancellationToken)
+                    .ConfigureAwait(false)
                 : await store.SaveAsync(Replace(stored, run), cancellationToken).ConfigureAwait(false);
             if (isAdded)
             {
@@ -51,9 +54,14 @@ internal sealed class RunChangeHandler(
     {
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
         {
-            if (await FindAsync(request.Id, cancellationToken).ConfigureAwait(false) is not { } run)
+            IReadOnlyList<JobRun> runs =
+                await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false);
+            if (runs.Count == 0)
                 return CatgaError.NotFound($"There is no run or delayed command with the id {request.Id}.");
-            if (!Plan(run, request.Action).TryGetValue(out JobChanges? changes, out CatgaError? error))
+
+            // Of two runs with one id, the first one is meant to which the action applies.
+            CatgaResult<JobChanges> plan = runs.Select(run => Plan(run, request.Action)).MaxBy(ChangesSomething);
+            if (!plan.TryGetValue(out JobChanges? changes, out CatgaError? error))
                 return error;
             if (await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
             {
@@ -67,7 +75,7 @@ internal sealed class RunChangeHandler(
 
     public async ValueTask<CatgaResult<int>> HandleAsync(ChangeRuns request, CancellationToken cancellationToken)
     {
-        (HashSet<Guid> seen, int changed) = ([], 0);
+        (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
         foreach (RunSearch part in PartsOf(request))
         {
             // A changed run can meet the search again, so each one is changed only once.
@@ -76,7 +84,7 @@ internal sealed class RunChangeHandler(
                 IReadOnlyList<JobRun> found =
                     await RunReader.FindAsync(store, part with { Skip = 0, Max = max }, cancellationToken)
                         .ConfigureAwait(false);
-                JobRun[] fresh = [.. found.Where(run => seen.Add(run.Id))];
+                JobRun[] fresh = [.. found.Where(run => seen.Add(run.Identity))];
                 foreach (JobRun[] some in fresh.Chunk(MostChangedAtOnce))
                     changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
                 if (found.Count < max)
@@ -105,6 +113,9 @@ internal sealed class RunChangeHandler(
         return parts.Where(part => search.State is null || part.State == search.State);
     }
 
+    private static bool ChangesSomething(CatgaResult<JobChanges> plan) =>
+        plan.IsSuccess && plan.Value.Runs.Count + plan.Value.RemovedRuns.Count > 0;
+
     private static JobChanges Replace(JobRun stored, JobRun run)
     {
         if ((stored.Queue is null) != (run.Queue is null))
@@ -120,20 +131,19 @@ internal sealed class RunChangeHandler(
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts && runs.Length > 0; attempt++)
         {
             JobChanges[] changes =
-            [
-                .. runs.Select(run => Plan(run, action)).Where(plan => plan.IsSuccess).Select(plan => plan.Value)
-                    .Where(change => change.Runs.Count + change.RemovedRuns.Count > 0),
-            ];
+                [.. runs.Select(run => Plan(run, action)).Where(ChangesSomething).Select(plan => plan.Value)];
             IReadOnlyList<JobRun> saved = await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
             Announce(changes);
 
             // A worker can have taken a run in the meantime.
-            Guid[] others =
+            (Guid Id, bool)[] others =
             [
-                .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Id)
-                    .Except(saved.Select(run => run.Id)),
+                .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Identity)
+                    .Except(saved.Select(run => run.Identity)),
             ];
-            runs = [.. await store.FindRunsAsync(others, cancellationToken).ConfigureAwait(false)];
+            IReadOnlyList<JobRun> current =
+                await store.FindRunsAsync([.. others.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
+            runs = [.. current.IntersectBy(others, run => run.Identity)];
             changed += changes.Length - runs.Length;
         }
 
@@ -174,7 +184,7 @@ internal sealed class RunChangeHandler(
         {
             // A transaction can still be undone. The heartbeat finds the request after its commit.
             if (run.IsStopping && !store.IsInTransaction)
-                process.Cancel(active => active.Id == run.Id && active.Version == run.Version);
+                process.Cancel(active => active.Identity == run.Identity && active.Version == run.Version);
             else if (run.EndedAt is not null)
                 history.Note(run);
         }
@@ -182,7 +192,4 @@ internal sealed class RunChangeHandler(
         foreach (string queue in runs.Select(run => run.Queue ?? "").Distinct(StringComparer.Ordinal))
             store.Announce(queue);
     }
-
-    private async Task<JobRun?> FindAsync(Guid id, CancellationToken cancellationToken) =>
-        await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false) is [var run, ..] ? run : null;
 }

@@ -58,7 +58,7 @@ internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns 
         }
 
         // A run can have changed its state between two reads.
-        return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Id));
+        return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Identity));
     }
 
     private async Task<Dictionary<Guid, RunProgress>> ReadProgressAsync(CancellationToken cancellationToken)

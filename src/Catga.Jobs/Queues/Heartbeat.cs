@@ -92,7 +92,7 @@ internal sealed class Heartbeat(
         foreach (JobRun stored in await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false))
         {
             if (stored.IsStopping)
-                process.Cancel(run => run.Id == stored.Id && run.Version < stored.Version);
+                process.Cancel(run => run.Identity == stored.Identity && run.Version < stored.Version);
         }
     }
 

@@ -16,13 +16,14 @@ internal interface IRunStore : IJobStore
 
     /// <summary>Makes a call of the scheduler in the transaction that the application has begun, if any.</summary>
     /// <param name="scope">The services of the caller; null if it has no scope.</param>
-    /// <param name="isChange">False if the call only reads.</param>
+    /// <param name="kind">What the call does.</param>
     /// <param name="call">Uses this store.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     ValueTask<T> RunForCallerAsync<T>(
-        IServiceProvider? scope, bool isChange, Func<ValueTask<T>> call, CancellationToken cancellationToken) => call();
+        IServiceProvider? scope, SchedulerCall kind, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
+        call();
 
-    /// <summary>Adds a run. Returns false if there is one with its id, in a queue or not.</summary>
+    /// <summary>Adds a run. Returns false if one has its id, in any table unless the run shares its id.</summary>
     ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
         SaveAsync(new() { Runs = [run] }, cancellationToken);
 
@@ -44,6 +45,18 @@ internal interface IRunStore : IJobStore
 
     /// <summary>Returns why the store has refused a call, such as its size; null for other exceptions.</summary>
     CatgaError? FindRefusal(Exception failure) => null;
+}
+
+/// <summary>What a call of the scheduler does.</summary>
+internal enum SchedulerCall
+{
+    Read,
+
+    /// <summary>It adds a run.</summary>
+    Add,
+
+    /// <summary>It changes a job, or a run that exists.</summary>
+    Change,
 }
 
 /// <summary>The number of runs that are alike.</summary>

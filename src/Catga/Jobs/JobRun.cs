@@ -123,6 +123,12 @@ public sealed record JobRun
     /// <summary>Whether the run delivers a message of the outbox or of a bus.</summary>
     internal bool IsDelivery => Headers?.ContainsKey(MessageIdHeader) == true;
 
+    /// <summary>Whether this delayed command is added beside another command that has its id in a queue.</summary>
+    internal bool SharesId { get; init; }
+
+    /// <summary>Tells two runs apart that share an id.</summary>
+    internal (Guid Id, bool IsQueued) Identity => (Id, Queue is not null);
+
     internal bool IsRetried => State == JobRunState.Waiting && Failures > 0;
 
     internal RunStage Stage => State switch

@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Microsoft.EntityFrameworkCore;
 
 [assembly: AssemblyFixture(typeof(TestServers))]
 
@@ -20,7 +21,7 @@ public sealed class TestServers : IAsyncLifetime
     public string Folder { get; } = CreateFolder();
 
     /// <summary>Whether PostgreSQL is installed.</summary>
-    public static bool HasPostgres => PostgresServer.IsInstalled;
+    public static bool HasPostgres => PostgresServer.IsInstalled && HasProviders;
 
     /// <summary>The server's part of the connection strings. Skips the test if PostgreSQL is not installed.</summary>
     public string Postgres => Require(PostgresServer.IsInstalled, "PostgreSQL", _postgres.Connection);
@@ -28,9 +29,12 @@ public sealed class TestServers : IAsyncLifetime
     /// <summary>The server's part of the connection strings. Skips the test if MariaDB is not installed.</summary>
     public string MariaDb => Require(MariaDbServer.IsInstalled, "MariaDB", _mariaDb.Connection);
 
+    // NextVersionTests runs a copy of the tests on a later version.
+    private static bool HasProviders => typeof(DbContext).Assembly.GetName().Version!.Major == 10;
+
     public async ValueTask InitializeAsync() => await Task.WhenAll(
-        PostgresServer.IsInstalled ? _postgres.StartAsync() : Task.CompletedTask,
-        MariaDbServer.IsInstalled ? _mariaDb.StartAsync() : Task.CompletedTask);
+        HasPostgres ? _postgres.StartAsync() : Task.CompletedTask,
+        MariaDbServer.IsInstalled && HasProviders ? _mariaDb.StartAsync() : Task.CompletedTask);
 
     public async ValueTask DisposeAsync()
     {
@@ -51,6 +55,7 @@ public sealed class TestServers : IAsyncLifetime
 
     private static string Require(bool isInstalled, string name, string connection)
     {
+        Assert.SkipUnless(HasProviders, "Only the provider for SQLite is installed for this Entity Framework.");
         Assert.SkipUnless(isInstalled, $"{name} is not installed. eng/install-test-servers installs it on Debian.");
         return connection;
     }

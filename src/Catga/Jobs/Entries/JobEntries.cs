@@ -3,8 +3,9 @@ namespace Catga.Jobs.Entries;
 /// <summary>Reads and changes jobs and runs together with their indexes.</summary>
 internal static class JobEntries
 {
-    internal static JobRun? FindRun(this IJobEntries entries, Guid id) =>
-        entries.Get<JobRun>(JobKeys.OfRun(id, isQueued: true)) ?? entries.Get<JobRun>(JobKeys.OfRun(id, false));
+    /// <summary>Finds the run with an id. If two share it, that of a queue comes first.</summary>
+    internal static IEnumerable<JobRun> FindRuns(this IJobEntries entries, Guid id) =>
+        ((bool[])[true, false]).Select(isQueued => entries.Get<JobRun>(JobKeys.OfRun(id, isQueued))).OfType<JobRun>();
 
     /// <summary>Reads the run of an entry of an index.</summary>
     internal static JobRun RunOf(this IJobEntries entries, string indexKey, bool isQueued) =>
@@ -24,7 +25,7 @@ internal static class JobEntries
         string? storedMark = mark is null ? null : entries.Get<string>(JobKeys.Marks + mark.Name);
         if (Array.Exists(jobs, each => (each.Stored?.Version ?? 0) != each.Job.Version)
             || Array.Exists(runs, each => (each.Stored?.Version ?? 0) != each.Run.Version)
-            || changes.Runs.Any(run => run.Version == 0 && entries.FindRun(run.Id) is not null
+            || changes.Runs.Any(run => run is { Version: 0, SharesId: false } && entries.FindRuns(run.Id).Any()
                 && changes.RemovedRuns.All(removed => removed.Id != run.Id))
             || (mark is not null && ReadMark(mark.Name, storedMark).Version != mark.Version))
         {

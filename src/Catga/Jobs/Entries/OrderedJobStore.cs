@@ -36,7 +36,7 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerStore
 
     public ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
         IReadOnlyCollection<Guid> ids, CancellationToken cancellationToken = default) =>
-        ReadAsync(entries => ids.Distinct().Select(entries.FindRun).OfType<JobRun>(), cancellationToken);
+        ReadAsync(entries => ids.Distinct().SelectMany(entries.FindRuns), cancellationToken);
 
     public ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
         JobRunState state, int max, CancellationToken cancellationToken = default) => ReadAsync(

@@ -1,0 +1,29 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>Reports the save of a change that the caller had made before a command that was rolled back.</summary>
+/// <remarks>Earlier releases have discarded such changes, and a loop can count on that.</remarks>
+internal sealed class KeptChanges(ContextRules rules)
+{
+    private readonly Dictionary<DbContext, (EntityEntry[] Unsaved, Type Request)> _kept = [];
+
+    internal void Watch(DbContext context, EntityEntry[] restored, Type request)
+    {
+        _kept[context] = (Array.FindAll(restored, TrackedEntries.IsUnsaved), request);
+        context.SavingChanges -= Check;
+        context.SavingChanges += Check;
+    }
+
+    private void Check(object? sender, SavingChangesEventArgs saving)
+    {
+        var context = (DbContext)sender!;
+        TrackedEntries now = new(context);
+        if (_kept.Remove(context, out var kept)
+            && Array.Find(kept.Unsaved, entry => TrackedEntries.IsUnsaved(now.FindNewest(entry))) is { } saved)
+        {
+            rules.WarnOfKeptChange(kept.Request, saved.Metadata.ClrType);
+        }
+    }
+}

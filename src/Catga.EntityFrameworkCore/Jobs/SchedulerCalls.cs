@@ -1,0 +1,31 @@
+using System.Transactions;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Transactions;
+using Catga.Jobs;
+using Catga.Starting;
+
+namespace Catga.EntityFrameworkCore.Jobs;
+
+/// <summary>Decides which calls of the scheduler belong to a transaction that the application has begun.</summary>
+internal sealed class SchedulerCalls(CallerTransactions callers, ContextRules rules, ChosenDefaults defaults)
+{
+    internal ValueTask<T> RunAsync<T>(
+        IServiceProvider scope,
+        SchedulerCall kind,
+        bool hasQueues,
+        Func<ValueTask<T>> call,
+        CancellationToken cancellationToken)
+    {
+        // Each connection takes part in a TransactionScope, so there is no choice in one.
+        bool hasChoice = kind == SchedulerCall.Change && Transaction.Current is null;
+        bool? chosen = hasChoice ? rules.Options.JobChangesJoinTransaction : null;
+
+        // Older programs can call the scheduler while their context is busy, for example with a reader.
+        if (!(chosen ?? (defaults.AreNew || (kind != SchedulerCall.Read && hasQueues))))
+            return call();
+
+        if (hasChoice && chosen is null && !defaults.AreNew && callers.Find(scope) is { } context)
+            callers.AfterRollback(context, scope, () => rules.WarnOfUndoneJobChange(context.GetType()));
+        return callers.JoinAsync(scope, call, cancellationToken);
+    }
+}
