@@ -1,3 +1,4 @@
+using Catga.Raft.Hosting;
 using Catga.Settings;
 
 namespace Catga.Cluster;
@@ -15,6 +16,8 @@ public sealed class RaftClusterConfiguration
     /// <summary>The address of a node that has no server. Nothing can listen on its port.</summary>
     internal const string NoEndpoint = "http://localhost:0";
 
+    private ElectionTimes _times;
+
     /// <summary>The address at which the other nodes reach this one, such as <c>http://node0:5000</c>.</summary>
     /// <value>
     /// Default: none. Without an address and without members, the node runs alone, and other nodes cannot connect to
@@ -25,7 +28,7 @@ public sealed class RaftClusterConfiguration
     /// <summary>The addresses of the nodes that form the cluster. This node may be listed or left out.</summary>
     /// <value>
     /// Default: none, which makes a cluster of one node. The list is used when the cluster is formed. After that, the
-    /// cluster itself knows its members.
+    /// cluster itself knows its members. If it has begun as one node, it adds new nodes that have the same list.
     /// </value>
     public IReadOnlyList<string> Members { get; set; } = [];
 
@@ -38,15 +41,23 @@ public sealed class RaftClusterConfiguration
 
     /// <summary>How long a follower waits for a sign of the leader before it starts an election.</summary>
     /// <value>
-    /// At least three times <see cref="HeartbeatInterval"/>, and at most a minute. Default: 150 ms. If heartbeats have
-    /// arrived late in the last 30 seconds, or if a node has just started, it waits up to five times longer. If the
-    /// nodes are in different data centres, use at least 300 ms.
+    /// At least three times <see cref="HeartbeatInterval"/>, and at most a minute. Default: 150 ms, or three
+    /// heartbeats if that is more. If heartbeats have arrived late in the last 30 seconds, or if a node has just
+    /// started, it waits up to five times longer. If the nodes are in different data centres, use at least 300 ms.
     /// </value>
-    public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromMilliseconds(150);
+    public TimeSpan ElectionTimeout
+    {
+        get => _times.ElectionTimeout;
+        set => _times = _times with { ChosenTimeout = value };
+    }
 
     /// <summary>How often the leader sends a heartbeat.</summary>
-    /// <value>More than zero, at most a third of <see cref="ElectionTimeout"/>. Default: 50 ms.</value>
-    public TimeSpan HeartbeatInterval { get; set; } = TimeSpan.FromMilliseconds(50);
+    /// <value>More than zero, at most a third of <see cref="ElectionTimeout"/>. Default: 50 ms, or that third.</value>
+    public TimeSpan HeartbeatInterval
+    {
+        get => _times.HeartbeatInterval;
+        set => _times = _times with { ChosenInterval = value };
+    }
 
     /// <summary>The folder for the log and the votes. The node creates a folder with its own name there.</summary>
     /// <value>
@@ -159,8 +170,10 @@ public sealed class RaftClusterConfiguration
         LocalNodeEndpoint = section.Text(nameof(LocalNodeEndpoint)) ?? LocalNodeEndpoint;
         Members = section.List(nameof(Members)) ?? Members;
         NodeId = section.Text(nameof(NodeId)) ?? NodeId;
-        ElectionTimeout = section.Time(nameof(ElectionTimeout), ElectionTimeout);
-        HeartbeatInterval = section.Time(nameof(HeartbeatInterval), HeartbeatInterval);
+        if (section.Text(nameof(ElectionTimeout)) is not null)
+            ElectionTimeout = section.Time(nameof(ElectionTimeout), ElectionTimeout);
+        if (section.Text(nameof(HeartbeatInterval)) is not null)
+            HeartbeatInterval = section.Time(nameof(HeartbeatInterval), HeartbeatInterval);
         PersistentStatePath = section.Text(nameof(PersistentStatePath)) ?? PersistentStatePath;
         Secret = section.Text(nameof(Secret)) ?? Secret;
         AllowedNetworks = section.List(nameof(AllowedNetworks)) ?? AllowedNetworks;

@@ -6,6 +6,8 @@ namespace Catga.Raft.Hosting;
 /// <summary>The options of a Raft node. They are checked when the node starts.</summary>
 public sealed class RaftHostOptions
 {
+    private ElectionTimes _times;
+
     /// <summary>The name of the node. It must stay the same over restarts.</summary>
     /// <value>Default: host and port of <see cref="LocalEndpoint"/>, in lower case.</value>
     public string? NodeId { get; set; }
@@ -42,14 +44,22 @@ public sealed class RaftHostOptions
 
     /// <summary>How long a follower waits for a message from a leader before it starts an election.</summary>
     /// <value>
-    /// At least three heartbeat intervals. Default: 150 ms. If heartbeats arrived late in the last 30 seconds, or if
-    /// the node has just started, it waits longer, up to five times this value.
+    /// At least three heartbeat intervals. Default: 150 ms, or these three if that is more. If heartbeats arrived late
+    /// in the last 30 seconds, or if the node has just started, it waits longer, up to five times this value.
     /// </value>
-    public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromMilliseconds(150);
+    public TimeSpan ElectionTimeout
+    {
+        get => _times.ElectionTimeout;
+        set => _times = _times with { ChosenTimeout = value };
+    }
 
     /// <summary>How often a leader sends heartbeats.</summary>
-    /// <value>More than zero. Default: 50 ms.</value>
-    public TimeSpan HeartbeatInterval { get; set; } = TimeSpan.FromMilliseconds(50);
+    /// <value>More than zero. Default: 50 ms, or a third of the election timeout if that is less.</value>
+    public TimeSpan HeartbeatInterval
+    {
+        get => _times.HeartbeatInterval;
+        set => _times = _times with { ChosenInterval = value };
+    }
 
     /// <summary>The folder for the state. Each node uses a subfolder with its own name.</summary>
     /// <value>Default: null. The state is then kept in memory, and the node loses it when it restarts.</value>

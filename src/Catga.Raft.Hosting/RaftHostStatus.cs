@@ -35,6 +35,12 @@ public sealed record RaftHostStatus
     /// without it.
     /// </summary>
     public bool IsDiskHanging { get; init; }
+
+    /// <summary>Why the node is no member, and the remedy; null if it is one, or only has to wait.</summary>
+    internal string? Problem { get; init; }
+
+    /// <summary>Names state that an earlier name or address has left behind; null if there is none.</summary>
+    internal string? LeftBehind { get; init; }
 }
 
 /// <summary>Says whether a node belongs to a cluster.</summary>

@@ -48,6 +48,12 @@ public sealed class Stage : IAsyncDisposable
         return builder;
     }
 
+    /// <summary>Returns addresses on which the nodes of a cluster can listen.</summary>
+    public static string[] NewAddresses(int count) => [.. FreePorts.Choose(count).Select(port => $"http://127.0.0.1:{port}")];
+
+    /// <summary>Returns an empty folder, which is deleted after the tests.</summary>
+    public static string NewFolder() => Current._servers.CreateFolder();
+
     /// <summary>Starts an application, which stops when the program ends.</summary>
     public static async Task<WebApplication> StartAsync(WebApplication application)
     {

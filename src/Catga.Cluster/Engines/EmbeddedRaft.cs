@@ -141,6 +141,8 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : ICluste
         IsStateLost = source.Phase == ClusterPhase.StateLost,
         HasFailed = source.Phase == ClusterPhase.Failed,
         IsDiskHanging = source.IsDiskHanging,
+        Problem = source.Problem,
+        LeftBehind = source.LeftBehind,
     };
 
     private static ClusterMember Translate(HostMember member)

@@ -116,6 +116,9 @@ public sealed record EngineStatus
     /// </summary>
     public string? Problem { get; init; }
 
+    /// <summary>Names data that this node has left behind; null if there is none.</summary>
+    internal string? LeftBehind { get; init; }
+
     /// <summary>The nodes of the cluster; before it is formed, the configured ones.</summary>
     public required IReadOnlyList<ClusterMember> Members { get; init; }
 

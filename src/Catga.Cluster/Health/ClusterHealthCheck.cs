@@ -41,7 +41,11 @@ internal sealed class ClusterHealthCheck(IClusterCoordinator coordinator, IClust
             // The result says what is missing.
         }
 
-        return Judge(coordinator.Status);
+        // The node stays in service, because its data can have been left on purpose.
+        HealthCheckResult result = Judge(coordinator.Status);
+        return result.Status == HealthStatus.Healthy && engine.Status.LeftBehind is { } leftBehind
+            ? HealthCheckResult.Degraded(leftBehind, data: result.Data)
+            : result;
     }
 
     private HealthCheckResult Judge(ClusterStatus view)

@@ -18,14 +18,23 @@ internal static class MembershipRepair
     {
         IEnumerable<MembershipChange?> due =
         [
+            Relocation(configuration, [self, .. connected]),
             Replacement(configuration, connected),
-            Addition(configuration, connected, wanted),
+            Addition(configuration, self, connected, wanted),
             Demotion(configuration, connected),
             Promotion(configuration, connected, refused),
             RaisedLevel(configuration, self, connected),
         ];
         return due.FirstOrDefault(change => change is not null);
     }
+
+    /// <summary>A member has restarted at another address, to which the others must connect and forward.</summary>
+    private static MembershipChange.Move? Relocation(ClusterConfiguration configuration, PeerHello[] running) =>
+        (from node in running
+         let address = EndpointName.Text(node.Endpoint)
+         where configuration.Members.Contains(node.Self)
+         where configuration.AddressOf(node.Self.Node) is { } stored && stored != address
+         select new MembershipChange.Move(node.Self, address)).FirstOrDefault();
 
     /// <summary>A member in a new incarnation has lost its state, so it replaces the old incarnation.</summary>
     private static MembershipChange.Replace? Replacement(
@@ -35,15 +44,24 @@ internal static class MembershipRepair
          where peer.Self.Node == former.Node && peer.Self.Incarnation != former.Incarnation
          select new MembershipChange.Replace(former, peer.Self, EndpointName.Text(peer.Endpoint))).FirstOrDefault();
 
-    /// <summary>Adds a node that an application wants to add, or that asks to join.</summary>
+    /// <summary>Adds a node that an application wants to add, that asks to join, or that the founder lacked.</summary>
     private static MembershipChange.AddLearner? Addition(
         ClusterConfiguration configuration,
+        PeerHello self,
         IReadOnlyCollection<PeerHello> connected,
         IReadOnlyCollection<Uri> wanted) =>
         (from peer in connected
-         where wanted.Contains(peer.Endpoint) || peer.AsksToJoin
+         where wanted.Contains(peer.Endpoint) || peer.AsksToJoin || CompletesFormation(self, peer)
          where configuration.Members.All(member => member.Node != peer.Self.Node)
          select new MembershipChange.AddLearner(peer.Self, EndpointName.Text(peer.Endpoint))).FirstOrDefault();
+
+    /// <summary>
+    /// A node that has begun alone cannot form a cluster with others, because it has one. So it adds the new nodes that
+    /// have the same list of members as itself, with which they would have formed one.
+    /// </summary>
+    private static bool CompletesFormation(PeerHello self, PeerHello peer) =>
+        self.Founding?.Start.Configuration.Members.Count() == 1
+        && peer.Founding is null && peer.Bootstrap.SequenceEqual(self.Bootstrap);
 
     /// <summary>A voter that has restarted as an observer gives up its vote.</summary>
     private static MembershipChange.Demote? Demotion(

@@ -29,8 +29,10 @@ internal sealed class PeerList(IRaftTransport transport, PeerHello self)
                 _leaving.Remove(endpoint);
         }
 
+        // This node can have another address than the cluster knows.
         IEnumerable<Uri> members = latest.Members.Any()
-            ? latest.Addresses.Values.Concat(committed.Addresses.Values).Select(address => new Uri(address))
+            ? latest.Addresses.Concat(committed.Addresses)
+                .Where(member => member.Key != self.Self.Node.Value).Select(member => new Uri(member.Value))
             : self.Bootstrap;
         HashSet<Uri> peers = [.. members, .. wanted, .. _leaving.Keys];
         peers.Remove(self.Endpoint);

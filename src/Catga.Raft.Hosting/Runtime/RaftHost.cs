@@ -154,8 +154,11 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     string? ITransportEvents.CheckPeer(PeerHello peer)
     {
         string? reason = PeerCheck.Of(Running.Membership.Self, peer) ?? Running.KnownIncarnations.Admit(peer);
-        if (reason is not null)
-            HostLog.PeerRefused(_logger, peer.Endpoint, reason);
+        if (reason is null)
+            return null;
+
+        HostLog.PeerRefused(_logger, peer.Endpoint, reason);
+        Post(_ => Running.StatusPublisher.NoteRefusal(peer.Endpoint, reason));
         return reason;
     }
 

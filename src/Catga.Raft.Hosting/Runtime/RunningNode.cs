@@ -18,7 +18,8 @@ internal sealed class RunningNode
         (Services, _ending) = (services, ending);
         Lease = new LeadershipLease(() => services.Now, leaderships, services.Logger);
         Membership = new NodeMembership(services, Lease, KnownIncarnations, identity, self);
-        StatusPublisher = new StatusPublisher(services, Membership, statuses);
+        StatusPublisher = new StatusPublisher(
+            services, Membership, OtherFolders.Find(services.Options.PersistentStatePath, identity), statuses);
         Loop = new EventLoop(services, Membership, Lease, StatusPublisher);
     }
 

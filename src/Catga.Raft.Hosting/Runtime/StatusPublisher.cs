@@ -1,10 +1,11 @@
 using Catga.Raft.Hosting.Formation;
+using Catga.Raft.Hosting.Storage;
 
 namespace Catga.Raft.Hosting.Runtime;
 
 /// <summary>Publishes the status of the node after each turn of the event loop. It can be read on any thread.</summary>
 internal sealed class StatusPublisher(
-    NodeServices services, NodeMembership membership, Subscribers<RaftHostStatus> subscribers)
+    NodeServices services, NodeMembership membership, OtherFolders folders, Subscribers<RaftHostStatus> subscribers)
 {
     // Even a very slow disk answers within this time.
     private static readonly TimeSpan LongestDiskAccess = TimeSpan.FromSeconds(10);
@@ -13,6 +14,7 @@ internal sealed class StatusPublisher(
     private Founding? _digested;
     private (ClusterConfiguration? Latest, ClusterConfiguration Committed) _listed;
     private int _listedAt = -1;
+    private (Uri Peer, string Reason)? _refused;
 
     /// <summary>The current status, including entries that were applied after the last turn.</summary>
     public RaftHostStatus Current
@@ -29,6 +31,9 @@ internal sealed class StatusPublisher(
         }
     }
 
+    /// <summary>Takes note that a connection was refused. Must be called on the event loop.</summary>
+    public void NoteRefusal(Uri peer, string reason) => _refused = (peer, reason);
+
     public void Publish()
     {
         RaftHostStatus former = _current;
@@ -43,7 +48,10 @@ internal sealed class StatusPublisher(
             AppliedIndex = raft is null ? applied : LogIndex.Min(applied, raft.CommitIndex),
             Members = MembersOf(raft?.Configuration, former),
             IsDiskHanging = services.Disk.BusyFor >= LongestDiskAccess,
+            Problem = FindProblem(),
         };
+        if (current.Cluster != former.Cluster && membership.Self.Founding is { } founding)
+            current = current with { LeftBehind = folders.ReportLeftBehind(founding, services.Logger) };
         Volatile.Write(ref _current, current);
         if (current.IsDiskHanging && !former.IsDiskHanging)
             HostLog.DiskHangs(services.Logger, LongestDiskAccess);
@@ -83,7 +91,22 @@ internal sealed class StatusPublisher(
         current.Phase != former.Phase || current.Cluster != former.Cluster
         || current.Raft?.Role != former.Raft?.Role || current.Raft?.Term != former.Raft?.Term
         || current.Raft?.Leader != former.Raft?.Leader || current.LeaderEndpoint != former.LeaderEndpoint
-        || !ReferenceEquals(current.Members, former.Members) || current.IsDiskHanging != former.IsDiskHanging;
+        || !ReferenceEquals(current.Members, former.Members) || current.IsDiskHanging != former.IsDiskHanging
+        || current.Problem != former.Problem;
+
+    private string? FindProblem()
+    {
+        if (membership is { Phase: ClusterPhase.Joining, Consensus: null, Self.JoinsExisting: false })
+        {
+            return "The other nodes have a cluster, and have not added this node. If it is new, set JoinsExisting to "
+                + "true. If all nodes are new, give them the same Members, and start them without state.";
+        }
+
+        return membership.Phase is ClusterPhase.Forming or ClusterPhase.Joining && _refused is var (peer, reason)
+            && membership.KnownPeers.Connected.All(each => each.Endpoint != peer)
+            ? $"This node belongs to no cluster yet, because a connection is refused: {reason}"
+            : null;
+    }
 
     // The id is calculated only once for each founding.
     private ClusterId? ClusterOf(RaftHostStatus former) =>

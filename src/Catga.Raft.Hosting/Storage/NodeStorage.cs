@@ -64,6 +64,8 @@ internal sealed class NodeStorage : IRaftStorage
             files.Dispose();
             if (IsFileError(exception))
                 throw AccessFailed(files.Folder, exception);
+            if (exception is NodeStorageException { File: not null } damage)
+                throw damage.In(files.Folder);
             throw;
         }
     }
@@ -202,6 +204,10 @@ internal sealed class NodeStorage : IRaftStorage
         catch (Exception exception) when (Remember(exception))
         {
             throw AccessFailed(_files.Folder, exception);
+        }
+        catch (NodeStorageException damage) when (damage.File is not null)
+        {
+            throw damage.In(_files.Folder);
         }
     }
 

@@ -25,9 +25,19 @@ public sealed class NodeStorageException : Exception
         Offset = offset;
     }
 
+    private NodeStorageException(string message, NodeStorageException damage)
+        : base(message) => (File, Offset) = (damage.File, damage.Offset);
+
     /// <summary>The damaged file; null if the exception is not about damage.</summary>
     public string? File { get; }
 
     /// <summary>The position of the damage in the file, in bytes.</summary>
     public long Offset { get; }
+
+    /// <summary>Adds the folder and the remedy to an exception about a damaged file.</summary>
+    internal NodeStorageException In(string folder) => new(
+        $"{Message} The state in {folder} is damaged. If a majority of the nodes has its state, move this folder away "
+        + "and start again: the node then joins as a new member, and gets the state from the others. Otherwise, "
+        + "recover a surviving node, or restore a backup.",
+        this);
 }

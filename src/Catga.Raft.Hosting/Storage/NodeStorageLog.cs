@@ -20,4 +20,7 @@ internal static partial class NodeStorageLog
     [LoggerMessage(EventId = 2103, Level = LogLevel.Information,
         Message = "{Folder}: the log ends at {Last}, before the snapshot of {Snapshot}, and is emptied")]
     internal static partial void LogReplaced(ILogger logger, string folder, LogIndex last, LogIndex snapshot);
+
+    [LoggerMessage(EventId = 2104, Level = LogLevel.Warning, Message = "{Path}: {Problem}")]
+    internal static partial void LeftBehind(ILogger logger, string path, string problem);
 }

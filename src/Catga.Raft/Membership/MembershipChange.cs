@@ -65,6 +65,15 @@ public abstract record MembershipChange
                 Address);
     }
 
+    /// <summary>Gives a member another address. It keeps its state and its vote.</summary>
+    /// <param name="Member">The member.</param>
+    /// <param name="Address">Its new address.</param>
+    public sealed record Move(MemberId Member, string Address) : MembershipChange
+    {
+        internal override ClusterConfiguration ApplyTo(ClusterConfiguration configuration) =>
+            configuration.With(configuration.Voters, configuration.Learners, Member.Node, Address);
+    }
+
     /// <summary>Raises the feature level, so that the leader can write data that needs it.</summary>
     /// <param name="FeatureLevel">The new level. It must be higher than the current one.</param>
     public sealed record RaiseFeatureLevel(int FeatureLevel) : MembershipChange

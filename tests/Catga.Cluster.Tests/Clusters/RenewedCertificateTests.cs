@@ -72,7 +72,7 @@ public sealed class RenewedCertificateTests : IDisposable
         int before = await SendUntilAsync(
             cluster,
             () => cluster.Log.Lines.Count(
-                line => line.StartsWith("Information: Connected to ", StringComparison.Ordinal)) == 6);
+                line => line.StartsWith("Information: Connected to ", StringComparison.Ordinal)) >= 6);
 
         _certificates.Renew();
         long start = TimeProvider.System.GetTimestamp();

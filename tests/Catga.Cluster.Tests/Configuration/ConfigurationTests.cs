@@ -114,8 +114,8 @@ public sealed class ConfigurationTests
     [InlineData("Members", "http://a:1,http://b:1", "Cluster:Members is 'http://a:1,http://b:1'; it must be a list")]
     [InlineData("ElectionTimeout", "150ms", "Cluster:ElectionTimeout is '150ms'; it must be a time span, like 00:00:00.150.")]
     [InlineData("ElectionTimeout", "00:00:00", "Cluster:ElectionTimeout is 00:00:00; it must be more than zero")]
-    [InlineData("HeartbeatInterval", "00:00:00.080",
-        "Cluster:HeartbeatInterval is 00:00:00.0800000; it must be more than zero and at most a third of "
+    [InlineData("HeartbeatInterval", "00:00:00",
+        "Cluster:HeartbeatInterval is 00:00:00; it must be more than zero and at most a third of "
         + "Cluster:ElectionTimeout (00:00:00.1500000), which is 00:00:00.0500000.")]
     [InlineData("NodeId", "../elsewhere", "Cluster:NodeId is '../elsewhere'; it must have 1 to 100")]
     [InlineData("Secret", "short", "Cluster:Secret has 5 characters; it must have at least 16.")]

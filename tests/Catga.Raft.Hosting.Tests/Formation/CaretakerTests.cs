@@ -31,6 +31,33 @@ public sealed class CaretakerTests
     }
 
     [Fact]
+    public void A_member_that_has_restarted_at_another_address_gets_that_address_also_if_it_leads()
+    {
+        Uri elsewhere = new("http://elsewhere:7000");
+
+        Assert.Equal(
+            new MembershipChange.Move(B.Self, "http://elsewhere:7000"),
+            MembershipRepair.NextChange(All, A, [B with { Endpoint = elsewhere }, C], []));
+        Assert.Equal(
+            new MembershipChange.Move(A.Self, "http://elsewhere:7000"),
+            MembershipRepair.NextChange(All, A with { Endpoint = elsewhere }, [B, C], []));
+    }
+
+    [Fact]
+    public void Only_a_cluster_that_began_as_one_node_adds_a_new_node_with_its_list_of_members()
+    {
+        Founding alone = FoundingRules.First([A]);
+        Founding pair = FoundingRules.First([A, C]);
+        MembershipChange? NextChange(Founding founding, PeerHello peer) =>
+            MembershipRepair.NextChange(founding.Start.Configuration, A with { Founding = founding }, [peer], []);
+
+        Assert.Equal(new MembershipChange.AddLearner(B.Self, "http://b:5001"), NextChange(alone, B));
+        Assert.Null(NextChange(pair, B));
+        Assert.Null(NextChange(alone, B with { Bootstrap = [A.Endpoint, B.Endpoint] }));
+        Assert.Null(NextChange(alone, B with { Founding = alone }));
+    }
+
+    [Fact]
     public void A_learner_that_is_there_is_promoted()
     {
         ClusterConfiguration learning = new([A.Self, B.Self], [C.Self], featureLevel: 1);
