@@ -85,7 +85,8 @@ public sealed class JobFailoverTests
         long start = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            Assert.True(Stopwatch.GetElapsedTime(start) < Eventually.Patience, $"It never came: {what}.");
+            if (Stopwatch.GetElapsedTime(start) >= Eventually.Patience)
+                Assert.Fail($"It never came: {what}.{Waiting.LastSeen.By(condition)}");
             await Task.Yield();
         }
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Waiting;
 
 namespace Catga.Cluster.Tests.Fakes;
 
@@ -18,7 +19,8 @@ internal static class Eventually
         long start = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            Assert.True(Stopwatch.GetElapsedTime(start) < Patience, $"It never came: {what}.");
+            if (Stopwatch.GetElapsedTime(start) >= Patience)
+                Assert.Fail($"It never came: {what}.{LastSeen.By(condition)}");
             await timer.WaitForNextTickAsync();
         }
     }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Catga.Waiting;
 
 namespace Catga.Raft.Hosting.Tests.Fakes;
 
@@ -18,7 +19,7 @@ internal static class Eventually
         while (!condition())
         {
             if (TimeProvider.System.GetElapsedTime(start) > Patience)
-                Assert.Fail($"Not within {Patience}: {text}. {state?.Invoke()}");
+                Assert.Fail($"Not within {Patience}: {text}. {state?.Invoke()}{LastSeen.By(condition)}");
             await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
         }
     }

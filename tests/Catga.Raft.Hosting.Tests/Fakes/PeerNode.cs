@@ -89,7 +89,11 @@ internal sealed class PeerNode : IAsyncDisposable
     public static Task MetAsync(PeerNode one, PeerNode other) => Eventually.IsTrueAsync(
         () => one.Transport.Find(other.Self.Node) == other.Self && other.Transport.Find(one.Self.Node) == one.Self
             && one.Events.MetCount > 0 && other.Events.MetCount > 0, // A node is told a moment after it is connected.
-        $"{one.Self} and {other.Self} have met. {string.Join('\n', one.Log.Lines.Concat(other.Log.Lines))}");
+        $"{one.Self} and {other.Self} have met");
+
+    public override string ToString() =>
+        $"{Self} was told [{string.Join(", ", Events.Told.TakeLast(20).Select(told => told.What))}], "
+        + $"and has logged:\n{string.Join('\n', Log.Lines.TakeLast(20))}";
 
     public async ValueTask DisposeAsync()
     {

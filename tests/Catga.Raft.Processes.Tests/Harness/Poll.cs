@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Harness;
 
@@ -30,7 +31,7 @@ internal static class Poll
         while (Stopwatch.GetElapsedTime(start) < deadline
             && await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken));
 
-        throw new TimeoutException($"Not within {deadline.TotalSeconds} s: {what}");
+        throw new TimeoutException($"Not within {deadline.TotalSeconds} s: {what}{LastSeen.By(question)}");
     }
 
     /// <summary>Lets a span of a fault pass: a pause of three seconds is one of three seconds.</summary>
