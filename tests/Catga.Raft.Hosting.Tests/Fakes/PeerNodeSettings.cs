@@ -5,6 +5,12 @@ namespace Catga.Raft.Hosting.Tests.Fakes;
 /// <summary>How a node of a test differs from the others.</summary>
 internal sealed record PeerNodeSettings
 {
+    /// <summary>
+    /// Only the lower node dials, also on a busy machine. Otherwise both may, and the nodes then meet twice.
+    /// </summary>
+    public static PeerNodeSettings Patient { get; } =
+        new() { Adjust = options => options with { HeadStart = TimeSpan.FromHours(1) } };
+
     public string? Secret { get; init; } = PeerNode.Secret;
 
     /// <summary>Zero for any free port.</summary>

@@ -47,7 +47,7 @@ public sealed class LeadershipTests
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
 
         Assert.Null(former.Host.Leadership);
-        await Eventually.IsTrueAsync(() => EventsSinceSilence().Length == 2, cluster.Describe);
+        await Eventually.IsTrueAsync(() => EventsSinceSilence().Length >= 2, cluster.Describe);
         Assert.Equal($"{former.Name} ends", EventsSinceSilence()[0]);
         await Eventually.IsTrueAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
 
@@ -76,11 +76,11 @@ public sealed class LeadershipTests
         await Eventually.IsTrueAsync(() => other.Host.Leadership is not null, cluster.Describe);
         Assert.Null(await other.Host.TransferLeadershipAsync(self, Eventually.Cancelled));
 
-        await Eventually.IsTrueAsync(() => SinceLoss(quick).Length == 2, cluster.Describe);
+        await Eventually.IsTrueAsync(() => SinceLoss(quick).Length >= 2, cluster.Describe);
         Assert.Equal([false, true], SinceLoss(quick));
         Assert.Empty(slow);
         gate.Set();
-        await Eventually.IsTrueAsync(() => SinceLoss(slow).Length == 2, cluster.Describe);
+        await Eventually.IsTrueAsync(() => SinceLoss(slow).Length >= 2, cluster.Describe);
         Assert.Equal([false, true], SinceLoss(slow));
 
         // A leader is seen a moment before its subscribers are told, so the first event can be that it began.

@@ -71,12 +71,10 @@ public sealed class MeetingTests
     [Fact]
     public async Task The_lower_endpoint_dials_and_the_higher_one_leaves_it_to_it()
     {
-        // A busy machine needs more than the usual head start at times.
-        PeerNodeSettings patient = new() { Adjust = options => options with { HeadStart = TimeSpan.FromMinutes(1) } };
-        await using PeerNode one = await PeerNode.StartAsync("one", patient);
-        await using PeerNode two = await PeerNode.StartAsync("two", patient);
+        await using PeerNode one = await PeerNode.StartAsync("one", PeerNodeSettings.Patient);
+        await using PeerNode two = await PeerNode.StartAsync("two", PeerNodeSettings.Patient);
 
-        await ConnectAsync(one, two);
+        await IntroduceBothAsync(one, two);
 
         Assert.Equal((1, 0), (one.Events.MetCount, one.Events.PartedCount));
         Assert.Equal((1, 0), (two.Events.MetCount, two.Events.PartedCount));
@@ -91,7 +89,7 @@ public sealed class MeetingTests
             await using PeerNode one = await PeerNode.StartAsync("one", eager);
             await using PeerNode two = await PeerNode.StartAsync("two", eager);
 
-            await ConnectAsync(one, two);
+            await IntroduceBothAsync(one, two);
 
             // What is said to a stream that goes is lost, as it may be.
             await Eventually.IsTrueAsync(
@@ -105,6 +103,24 @@ public sealed class MeetingTests
             await Eventually.IsTrueAsync(
                 () => HasOneStream(one) && HasOneStream(two) && HaveTheSame(one, two), "one stream is left");
         }
+    }
+
+    [Fact]
+    public async Task Two_nodes_meet_twice_if_the_connection_of_the_lower_one_comes_late()
+    {
+        await using PeerNode one = await PeerNode.StartAsync("one");
+        await using PeerNode two = await PeerNode.StartAsync("two");
+        (PeerNode lower, PeerNode higher) = DialingRule.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
+        Task early = higher.Transport.DialAsync(lower.Address, TestContext.Current.CancellationToken);
+        await PeerNode.MetAsync(one, two);
+
+        Task late = lower.Transport.DialAsync(higher.Address, TestContext.Current.CancellationToken);
+
+        await early.WaitAsync(Eventually.Cancelled);
+        await Eventually.IsTrueAsync(() => one.Events.MetCount > 1 && two.Events.MetCount > 1);
+        Assert.Equal(["met", "parted", "met"], one.Events.Told.Select(told => told.What));
+        Assert.Equal(["met", "parted", "met"], two.Events.Told.Select(told => told.What));
+        Assert.False(late.IsCompleted);
     }
 
     [Fact]
@@ -138,11 +154,13 @@ public sealed class MeetingTests
         Assert.True(one.Log.Has("no longer a peer") && two.Log.Has("no longer a peer"));
     }
 
-    internal static Task ConnectAsync(PeerNode one, PeerNode two)
+    /// <summary>Connects two nodes once. If both dialled, a second stream could replace the first one later.</summary>
+    internal static async Task ConnectAsync(PeerNode one, PeerNode two)
     {
-        one.Transport.SetPeers([two.Address]);
-        two.Transport.SetPeers([one.Address]);
-        return PeerNode.MetAsync(one, two);
+        (PeerNode lower, PeerNode higher) = DialingRule.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
+        lower.Transport.SetPeers([higher.Address]);
+        await PeerNode.MetAsync(one, two);
+        higher.Transport.SetPeers([lower.Address]);
     }
 
     internal static void Say(PeerNode from, PeerNode to, object message)
@@ -151,6 +169,13 @@ public sealed class MeetingTests
             from.Transport.Send(to.Self, consensus);
         else
             from.Transport.Send(to.Self, (FormationMessage)message);
+    }
+
+    private static Task IntroduceBothAsync(PeerNode one, PeerNode two)
+    {
+        one.Transport.SetPeers([two.Address]);
+        two.Transport.SetPeers([one.Address]);
+        return PeerNode.MetAsync(one, two);
     }
 
     private static bool HasOneStream(PeerNode node) => node.Events.MetCount - node.Events.PartedCount == 1;

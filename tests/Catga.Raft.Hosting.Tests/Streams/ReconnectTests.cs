@@ -11,8 +11,9 @@ public sealed class ReconnectTests
     [InlineData(2)]
     public async Task A_peer_that_restarts_on_its_port_is_met_again(int incarnationAfterwards)
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        PeerNode two = await PeerNode.StartAsync("two", new PeerNodeSettings { Port = FreePorts.Choose(1)[0] });
+        PeerNodeSettings patient = PeerNodeSettings.Patient;
+        await using PeerNode one = await PeerNode.StartAsync("one", patient);
+        PeerNode two = await PeerNode.StartAsync("two", patient with { Port = FreePorts.Choose(1)[0] });
         await MeetingTests.ConnectAsync(one, two);
         MemberId before = two.Self;
         int port = two.Port;
@@ -20,7 +21,7 @@ public sealed class ReconnectTests
         await two.DisposeAsync();
         await Eventually.IsTrueAsync(() => one.Events.PartedCount == 1, "the first life is over");
         await using PeerNode again = await PeerNode.StartAsync(
-            "two", new PeerNodeSettings { Port = port, Incarnation = (ulong)incarnationAfterwards, BornAt = 2_000_000 });
+            "two", patient with { Port = port, Incarnation = (ulong)incarnationAfterwards, BornAt = 2_000_000 });
         again.Transport.SetPeers([one.Address]);
 
         await PeerNode.MetAsync(one, again);
@@ -106,8 +107,8 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_node_that_cannot_handle_a_message_loses_the_stream_and_gets_another()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using PeerNode one = await PeerNode.StartAsync("one", PeerNodeSettings.Patient);
+        await using PeerNode two = await PeerNode.StartAsync("two", PeerNodeSettings.Patient);
         await MeetingTests.ConnectAsync(one, two);
         two.Events.OnHeard = (_, _) => throw new InvalidOperationException("a bug of the node");
 
@@ -115,7 +116,8 @@ public sealed class ReconnectTests
         await Eventually.IsTrueAsync(() => two.Events.PartedCount == 1, "they have parted");
         two.Events.OnHeard = null;
 
-        await Eventually.IsTrueAsync(() => one.Events.MetCount == 2 && two.Events.MetCount == 2, "they have met again");
+        await Eventually.IsTrueAsync(() => one.Events.MetCount > 1 && two.Events.MetCount > 1, "they have met again");
+        Assert.Equal((2, 2), (one.Events.MetCount, two.Events.MetCount));
         Assert.True(two.Log.Has("a bug of the node"));
         Assert.True(one.Log.Has("it says: a message could not be handled"));
     }

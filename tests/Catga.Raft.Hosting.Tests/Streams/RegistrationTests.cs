@@ -18,10 +18,10 @@ public sealed class RegistrationTests
         await using WebApplication application = Build(application => application.Use(RefuseAll));
         RaftTransport transport = await StartAsync(application);
 
-        transport.SetPeers([two.Address]);
+        // The application knows no peer. If it dialled too, they would meet even if its endpoint refused everything.
         two.Transport.SetPeers([new Uri(application.Urls.First())]);
 
-        await Eventually.IsTrueAsync(() => transport.Find(two.Self.Node) is not null && two.Events.MetCount == 1, "they have met");
+        await Eventually.IsTrueAsync(() => transport.Find(two.Self.Node) == two.Self, "they have met");
         using HttpClient client = new();
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(application.Urls.First()));
         request.Headers.Host = "elsewhere.example";
