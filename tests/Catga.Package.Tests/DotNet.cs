@@ -5,7 +5,7 @@ namespace Catga.Package.Tests;
 /// <summary>Runs the dotnet command, or a program that it built.</summary>
 internal static class DotNet
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs a command of the SDK. If the command fails, the test fails and shows its output.</summary>
     internal static async Task<string> RunAsync(
@@ -48,17 +48,20 @@ internal static class DotNet
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(
             TestContext.Current.CancellationToken);
         limit.CancelAfter(Longest);
+        Task<string[]> output = Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(CancellationToken.None),
+            process.StandardError.ReadToEndAsync(CancellationToken.None));
         try
         {
-            Task<string> output = process.StandardOutput.ReadToEndAsync(limit.Token);
-            Task<string> errors = process.StandardError.ReadToEndAsync(limit.Token);
             await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, await output + await errors);
+            return (process.ExitCode, string.Concat(await output.WaitAsync(limit.Token)));
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException late)
         {
+            // A program that has left the tree can keep the pipes open.
             process.Kill(entireProcessTree: true);
-            throw;
+            string said = string.Concat(await output.WaitAsync(TimeSpan.FromSeconds(30), CancellationToken.None));
+            throw new TimeoutException($"{program} {string.Join(' ', arguments)} has not ended:\n{said}", late);
         }
     }
 

@@ -1,30 +1,38 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
 using Catga.Raft.Processes.Tests.Harness;
 
 namespace Catga.Package.Tests;
 
-/// <summary>Pastes the commands of the README into a shell, as a new user does.</summary>
+/// <summary>Pastes the commands of the README and of the tutorial into a shell, as a new user does.</summary>
 public sealed class InstallTests(PackedCatga package)
 {
     private const string Answer = """{"text":"Hello, Ada!"}""";
+    private const string Created = "was created successfully";
+
+    private readonly IReadOnlyList<int> _ports = FreePorts.Choose(2);
+
+    private string InstallBlock => Readme.BlockAfter(package.Repository, "install");
 
     [Fact]
-    public async Task The_install_block_of_the_README_ends_with_an_answer_of_the_new_service_also_when_it_is_pasted_again()
+    public async Task The_steps_of_the_README_and_then_those_of_the_tutorial_work_also_when_each_is_pasted_twice()
     {
         using FreshFolder folder = new();
-        string clone = Path.Combine(folder.Path, "Catga");
-        string packages = Directory.CreateDirectory(Path.Combine(clone, "artifacts", "packages")).FullName;
-        File.Copy(package.Templates, Path.Combine(packages, Path.GetFileName(package.Templates)));
+        string clone = await CreateCloneWithPackagesAsync(folder);
 
-        // A project in the clone would get these settings, and would not build.
-        foreach (string settings in Directory.GetFiles(package.Repository, "Directory.*"))
-            File.Copy(settings, Path.Combine(clone, Path.GetFileName(settings)));
+        string readme = await PasteAsync(clone, $"{InstallBlock}\n{InstallBlock}");
+        Assert.True(Count(readme, Created) == 2 && Count(readme, Answer) == 2, readme);
 
-        string lines = InstallBlock(folder.Path);
-        string first = await PasteAsync(clone, lines);
-        string second = await PasteAsync(clone, lines);
-
-        Assert.Contains(Answer, first, StringComparison.Ordinal);
-        Assert.Contains(Answer, second, StringComparison.Ordinal);
+        IEnumerable<string> steps = new Tutorial(package, folder).Steps;
+        AssertThatEachOrderTookEffectOnce(await PasteAsync(clone, string.Concat(steps.Select(step => step + step))));
+        Assert.Equal(
+            ["Catga.Service"],
+            XElement.Load(Path.Combine(Directory.GetDirectories(folder.Path, "Shop*")[0], "Shop", "Shop.csproj"))
+                .Descendants("PackageReference")
+                .Select(each => (string)each.Attribute("Include")!)
+                .Where(name => name.StartsWith("Catga", StringComparison.Ordinal)),
+            StringComparer.Ordinal);
     }
 
     /// <summary>Builds the whole repository twice, so this test runs only in eng/faults --soak.</summary>
@@ -44,8 +52,7 @@ public sealed class InstallTests(PackedCatga package)
                 StringComparison.Ordinal);
         }
 
-        Assert.Contains(
-            Answer, await PasteAsync(clone, $"./eng/release\n{InstallBlock(folder.Path)}"), StringComparison.Ordinal);
+        Assert.Contains(Answer, await PasteAsync(clone, InstallBlock), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -83,24 +90,58 @@ public sealed class InstallTests(PackedCatga package)
         Assert.Equal("Hello, Ada!", (await DotNet.RunAsync(folder.Path, environment, "exec", program)).Trim());
     }
 
-    /// <summary>
-    /// The lines of the README, with another port and another folder for the installed templates. The first line is
-    /// left out, because the packages are there already.
-    /// </summary>
-    private string InstallBlock(string folder)
+    private static void AssertThatEachOrderTookEffectOnce(string output)
     {
-        string[] lines = Readme.BlockAfter(package.Repository, "install").Split('\n');
-        Assert.Equal("./eng/release", lines[0]);
-        string address = $"localhost:{FreePorts.Choose(1)[0]}";
-        return string.Join('\n', lines[1..]
-            .Select(line => line.StartsWith("dotnet new", StringComparison.Ordinal)
-                ? $"{line} --debug:custom-hive '{folder}/templates'"
-                : line.Replace(" & ", $" -- --urls http://{address} & ", StringComparison.Ordinal)
-                    .Replace("localhost:5000", address, StringComparison.Ordinal)));
+        string[] lines = output.Split('\n');
+        string[] answers = [.. lines.Where(line => line.StartsWith('"'))];
+        string[] lists = [.. lines.Where(line => line.StartsWith("[{", StringComparison.Ordinal))];
+        string[] results = [Created, "Passed!", "\"status\":400", "Build succeeded", "schedules: Shop.CountOrders"];
+
+        Assert.True(answers.Length == 8 && results.All(result => Count(output, result) == 2), output);
+        Assert.All(answers.Chunk(4), repeats => Assert.Single(repeats.Distinct(StringComparer.Ordinal)));
+        Assert.Equal(
+            ["tea 0", "tea 0", "coffee 2, tea 0", "coffee 2, tea 0"], lists.Select(Describe), StringComparer.Ordinal);
     }
 
-    private Task<string> PasteAsync(string folder, string lines) =>
-        DotNet.RunShellAsync(folder, Packages(), lines);
+    private static string Describe(string orders) =>
+        string.Join(", ", JsonNode.Parse(orders)!.AsArray().Select(order => $"{order!["item"]} {order["mails"]}"));
+
+    private static int Count(string output, string text) => output.AsSpan().Count(text);
+
+    /// <summary>Creates a clone whose <c>eng/release</c> only copies the packed templates.</summary>
+    private async Task<string> CreateCloneWithPackagesAsync(FreshFolder folder)
+    {
+        await DotNet.RunShellAsync(folder.Path, Packages(), $"""
+            mkdir -p Catga/eng Catga/artifacts/packages
+            echo "cp '{package.Templates}' artifacts/packages" > Catga/eng/release
+            chmod +x Catga/eng/release
+            """);
+
+        // A project in the clone would get these settings, and would not build.
+        string clone = Path.Combine(folder.Path, "Catga");
+        foreach (string settings in Directory.GetFiles(package.Repository, "Directory.*"))
+            File.Copy(settings, Path.Combine(clone, Path.GetFileName(settings)));
+        return clone;
+    }
+
+    /// <summary>
+    /// Runs lines with other ports, because other programs may use those of the pages. The templates are installed into
+    /// one folder beside the clone.
+    /// </summary>
+    private Task<string> PasteAsync(string clone, string lines)
+    {
+        TimeSpan limit = TimeSpan.FromMinutes(1);
+        string templates = Path.Combine(Path.GetDirectoryName(clone)!, "templates");
+        lines = lines.Replace(" & service=", " -- --urls http://localhost:5000 & service=", StringComparison.Ordinal);
+        lines = Regex.Replace(
+            lines, @"\b500[01]\b", port => $"{_ports[port.Value == "5000" ? 0 : 1]}", RegexOptions.None, limit);
+        lines = Regex.Replace(
+            lines, @"dotnet new \S+", start => $"{start} --debug:custom-hive '{templates}'", RegexOptions.None, limit);
+
+        Dictionary<string, string> environment = Packages();
+        environment["TreatWarningsAsErrors"] = "true";
+        return DotNet.RunShellAsync(clone, environment, $"trap 'kill $(jobs -p) 2> /dev/null' EXIT\n{lines}");
+    }
 
     /// <summary>Lets a build use the packages that the machine has already.</summary>
     private Dictionary<string, string> Packages() => new(StringComparer.Ordinal)

@@ -1,22 +1,21 @@
-using System.Text;
-
 namespace Catga.Package.Tests;
 
-/// <summary>Turns the marked blocks of the tutorial into shell scripts, and runs them outside of the checkout.</summary>
+/// <summary>Turns the blocks of the tutorial into shell scripts, and runs them outside of the checkout.</summary>
 internal sealed class Tutorial(PackedCatga package, FreshFolder folder)
 {
-    private const string StepMark = "<!-- step -->";
     private const string FileMark = "<!-- file: ";
 
-    /// <summary>The folder with the solution.</summary>
+    /// <summary>The folder with the solution that <see cref="Service"/> creates.</summary>
     internal string Shop => Path.Combine(folder.Path, "Shop");
 
-    /// <summary>All commands and files, in their order.</summary>
-    internal string Steps => Read(static _ => true);
+    /// <summary>A script for each block of commands and for each file, in their order.</summary>
+    internal IEnumerable<string> Steps => ReadBlocks().Select(block => block.Script);
 
     /// <summary>Creates the finished service, without starting it.</summary>
     internal string Service =>
-        $"dotnet new catga-service --name Shop\ncd Shop\n{Read(static mark => mark != StepMark)}dotnet build Shop\n";
+        "dotnet new catga-service --name Shop\ncd Shop\n"
+        + string.Concat(ReadBlocks().Where(block => block.IsFile).Select(block => block.Script))
+        + "dotnet build Shop\n";
 
     /// <summary>Runs a script, with the templates of the packages. It ends the programs that the script leaves.</summary>
     internal async Task<string> RunAsync(string script)
@@ -34,21 +33,22 @@ internal sealed class Tutorial(PackedCatga package, FreshFolder folder)
             + script.Replace("--name Shop", $"--name Shop --debug:custom-hive '{templates}'", StringComparison.Ordinal));
     }
 
-    private string Read(Func<string, bool> takes)
+    private IEnumerable<(string Script, bool IsFile)> ReadBlocks()
     {
         string[] lines = File.ReadAllLines(Path.Combine(package.Repository, "docs", "tutorial.md"));
-        StringBuilder script = new();
-        foreach ((int place, string mark) in lines.Index())
+        foreach ((int place, string line) in lines.Index())
         {
-            bool isFile = mark.StartsWith(FileMark, StringComparison.Ordinal);
-            if ((!isFile && mark != StepMark) || !takes(mark))
-                continue;
-
-            string block = string.Join('\n', lines.Skip(place + 2).TakeWhile(line => line != "```"));
-            script.Append(isFile ? $"cat > {mark[FileMark.Length..^" -->".Length]} << 'END'\n{block}\nEND" : block);
-            script.Append('\n');
+            if (line == "```bash")
+            {
+                yield return ($"{TextFrom(place + 1)}\n", false);
+            }
+            else if (line.StartsWith(FileMark, StringComparison.Ordinal))
+            {
+                string file = line[FileMark.Length..^" -->".Length];
+                yield return ($"cat > {file} << 'END'\n{TextFrom(place + 2)}\nEND\n", true);
+            }
         }
 
-        return script.ToString();
+        string TextFrom(int start) => string.Join('\n', lines.Skip(start).TakeWhile(line => line != "```"));
     }
 }
