@@ -11,6 +11,9 @@ depot_orders() {
     "$1" POST "/orders/ann/works?id=$(guid 3)"
 }
 
+# Sends or asks for an order with an idempotency key, which belongs to the user who sends it: COMMAND USER
+keyed_order() { "$1" POST "/users/$2/orders/carol/keyed" one-key; }
+
 # Asks for the effects when a step is done and no work is left: STEP
 ask_steps_after() {
     until_true answer_has /steps "$1"
@@ -37,6 +40,7 @@ store_work() {
     until_true answer_has /runs 'Page 1 of 2'
     send POST /jobs/hangs/pause
 
+    keyed_order send ann
     depot_orders send
     send POST /tokens/7
     send POST /later/picked/overdue?at=2026-01-01T00:00:00Z
@@ -59,7 +63,7 @@ store_work() {
     keep "$name"
 }
 
-# Writes down what the release finds, and how it finishes the work: NAME [DATABASE-SETTING]
+# Writes down what the release finds, and how it finishes the work: NAME [SETTING=VALUE …]
 answer_work() {
     local name=$1 prefix
     shift
@@ -70,6 +74,7 @@ answer_work() {
         ask GET /queues
         ask GET /outbox
         depot_orders ask
+        keyed_order ask ann
         ask POST "/orders/ann/another?id=$(guid 3)"
         ask POST "/enqueue/shipped/fails?id=$(guid 5)"
         ask POST "/enqueue/shipped/another?id=$(guid 5)"
@@ -87,19 +92,24 @@ answer_work() {
         ask POST "/orders/ann/new?id=$(guid 7)"
         ask_steps_after 'reminded: new.*shipped: fails-for-good'
         ask GET /outbox
-        if [ $# -gt 0 ]; then
+        if [[ $name == work-in-database* ]]; then
             for prefix in service catga/key/ application/; do ask GET "/fences?prefix=$prefix"; done
             ask GET /tables
         fi
+
+        # Another user does not get the stored reply, so this order is the second one of its customer.
+        keyed_order ask bob
     } > "$target/$name.jsonl"
     stop TERM
 }
 
+# Makes the data for one version of the defaults: SUFFIX-OF-THE-NAMES [SETTING=VALUE …]
 make_depot() {
-    local database='Database=Data Source=depot.db'
-    store_work work-in-database "$database" CreatesTables=true
-    answer_work work-in-database "$database"
+    local suffix=$1 database='Database=Data Source=depot.db'
+    shift
+    store_work "work-in-database$suffix" "$@" "$database" CreatesTables=true
+    answer_work "work-in-database$suffix" "$@" "$database"
     # With this limit, a snapshot contains some of the runs, and the log contains the others.
-    store_work work-in-store Recorder__Raft__SnapshotEveryEntries=40
-    answer_work work-in-store
+    store_work "work-in-store$suffix" "$@" Recorder__Raft__SnapshotEveryEntries=40
+    answer_work "work-in-store$suffix" "$@"
 }

@@ -11,13 +11,15 @@ namespace Catga.Package.Tests;
 public sealed class ReleasedExampleTests(PackedCatga package)
 {
     // The examples refer to the projects of their repository. A user refers to the packages with the same names.
+    // A reference to another example stays.
     private const string PackagesForProjects =
         """
         <Project>
           <ItemGroup>
-            <CatgaPackage Include="@(ProjectReference->'%(Filename)')" />
+            <CatgaProject Include="@(ProjectReference)" Exclude="../*/*.csproj" />
+            <CatgaPackage Include="@(CatgaProject->'%(Filename)')" />
             <CatgaPackage Include="Catga" Condition="'$(UsesCatga)' == 'true'" />
-            <ProjectReference Remove="@(ProjectReference)" />
+            <ProjectReference Remove="@(CatgaProject)" />
             <PackageVersion Include="@(CatgaPackage)" Version="[$(CatgaVersion)]" />
             <PackageReference Include="@(CatgaPackage)" />
           </ItemGroup>

@@ -1,5 +1,7 @@
+using System.Data;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Releases.Tests.Programs;
+using Microsoft.Data.Sqlite;
 
 namespace Catga.Releases.Tests;
 
@@ -8,6 +10,7 @@ namespace Catga.Releases.Tests;
 /// The data contains orders and tasks in every state, the keys of their requests, messages that still wait, and dead
 /// letters. It also contains jobs and delayed commands in every state, a fencing token, and the lease of the leader.
 /// The data of the depot has enqueued commands in every state, and events that only some handlers have handled.
+/// Since afc9352, it also has records of handlers and a reply to a user's key, for both versions of the defaults.
 /// The nodes ended with kill -9.
 /// </remarks>
 [Trait("Kind", "RealTime")]
@@ -138,6 +141,56 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
+    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
+    public async Task A_database_keeps_its_work_with_the_defaults_of_version_2(Release release)
+    {
+        await release.UnpackAsync("work-in-database-defaults-2", _folder);
+        _settings["Database"] = "Data Source=depot.db";
+        _settings["Catga__Defaults"] = "2";
+
+        await using Node node = await StartAsync("Depot");
+
+        await RepeatAsync(release, "work-in-database-defaults-2", node);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
+    public async Task The_replicated_store_keeps_its_work_with_the_defaults_of_version_2(Release release)
+    {
+        await release.UnpackAsync("work-in-store-defaults-2", _folder);
+        _settings["Catga__Defaults"] = "2";
+
+        await using Node node = await StartAsync("Depot");
+
+        await RepeatAsync(release, "work-in-store-defaults-2", node);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [Trait("Suite", "Full")]
+    public async Task A_database_keeps_its_records_of_handlers_and_forgets_the_process_that_was_killed(Release release)
+    {
+        await release.UnpackAsync("work-in-database-defaults-2", _folder);
+        _settings["Database"] = "Data Source=depot.db";
+        _settings["Catga__Defaults"] = "2";
+        string[] stored = ReadHandlerRows();
+        string[] handlers = Array.FindAll(stored, row => row.Contains("/{", StringComparison.Ordinal));
+        string lease = Assert.Single(stored, row => row.Contains("/lease ", StringComparison.Ordinal));
+        string declaration = Assert.Single(stored, row => row.Contains("/declares ", StringComparison.Ordinal));
+
+        await using Node node = await StartAsync("Depot");
+
+        // Only a process that understands both entries can tell that they have expired.
+        string[] rows = [];
+        await Poll.UntilAsync("the killed process is forgotten", () =>
+            Task.FromResult(!(rows = ReadHandlerRows()).Intersect([lease, declaration]).Any()));
+        Assert.NotEmpty(handlers);
+        Assert.Empty(handlers.Except(rows));
+    }
+
+    [Theory]
     [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
     [Trait("Suite", "Full")]
     public async Task Tables_that_a_service_has_claimed_are_refused_to_another_one(Release release)
@@ -162,6 +215,15 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         Assert.NotEmpty(exchanges);
         foreach ((int index, Exchange exchange) in exchanges.Index())
             await exchange.RepeatAsync(nodes[index % nodes.Length].Http);
+    }
+
+    private string[] ReadHandlerRows()
+    {
+        using SqliteConnection connection = new($"Data Source={Path.Combine(_folder, "depot.db")};Pooling=false");
+        connection.Open();
+        using SqliteCommand query = new("SELECT Resource FROM CatgaFences WHERE Resource LIKE 'handler/%'", connection);
+        using SqliteDataReader rows = query.ExecuteReader();
+        return [.. rows.Cast<IDataRecord>().Select(row => row.GetString(0))];
     }
 
     private async Task<Node> StartAsync(string example)

@@ -18,6 +18,10 @@ public sealed record Release(string Commit)
     public static TheoryData<Release> WithQueues =>
         [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5"))];
 
+    /// <summary>The releases that have the defaults of version 2: all but the first three.</summary>
+    public static TheoryData<Release> WithNewDefaults =>
+        [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5" or "7d556ea"))];
+
     /// <summary>The folder of the repository.</summary>
     internal static string Repository { get; } = FindRepository(AppContext.BaseDirectory);
 

@@ -17,10 +17,20 @@ public sealed class ReplacingReplicas
     // The test first builds the release, which takes minutes. OpeningReleasedFiles takes over its work more quickly.
     [Theory(Explicit = true)]
     [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
-    public async Task Nothing_is_lost_or_doubled_while_replicas_of_a_release_work_beside_todays(Release release)
+    public Task Nothing_is_lost_or_doubled_while_replicas_of_a_release_work_beside_todays(Release release) =>
+        ReplaceAllAsync(release, defaults: null);
+
+    [Theory(Explicit = true)]
+    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    public Task Replicas_of_a_release_work_beside_todays_with_the_defaults_of_version_2(Release release) =>
+        ReplaceAllAsync(release, defaults: "2");
+
+    private static async Task ReplaceAllAsync(Release release, string? defaults)
     {
         string before = Path.Combine(await release.BuildAsync(), "Depot.dll");
         await using DepotReplicas replicas = new();
+        if (defaults is not null)
+            replicas.Settings["Catga__Defaults"] = defaults;
         await replicas.StartAsync(before);
         await using DepotClients clients = new(replicas.Nodes);
         await clients.UntilWorkPassesAsync(from: before, to: before);

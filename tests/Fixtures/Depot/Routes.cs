@@ -1,4 +1,6 @@
+using System.Security.Claims;
 using Catga;
+using Catga.AspNetCore;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
 using Catga.Outbox;
@@ -16,6 +18,14 @@ internal static class Routes
         app.MapPost("/orders/{customer}/{text}", async (
             string customer, string text, Guid id, ISender sender, CancellationToken stop) =>
             Answer(await sender.SendAsync(new PlaceOrder(id, customer, text), stop)));
+        app.MapPost("/users/{user}/orders/{customer}/{text}", async (
+            string user, string customer, string text, HttpContext http, ISender sender, CancellationToken stop) =>
+        {
+            // The path stands for a login, so that the stored reply belongs to a user.
+            http.User = new(new ClaimsIdentity([new Claim(ClaimTypes.NameIdentifier, user)], "path"));
+            Guid id = IdempotencyKey.Read(http.Request).GetValueOrThrow().Id;
+            return Answer(await sender.SendAsync(new PlaceOrder(id, customer, text), stop));
+        });
         app.MapPost("/tokens/{token}", async (long token, ISender sender, CancellationToken stop) =>
             Answer(await sender.SendAsync(new UseToken(token), stop)));
         app.MapGet("/effects", (IEffects effects, CancellationToken stop) => effects.ReadAsync(stop));
