@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Catga.Cluster;
+using Catga.Cluster.Tests.Fakes;
 using Catga.Commands.Tests.Applications;
 using Catga.Jobs;
 using Catga.Messaging;
@@ -108,16 +109,11 @@ internal static class Sending
         if (await bank.AddRunAsync(origin, command) is { } refusal)
             return refusal.Code;
 
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        while (true)
-        {
-            if (await jobs.FindRunsAsync(new()) is { IsSuccess: true, Value: [var run] }
-                && (run.State == JobRunState.Succeeded || run.Failures > 0))
-            {
-                return run.Error;
-            }
-
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
+        JobRun? run = null;
+        await Eventually.HoldsAsync(
+            async () => await jobs.FindRunsAsync(new()) is { IsSuccess: true, Value: [var found] }
+                && (run = found) is { State: JobRunState.Succeeded } or { Failures: > 0 },
+            "the end of the run's first attempt");
+        return run!.Error;
     }
 }

@@ -23,15 +23,11 @@ internal sealed class Receiver(IConnection connection, IChannel channel, string 
     /// <summary>Waits for a message.</summary>
     internal async Task<BasicGetResult> ReceiveAsync()
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        using CancellationTokenSource deadline = new(Eventually.Patience);
-        while (await timer.WaitForNextTickAsync(deadline.Token))
-        {
-            if (await channel.BasicGetAsync(queue, autoAck: true, Cancelled) is { } message)
-                return message;
-        }
-
-        throw new TimeoutException("No message came.");
+        BasicGetResult? message = null;
+        await Eventually.HoldsAsync(
+            async () => (message = await channel.BasicGetAsync(queue, autoAck: true, Cancelled)) is not null,
+            $"a message in {queue}");
+        return message!;
     }
 
     public async ValueTask DisposeAsync()

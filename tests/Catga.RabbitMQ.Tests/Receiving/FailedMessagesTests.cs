@@ -150,15 +150,11 @@ public sealed class FailedMessagesTests(TestBroker broker)
 
     private static async Task<IReadOnlyList<FailedDelivery>> WaitForFailedAsync(TestService shop, int count)
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        using CancellationTokenSource deadline = new(Eventually.Patience);
-        while (true)
-        {
-            IReadOnlyList<FailedDelivery> failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled);
-            if (failed.Count == count)
-                return failed;
-            await timer.WaitForNextTickAsync(deadline.Token);
-        }
+        IReadOnlyList<FailedDelivery> failed = [];
+        await Eventually.HoldsAsync(
+            async () => (failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled)).Count == count,
+            $"{count} failed messages");
+        return failed;
     }
 
     private sealed class NoReceiver : IMessageReceiver

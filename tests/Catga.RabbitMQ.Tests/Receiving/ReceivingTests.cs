@@ -208,11 +208,10 @@ public sealed class ReceivingTests(TestBroker broker)
             Cancelled);
     }
 
-    private static async Task WaitForFailedAsync(IFailedDeliveries failed, int count)
+    private static Task WaitForFailedAsync(IFailedDeliveries failed, int count)
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        using CancellationTokenSource deadline = new(Eventually.Patience);
-        while (await failed.CountAsync(Cancelled) != count)
-            await timer.WaitForNextTickAsync(deadline.Token);
+        long found = 0;
+        return Eventually.HoldsAsync(
+            async () => (found = await failed.CountAsync(Cancelled)) == count, $"{count} failed messages");
     }
 }
