@@ -17,7 +17,7 @@ public sealed class TemplateTests(PackedCatga package)
     public async Task A_service_with_a_difficult_name_passes_its_tests_and_shows_errors_to_its_developer()
     {
         using FreshFolder folder = new();
-        string created = await CreateAsync(folder, "catga", DifficultName);
+        string created = await CreateAsync(package, folder, "catga", DifficultName);
         Change(created, "Program.cs", "app.Run();", """
             app.MapGet("/till", string () => throw new InvalidOperationException("The till is open."));
             app.Run();
@@ -37,7 +37,7 @@ public sealed class TemplateTests(PackedCatga package)
     public async Task A_service_for_several_nodes_passes_its_tests_counts_and_sends_the_messages_of_its_outbox()
     {
         using FreshFolder folder = new();
-        string created = await CreateAsync(folder, "catga-cluster", "my-shop");
+        string created = await CreateAsync(package, folder, "catga-cluster", "my-shop");
         Change(created, "Program.cs", "app.Run();", """
             app.MapPost<Bake>("/bread");
             app.Run();
@@ -85,7 +85,7 @@ public sealed class TemplateTests(PackedCatga package)
 
     /// <summary>Creates a service from a template.</summary>
     /// <returns>The folder with its solution.</returns>
-    private async Task<string> CreateAsync(FreshFolder folder, string template, string name)
+    internal static async Task<string> CreateAsync(PackedCatga package, FreshFolder folder, string template, string name)
     {
         File.Copy(
             Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples", "Directory.Build.props"),

@@ -37,7 +37,8 @@ internal sealed class RowQuery(IEntityType type, IProperty[] columns)
         return rows;
     }
 
-    private static Expression Read(Expression entity, IPropertyBase member) => Read(entity, member, member.ClrType);
+    private static MethodCallExpression Read(Expression entity, IPropertyBase member) =>
+        Read(entity, member, member.ClrType);
 
     private static MethodCallExpression Read(Expression entity, IPropertyBase member, Type result) => Expression.Call(
         typeof(EF),

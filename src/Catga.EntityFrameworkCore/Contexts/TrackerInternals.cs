@@ -33,7 +33,7 @@ internal static class TrackerInternals
     private static readonly Method Temporary =
         new(Entry, "SetTemporaryValue", typeof(IProperty), typeof(object), typeof(bool));
 
-    /// <exception cref="InvalidOperationException">This version of Entity Framework lacks an operation.</exception>
+    /// <summary>Throws an exception if this version of Entity Framework lacks an operation.</summary>
     internal static void Require()
     {
         if (Array.Find([Create, Unknown, Accept, Temporary], method => !method.Exists) is { } missing)

@@ -141,9 +141,9 @@ internal sealed class RunChangeHandler(
                 .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Identity)
                     .Except(saved.Select(run => run.Identity)),
             ];
-            IReadOnlyList<JobRun> current =
+            IReadOnlyList<JobRun> stored =
                 await store.FindRunsAsync([.. others.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
-            runs = [.. current.IntersectBy(others, run => run.Identity)];
+            runs = [.. stored.IntersectBy(others, run => run.Identity)];
             changed += changes.Length - runs.Length;
         }
 

@@ -31,9 +31,11 @@ internal sealed class KnownIncarnations
             {
                 if (endpoint == peer.Endpoint && member.Node != peer.Self.Node)
                     return $"The node at {peer.Endpoint} was {member.Node} before, and is {peer.Self.Node} now.";
+
+                // A node that has moved looks like a copy of its folder, which would vote a second time.
                 if (member.Node == peer.Self.Node && endpoint != peer.Endpoint)
                     return $"The node {member.Node} is at {endpoint}, but another node has the same name at "
-                        + $"{peer.Endpoint}.";
+                        + $"{peer.Endpoint}. If it has moved there, remove it from the cluster and add it again.";
             }
 
             if (_newest.TryGetValue(peer.Self.Node, out (MemberId Member, Uri Endpoint) known)

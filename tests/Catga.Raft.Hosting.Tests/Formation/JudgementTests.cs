@@ -72,7 +72,8 @@ public sealed class JudgementTests
         lives.Admit(Hellos.Of("b", 1));
 
         Assert.Equal(
-            "The node b is at http://b:5001/, but another node has the same name at http://x:5001/.",
+            "The node b is at http://b:5001/, but another node has the same name at http://x:5001/. If it has moved "
+                + "there, remove it from the cluster and add it again.",
             lives.Admit(Hellos.Of("b", 2) with { Endpoint = Hellos.EndpointOf("x") }));
         Assert.Equal(
             "The node at http://b:5001/ was b before, and is x now.",

@@ -18,4 +18,4 @@ await nodes[2].HasVotersAsync(addresses);
 
 Assert.Equal(2, await nodes[2].VisitAsync());
 await nodes[0].SaysAsync("\"Healthy\"", "leader");
-Assert.Equal(1, Logged("start with that NodeId"));
+Assert.Equal(1, Logged(folders[0], "start with that NodeId"));

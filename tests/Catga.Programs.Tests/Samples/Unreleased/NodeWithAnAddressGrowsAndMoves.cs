@@ -1,4 +1,4 @@
-// A node that has had its address gets two peers, which share its path. Then it moves to another address, and leads.
+// A node that has had its address gets two peers, which share its path. After a stop of all, it has another one.
 // Uses: Nodes
 (string[] addresses, string folder) = (NewAddresses(4), NewFolder());
 string[] three = addresses[..3];
@@ -12,14 +12,16 @@ await nodes[1].HasVotersAsync(three);
 await StopAsync(nodes[0]);
 Assert.Equal(2, await nodes[1].VisitAsync());
 
-WebApplication moved = await LaunchAsync(folder, addresses[3], three[1..], $"Cluster:NodeId={name}");
+await StopAsync(nodes[1..]);
+nodes = await Task.WhenAll(addresses[1..].Select(address =>
+    LaunchAsync(folder, address, addresses[1..], address == addresses[3] ? [$"Cluster:NodeId={name}"] : [])));
 await nodes[1].HasVotersAsync(addresses[1..]);
 await UntilAsync("the moved node leads", async () =>
 {
-    if (Array.Find(nodes[1..], node => node.Cluster().IsLeader) is { } leader)
+    if (Array.Find(nodes[..2], node => node.Cluster().IsLeader) is { } leader)
         _ = await leader.Cluster().HandOverAsync(name);
-    return moved.Cluster().IsLeader;
+    return nodes[2].Cluster().IsLeader;
 });
 
-Assert.Equal(3, await nodes[2].VisitAsync());
+Assert.Equal(3, await nodes[0].VisitAsync());
 Assert.Equal(0, Logged("start with that NodeId"));
