@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Catga.Cluster.Forwarding.Receiving;
+using Catga.Raft.Hosting.Transport;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 
 namespace Catga.Cluster.DotNext;
@@ -9,7 +10,8 @@ namespace Catga.Cluster.DotNext;
 /// </summary>
 internal sealed class PeerGuard(
     PeerSignature signature, IRaftHttpCluster raft, IOptions<HttpClusterMemberConfiguration> node,
-    IHttpMessageHandlerFactory handlers, NetworkGuard networks, FailedCallers failedCallers, ILogger<PeerGuard> logger)
+    IHttpMessageHandlerFactory handlers, NetworkGuard networks, FailedCallers failedCallers, OwnPort port,
+    ILogger<PeerGuard> logger)
     : IStartupFilter
 {
     // DotNext listens here when the address of a node has no path.
@@ -43,6 +45,7 @@ internal sealed class PeerGuard(
 
     private async Task CheckAsync(HttpContext context, RequestDelegate following)
     {
+        port.NoteRequest();
         if (networks.Refuses(context))
             return;
 

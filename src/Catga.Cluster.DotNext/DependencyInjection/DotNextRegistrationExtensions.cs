@@ -1,6 +1,8 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Listening;
+using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Transport;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Microsoft.AspNetCore.Connections;
@@ -31,7 +33,7 @@ public static class DotNextRegistrationExtensions
         services.AddSingleton(static provider => OwnCluster.CreateMemberStorage(SettingsOf(provider)));
         services.AddSingleton(static provider => new OwnCluster(
             SettingsOf(provider), provider.GetRequiredService<IClusterConfigurationStorage<UriEndPoint>>()));
-        services.AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<OwnCluster>());
+        services.AddEndpointOfNodes<OwnCluster>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
         return services;
@@ -64,6 +66,7 @@ public static class DotNextRegistrationExtensions
         services.AddHostedService<EngineLifetime>();
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<PeerSignature>();
+        services.AddOwnPort();
 
         // The first filter runs first, so no request reaches the endpoint of DotNext without a signature.
         services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, PeerGuard>());
@@ -71,6 +74,10 @@ public static class DotNextRegistrationExtensions
             .UseSocketsHttpHandler(static (handler, provider) => handler.ConnectTimeout = TimeSpan.FromMilliseconds(
                 provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value.LowerElectionTimeout))
             .AddHttpMessageHandler(static provider => new PeerSigner(provider.GetRequiredService<PeerSignature>()))
+            .AddHttpMessageHandler(static provider => new VoteDelay(
+                provider.GetRequiredService<OwnPort>(),
+                provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value))
+            .AddHttpMessageHandler(static () => new PeerProtocols())
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan)
             .RemoveAllLoggers();
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Listening;
 using Catga.Cluster.Replication;
 using Catga.Raft.Hosting;
@@ -47,6 +48,12 @@ public static class EngineRegistrationExtensions
             $"AddReplicatedStore needs the embedded Raft, but this application uses {typeof(TEngine).Name}, which only "
             + "elects the leader. Remove one of the two."));
         services.AddOptions<RaftClusterConfiguration>().ValidateOnStart();
+
+        // Only Catga.Testing chooses the embedded Raft by name. Its nodes send nothing that a test has not caused.
+        if (typeof(TEngine) != typeof(EmbeddedRaft))
+            services.AddLeaderProbe();
+        else if (services.FirstOrDefault(IsLeaderProbe) is { } probe)
+            services.Remove(probe);
         return services;
     }
 
@@ -105,7 +112,11 @@ public static class EngineRegistrationExtensions
         services.AddHostedService<ListeningCheck>();
         services.AddHostedService<CompiledMethods>();
         services.AddHostedService<ReturnToCluster>();
+        services.AddLeaderProbe();
     }
+
+    private static bool IsLeaderProbe(ServiceDescriptor service) =>
+        !service.IsKeyedService && service.ImplementationType == typeof(LeaderProbe);
 
     private static void Apply(RaftClusterConfiguration from, RaftHostOptions to)
     {

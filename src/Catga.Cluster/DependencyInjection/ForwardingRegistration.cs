@@ -3,6 +3,7 @@ using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Forwarding.Sending;
+using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Receiving;
 using Catga.Raft.Hosting;
@@ -17,6 +18,7 @@ internal static class ForwardingRegistration
     // Certificates are only exchanged when a connection opens, so this is how long replaced ones stay in use.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(5);
 
     public static IServiceCollection AddForwarding(this IServiceCollection services)
     {
@@ -44,6 +46,9 @@ internal static class ForwardingRegistration
         services.TryAddSingleton(CreateQueue);
         services.TryAddSingleton<CommandPosts>();
         services.TryAddSingleton<ForwardedExceptions>();
+        services.TryAddSingleton<ValueWarnings>();
+        services.TryAddSingleton<ReleaseCheck>();
+        services.TryAddSingleton<ValueCheck>();
         services.TryAddSingleton<CommandSerializer>();
         services.TryAddSingleton<CommandSender>();
         if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
@@ -55,8 +60,30 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<FailedCallers>();
         services.TryAddSingleton<ForwardedCommandRunner>();
         services.TryAddSingleton<CommandEndpoint>();
-        services.AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<CommandEndpoint>());
+        services.AddEndpointOfNodes<CommandEndpoint>();
         return services;
+    }
+
+    /// <summary>
+    /// Lets an endpoint answer before the filters of ASP.NET Core. They check the host name against
+    /// <c>AllowedHosts</c>, which lists the names that clients use, and not those of the nodes.
+    /// </summary>
+    public static void AddEndpointOfNodes<TFilter>(this IServiceCollection services)
+        where TFilter : IStartupFilter
+    {
+        int place = services.TakeWhile(static service => !IsFilterOfAspNetCore(service)).Count();
+        services.Insert(
+            place, ServiceDescriptor.Singleton<IStartupFilter>(static each => each.GetRequiredService<TFilter>()));
+    }
+
+    /// <summary>Lets a follower find out whether the leader takes its commands.</summary>
+    public static void AddLeaderProbe(this IServiceCollection services)
+    {
+        // The forwarder of an application may not need HTTP. It can be registered later, so the list is read late.
+        services.TryAddSingleton(_ => new LeaderContact(isNeeded: services
+            .LastOrDefault(static each => each.ServiceType == typeof(IClusterForwarder) && !each.IsKeyedService)
+            ?.ImplementationType == typeof(HttpClusterForwarder)));
+        services.AddHostedService<LeaderProbe>();
     }
 
     /// <summary>Checks the networks of callers before the endpoints that are registered so far.</summary>
@@ -69,6 +96,10 @@ internal static class ForwardingRegistration
         services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(
             static provider => provider.GetRequiredService<NetworkGuard>()));
     }
+
+    private static bool IsFilterOfAspNetCore(ServiceDescriptor service) =>
+        service.ServiceType == typeof(IStartupFilter) && !service.IsKeyedService
+        && service.ImplementationType?.Namespace?.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) == true;
 
     private static RaftClusterConfiguration Settings(IServiceProvider provider) =>
         provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;
@@ -85,6 +116,12 @@ internal static class ForwardingRegistration
             AutomaticDecompression = DecompressionMethods.None,
             ConnectTimeout = ConnectTimeout,
             PooledConnectionLifetime = ConnectionLifetime,
+
+            // With HTTP/2, a request that is given up leaves its connection open, so pings have to find a dead one.
+            EnableMultipleHttp2Connections = true,
+            KeepAlivePingDelay = ConnectTimeout,
+            KeepAlivePingTimeout = PingTimeout,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             UseCookies = false,
             UseProxy = false,
         };

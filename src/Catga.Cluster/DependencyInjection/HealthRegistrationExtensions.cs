@@ -13,7 +13,7 @@ public static class HealthRegistrationExtensions
     /// <c>/health</c> runs all checks, <c>/health/ready</c> only this one, and <c>/health/live</c> none. If the
     /// application maps one of these paths, its own endpoint answers. The status is 503 if a check is unhealthy. A node
     /// is ready when it knows the leader, counts as a member, and has received the data. While it starts, the answer
-    /// waits for that, for at most 10 seconds.
+    /// waits for that, for at most 10 seconds. A follower that cannot forward commands is degraded, and stays ready.
     /// </remarks>
     /// <param name="builder">The health checks.</param>
     /// <returns>The same builder.</returns>

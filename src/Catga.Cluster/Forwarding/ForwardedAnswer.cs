@@ -23,6 +23,21 @@ internal sealed record ForwardedAnswer
     /// <summary>Whether another attempt is safe and may end better.</summary>
     public bool MayRetry { get; init; }
 
+    /// <summary>Whether the answer stays the same if it is asked for again, although the outcome is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFinal { get; init; }
+
+    /// <summary>The members in which the command differs from its type on the answering node.</summary>
+    public IReadOnlyList<string>? Differences { get; init; }
+
+    /// <summary>Why the sender has got no answer, as a sentence; null if it has got one.</summary>
+    [JsonIgnore]
+    public string? Failure { get; init; }
+
+    /// <summary>Whether the sender has stopped waiting. Any other failure says more about the cause.</summary>
+    [JsonIgnore]
+    public bool IsLate { get; init; }
+
     /// <summary>The node that ran the command.</summary>
     public string? Node { get; init; }
 
@@ -34,6 +49,13 @@ internal sealed record ForwardedAnswer
 
     public static ForwardedAnswer NotExecuted(CatgaError error, bool mayRetry = false) =>
         new() { Outcome = ForwardedOutcome.NotExecuted, Error = error, MayRetry = mayRetry };
+
+    /// <summary>Stands for an answer that has not come. The command can be sent again.</summary>
+    public static ForwardedAnswer Missing(ForwardedCommand command, string reason, bool mayHaveRun, bool isLate) =>
+        (mayHaveRun ? Unknown(command, reason) : NotExecuted(ClusterErrors.NoLeader(reason))) with
+        {
+            MayRetry = true, Failure = reason, IsLate = isLate,
+        };
 
     public static ForwardedAnswer Unknown(ForwardedCommand command, string reason, bool mayRetry = false) => new()
     {

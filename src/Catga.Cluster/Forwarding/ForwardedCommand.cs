@@ -11,6 +11,8 @@ namespace Catga.Cluster.Forwarding;
 /// </summary>
 internal sealed record ForwardedCommand
 {
+    private const string WholePrefix = "whole:";
+
     /// <summary>The command's id, the same on every attempt.</summary>
     public required Guid CommandId { get; init; }
 
@@ -69,9 +71,24 @@ internal sealed record ForwardedCommand
     /// <summary>The message in which the outbox or a bus has delivered the body; null for other origins.</summary>
     public ForwardedDelivery? Delivery { get; init; }
 
+    /// <summary>Whether the receiver must refuse the command if its own type would lose a value of it.</summary>
+    [JsonIgnore]
+    public bool RefusesLostValues { get; init; }
+
     /// <summary>Names the time limit in errors.</summary>
     [JsonIgnore]
     public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the time limit of {Origin}";
+
+    /// <summary>
+    /// Puts <see cref="RefusesLostValues"/> into the name. A node whose version of Catga cannot compare the members
+    /// would ignore a further property, but it refuses a name that it does not know.
+    /// </summary>
+    public ForwardedCommand AsSent() => RefusesLostValues ? this with { Message = WholePrefix + Message } : this;
+
+    /// <summary>Reverses <see cref="AsSent"/>.</summary>
+    public ForwardedCommand AsReceived() => Message.StartsWith(WholePrefix, StringComparison.Ordinal)
+        ? this with { Message = Message[WholePrefix.Length..], RefusesLostValues = true }
+        : this;
 
     public CommandContext ToContext() => new()
     {

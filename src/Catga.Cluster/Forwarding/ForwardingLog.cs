@@ -1,6 +1,6 @@
 namespace Catga.Cluster.Forwarding;
 
-/// <summary>Event ids 3200 to 3299.</summary>
+/// <summary>Event ids 3200 to 3249.</summary>
 internal static partial class ForwardingLog
 {
     [LoggerMessage(EventId = 3200, Level = LogLevel.Error,
@@ -27,4 +27,12 @@ internal static partial class ForwardingLog
 
     [LoggerMessage(EventId = 3205, Level = LogLevel.Warning, Message = "No command can be sent to {Node}: {Reason}")]
     internal static partial void CertificateRefused(ILogger logger, string node, string reason);
+
+    [LoggerMessage(EventId = 3206, Level = LogLevel.Warning,
+        Message = "This node cannot forward commands and requests for locks to the leader. {Reason}")]
+    internal static partial void CannotForward(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 3207, Level = LogLevel.Information,
+        Message = "This node can forward commands again, to the leader at {Leader}")]
+    internal static partial void CanForward(ILogger logger, string leader);
 }

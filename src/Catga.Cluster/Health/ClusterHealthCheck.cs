@@ -1,17 +1,20 @@
 using Catga.Background;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Forwarding.Sending;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
 
 /// <summary>
-/// Reports whether this node knows a leader, counts as a member, has received the data, and can store more of it.
+/// Reports whether this node knows a leader and can forward to it, counts as a member, has received the data, and can
+/// store more of it.
 /// </summary>
 /// <remarks>
 /// A node that has just started knows neither the leader nor the newest data. The check waits for both. If the node
 /// needs others for this, or knows what is wrong, it answers before any probe gives up.
 /// </remarks>
-internal sealed class ClusterHealthCheck(IClusterCoordinator coordinator, IClusterEngine engine, TimeProvider clock)
+internal sealed class ClusterHealthCheck(
+    IClusterCoordinator coordinator, IClusterEngine engine, TimeProvider clock, LeaderContact? contact = null)
     : IHealthCheck
 {
     public const string Name = "cluster";
@@ -66,6 +69,10 @@ internal sealed class ClusterHealthCheck(IClusterCoordinator coordinator, IClust
                 "This node is not a member of the cluster", data: facts),
             { LeaderNodeId: not null } when role == MemberRole.CatchingUp || !_hasCaughtUp =>
                 HealthCheckResult.Unhealthy("This node is still receiving the data", data: facts),
+
+            // The node stays in service, because it can still do everything that needs no leader.
+            { LeaderEndpoint: { } leader } when contact?.FindProblem(leader) is { } problem =>
+                HealthCheckResult.Degraded($"This node cannot forward commands to the leader. {problem}", data: facts),
             { LeaderNodeId: not null } => HealthCheckResult.Healthy("Cluster has a leader", facts),
             { HasQuorum: true } => HealthCheckResult.Degraded("Leadership is being handed over", data: facts),
             { HasLostQuorum: true } => HealthCheckResult.Unhealthy("The leader has no quorum", data: facts),

@@ -34,7 +34,10 @@ public static class RaftRegistrationExtensions
             provider.GetRequiredService<IOptions<RaftHostOptions>>(),
             provider.GetRequiredService<IReplicatedState>(),
             provider.GetRequiredService<Func<IRaftStorage>>(),
-            provider.GetRequiredService<IRaftTransport>(),
+            new StartingTransport(
+                provider.GetRequiredService<IRaftTransport>(),
+                provider.GetRequiredService<OwnPort>(),
+                OptionsOf(provider).ElectionTimeout),
             BootClock.Best,
             provider.GetRequiredService<ILogger<RaftHost>>(),
             provider.GetService<IHostApplicationLifetime>(),
@@ -57,12 +60,17 @@ public static class RaftRegistrationExtensions
         services.TryAddSingleton<IPeerClocks>(provider => provider.GetRequiredService<RaftTransport>());
         services.TryAddSingleton<ServedRequests>();
         services.TryAddSingleton<PeerEndpoint>();
+        services.AddOwnPort();
 
         // The first startup filter runs first, before middleware that checks host names or applies forwarded headers.
         if (!services.Any(service => service.ImplementationType == typeof(PeerStartupFilter)))
             services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, PeerStartupFilter>());
         return services;
     }
+
+    /// <summary>Its time is that of the elections, which the application's clock does not replace.</summary>
+    internal static void AddOwnPort(this IServiceCollection services) => services.TryAddSingleton(
+        static provider => new OwnPort(BootClock.Best, provider.GetService<IHostApplicationLifetime>()));
 
     private static RaftHostOptions OptionsOf(IServiceProvider provider) =>
         provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;

@@ -27,7 +27,10 @@ internal sealed class PeerConnector : IDisposable
             AutomaticDecompression = DecompressionMethods.None,
             ActivityHeadersPropagator = null,
             ConnectTimeout = options.ConnectTimeout,
-            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(5),
+
+            // A connection of HTTP/2 outlives its stream, and may be the reason why that stream has fallen silent.
+            PooledConnectionLifetime = TimeSpan.Zero,
+            InitialHttp2StreamWindowSize = 1024 * 1024,
             MaxResponseHeadersLength = 16,
             ConnectCallback = ConnectAsync,
         };
@@ -67,16 +70,10 @@ internal sealed class PeerConnector : IDisposable
                 "its address is not https, and without Cluster:Secret only certificates can identify nodes");
         }
 
-        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(endpoint, RaftTransportOptions.Path))
-        {
-            Version = HttpVersion.Version11,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-        };
-        request.Headers.Connection.Add("Upgrade");
-        request.Headers.Upgrade.Add(new ProductHeaderValue(RaftTransportOptions.Protocol));
-        request.Headers.Add(UpgradeProof.Header, UpgradeProof.Make(_secret));
-        HttpResponseMessage response = await _client.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
+        HttpResponseMessage response = await Http2Fallback
+            .SendAsync(endpoint, usesHttp2 => SendAsync(endpoint, usesHttp2, cancellationToken), IsFromNode)
+            .ConfigureAwait(false);
+        if (IsAccepted(response))
         {
             Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
             return new DialledConnection(response, stream);
@@ -87,10 +84,45 @@ internal sealed class PeerConnector : IDisposable
             throw new PeerConnectionException(PeerConnectionFailure.NotAuthenticated, refusal);
 
         string answer = $"it answers {(int)response.StatusCode} instead of opening a connection";
-        throw response.StatusCode == HttpStatusCode.ServiceUnavailable
-            ? new PeerConnectionException(PeerConnectionFailure.Unreachable, answer)
-            : new PeerConnectionException(
-                PeerConnectionFailure.NotAuthenticated, $"{answer}: is Cluster:Secret the same on both nodes?");
+        throw response.StatusCode switch
+        {
+            HttpStatusCode.ServiceUnavailable => new PeerConnectionException(PeerConnectionFailure.Unreachable, answer),
+            HttpStatusCode.Forbidden => new PeerConnectionException(
+                PeerConnectionFailure.NotAuthenticated, $"{answer}: is Cluster:Secret the same on both nodes?"),
+            _ => new PeerConnectionException(
+                PeerConnectionFailure.NotAuthenticated,
+                $"{answer}: does this address lead to a node of the cluster, without a proxy in between?"),
+        };
+    }
+
+    // A node answers a refusal with 403, with either protocol.
+    private static bool IsFromNode(HttpResponseMessage response) => IsAccepted(response)
+        || response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.ServiceUnavailable;
+
+    private static bool IsAccepted(HttpResponseMessage response) =>
+        response.StatusCode == (response.Version.Major == 2 ? HttpStatusCode.OK : HttpStatusCode.SwitchingProtocols);
+
+    private async Task<HttpResponseMessage> SendAsync(Uri endpoint, bool usesHttp2, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(endpoint, RaftTransportOptions.Path))
+        {
+            Version = HttpVersion.Version11,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        if (usesHttp2)
+        {
+            request.UseHttp2();
+            request.Method = HttpMethod.Connect;
+            request.Headers.Protocol = RaftTransportOptions.Protocol;
+        }
+        else
+        {
+            request.Headers.Connection.Add("Upgrade");
+            request.Headers.Upgrade.Add(new ProductHeaderValue(RaftTransportOptions.Protocol));
+        }
+
+        request.Headers.Add(UpgradeProof.Header, UpgradeProof.Make(_secret));
+        return await _client.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     private static async ValueTask<Stream> ConnectAsync(

@@ -13,6 +13,7 @@ internal sealed class PeerEndpoint
     private readonly ServedRequests _requests;
     private readonly ILogger<PeerEndpoint> _logger;
     private readonly IHostApplicationLifetime? _lifetime;
+    private readonly OwnPort? _port;
     private readonly FailedProofs _failedProofs;
     private readonly LogThrottle _logThrottle;
 
@@ -22,7 +23,8 @@ internal sealed class PeerEndpoint
         ServedRequests requests,
         TimeProvider clock,
         ILogger<PeerEndpoint> logger,
-        IHostApplicationLifetime? lifetime = null)
+        IHostApplicationLifetime? lifetime = null,
+        OwnPort? port = null)
     {
         _options = options;
         _transport = transport;
@@ -30,6 +32,7 @@ internal sealed class PeerEndpoint
         _requests = requests;
         _logger = logger;
         _lifetime = lifetime;
+        _port = port;
         _failedProofs = new FailedProofs(clock, options.FailedProofsBurst);
         _logThrottle = new LogThrottle(clock);
     }
@@ -37,6 +40,7 @@ internal sealed class PeerEndpoint
     /// <summary>Handles a request, and returns when the connection ends.</summary>
     public async Task InvokeAsync(HttpContext context)
     {
+        _port?.NoteRequest();
         IPAddress? address = context.Connection.RemoteIpAddress;
         if (PeerCertificates.ReadNotice(context) is { } problem)
         {

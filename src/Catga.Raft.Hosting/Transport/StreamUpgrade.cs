@@ -8,15 +8,18 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Catga.Raft.Hosting.Transport;
 
-/// <summary>Upgrades an HTTP/1.1 request to a raw stream between two nodes.</summary>
+/// <summary>Turns a request into a raw stream between two nodes.</summary>
+/// <remarks>HTTP/1.1 has the header Upgrade for that, and HTTP/2 the extended CONNECT of RFC 8441.</remarks>
 internal static class StreamUpgrade
 {
     public static bool IsRequested(HttpContext context, string protocol) =>
-        HttpMethods.IsGet(context.Request.Method)
-        && context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }
-        && string.Equals(context.Request.Headers.Upgrade, protocol, StringComparison.OrdinalIgnoreCase);
+        context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true } connect
+            ? string.Equals(connect.Protocol, protocol, StringComparison.OrdinalIgnoreCase)
+            : HttpMethods.IsGet(context.Request.Method)
+                && context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }
+                && string.Equals(context.Request.Headers.Upgrade, protocol, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Accepts the upgrade with status 101. The limits of the server do not apply to the stream.</summary>
+    /// <summary>Accepts the request. The limits of the server do not apply to the stream.</summary>
     public static async Task<Stream> AcceptAsync(HttpContext context, string protocol)
     {
         context.Features.Get<IHttpRequestTimeoutFeature>()?.DisableTimeout();
@@ -26,6 +29,13 @@ internal static class StreamUpgrade
             responses.MinDataRate = null;
         context.Features.Get<IConnectionSocketFeature>()?.Socket.Tune();
         HideFromTelemetry(context.Features);
+        if (context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true } connect)
+        {
+            if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
+                size.MaxRequestBodySize = null;
+            return await connect.AcceptAsync().ConfigureAwait(false);
+        }
+
         context.Response.Headers.Upgrade = protocol;
         IHttpUpgradeFeature upgrade = context.Features.GetRequiredFeature<IHttpUpgradeFeature>();
         return await upgrade.UpgradeAsync().ConfigureAwait(false);

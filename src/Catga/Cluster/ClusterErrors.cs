@@ -69,7 +69,7 @@ public static class ClusterErrorCodes
     /// <summary>Too many nodes have lost their data, and an operator has to help. Nothing was done.</summary>
     public const string StateLost = "catga.state_lost";
 
-    /// <summary>The leader has no handler for this message. Nothing was done.</summary>
+    /// <summary>The leader has no handler for this message, or for this release of it. Nothing was done.</summary>
     public const string UnknownMessage = "catga.unknown_message";
 
     /// <summary>The message or its data is larger than a limit. Nothing was done.</summary>

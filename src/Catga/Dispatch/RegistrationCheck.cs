@@ -19,7 +19,9 @@ internal static class RegistrationCheck
             {
                 throw new InvalidOperationException(
                     $"The behavior {behavior.Service.Type} is registered for {messageType}, which has no handler. "
-                    + "Register the handler, or remove the behavior.");
+                    + (catalog.HasModules
+                        ? "Register the handler, or remove the behavior."
+                        : "Call AddCatga() where you register the services. It registers the handlers."));
             }
         }
     }

@@ -40,6 +40,10 @@ internal sealed class ArrivalCheck
         contract.OnSerializing = first + check.Check;
     }
 
+    /// <summary>Says why the values of a type are refused where a contract is declared; null if they are not.</summary>
+    internal static string? FindRefusal(JsonTypeInfo contract, Type type) => contract.OnSerializing
+        ?.GetInvocationList().Select(each => each.Target).OfType<ArrivalCheck>().FirstOrDefault()?.Explain(type);
+
     private void Check(object value)
     {
         Type type = value.GetType();

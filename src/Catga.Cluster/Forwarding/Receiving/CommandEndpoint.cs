@@ -150,7 +150,8 @@ internal sealed class CommandEndpoint(
     {
         try
         {
-            return await runner.RunAsync(command, cancellationToken).ConfigureAwait(false) with { Index = index };
+            return await runner.RunAsync(command.AsReceived(), cancellationToken).ConfigureAwait(false)
+                with { Index = index };
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Catga.Cluster.Commands;
+using Catga.Cluster.Forwarding.Values;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Receiving;
@@ -15,6 +16,8 @@ internal sealed class ForwardedCommandRunner(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptions exceptions,
+    ReleaseCheck releases,
+    ValueCheck values,
     TimeProvider clock,
     ILogger<ForwardedCommandRunner> logger,
     IRecordsAnswers? transactions = null)
@@ -79,7 +82,7 @@ internal sealed class ForwardedCommandRunner(
             ForwardedAnswer answer = await FindOrRunAsync(command, cancellationToken).ConfigureAwait(false);
             return answer.Value?.Length > _options.MaxReplyBytes
                 ? ForwardedAnswer.Unknown(command, $"The answer has {answer.Value.Value.Length} bytes, and "
-                    + $"Cluster:Forwarding:MaxReplyBytes allows {_options.MaxReplyBytes}.")
+                    + $"Cluster:Forwarding:MaxReplyBytes allows {_options.MaxReplyBytes}.") with { IsFinal = true }
                 : answer;
         }
         finally
@@ -120,6 +123,25 @@ internal sealed class ForwardedCommandRunner(
                 $"{target.Type.Name} cannot be read from JSON: {failure.Message}"));
         }
 
+        IReadOnlyList<string>? differences = releases.CompareReceived(command.Message, target.Type, command.Body.Span);
+        if (differences is not null && (command.RefusesLostValues || values.RefusesLostValues(target.Type)))
+            return ForwardedAnswer.NotExecuted(ReleaseCheck.Refuse(command.Message, differences));
+
+        ForwardedAnswer answer =
+            await RunOnceAsync(command, target, message, status, cancellationToken).ConfigureAwait(false);
+        if (differences is null)
+            return answer;
+        releases.Report(command.Message, differences);
+        return answer with { Differences = differences };
+    }
+
+    private async ValueTask<ForwardedAnswer> RunOnceAsync(
+        ForwardedCommand command,
+        CommandTarget target,
+        object message,
+        ClusterStatus status,
+        CancellationToken cancellationToken)
+    {
         // The sender relies on the record when an answer is lost: the next leader would find it.
         if (command.RecordedSince is not null && !RecordsAnswers(target))
             return new ForwardedAnswer { Outcome = ForwardedOutcome.NotRecordable, MayRetry = true };
@@ -206,9 +228,11 @@ internal sealed class ForwardedCommandRunner(
                 await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
 
             // A response can still need the services of its scope while it is written.
-            return result.IsSuccess
-                ? ForwardedContent.WriteResponse(command.CommandId, result.Value, target.ResponseType, _json)
-                : result.Error;
+            if (!result.IsSuccess)
+                return result.Error;
+            if (command.Origin is null)
+                values.CheckResponse(target.Type, result.Value, target.ResponseType);
+            return ForwardedContent.WriteResponse(command.CommandId, result.Value, target.ResponseType, _json);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Background;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
@@ -36,7 +37,7 @@ internal sealed class CommandPosts : IDisposable
     public async Task<ForwardedAnswer> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
-        NodePosts node = _nodes.GetOrAdd(endpoint, static (endpoint, posts) => posts.Create(endpoint), this);
+        NodePosts node = Find(endpoint);
         WaitingCommand waiting = new(command, limit);
         node.Add(waiting);
         try
@@ -45,14 +46,24 @@ internal sealed class CommandPosts : IDisposable
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
-            string reason = $"{endpoint} did not answer in time.";
-            return node.TryRemove(waiting)
-                ? ForwardedAnswer.NotExecuted(ClusterErrors.NoLeader(reason), mayRetry: true)
-                : ForwardedAnswer.Unknown(command, reason, mayRetry: true);
+            return ForwardedAnswer.Missing(
+                command, $"{endpoint} did not answer in time.", mayHaveRun: !node.TryRemove(waiting), isLate: true);
         }
+    }
+
+    /// <summary>Finds out whether a node takes commands from this one, without sending any.</summary>
+    /// <returns>Why it does not, as a sentence; null if it does.</returns>
+    public async Task<string?> ProbeAsync(string endpoint, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(_options.AttemptTimeout, _clock, cancellationToken);
+        return (await Find(endpoint).Connection.GreetAsync(limit.Token).ConfigureAwait(false))?.Reason;
     }
 
     public void Dispose() => _http.Dispose();
 
-    private NodePosts Create(string endpoint) => new(endpoint, _http, _proof, _options, _clock, _refused);
+    private NodePosts Find(string endpoint) =>
+        _nodes.GetOrAdd(endpoint, static (endpoint, posts) => posts.Create(endpoint), this);
+
+    private NodePosts Create(string endpoint) =>
+        new(new NodeConnection(endpoint, _http, _proof, _refused), _proof, _options, _clock);
 }

@@ -51,9 +51,7 @@ internal sealed class CommandSender(
             && !cancellationToken.IsCancellationRequested);
 
         cancellationToken.ThrowIfCancellationRequested();
-        return answer.Outcome == ForwardedOutcome.NotExecuted && attempts.Command.BegunTerm is not null
-            ? ForwardedAnswer.Unknown(command, $"No answer came within {command.Limit}.")
-            : answer;
+        return attempts.Conclude(answer);
     }
 
     internal static ResiliencePipeline<ForwardedAnswer> CreateRetries(ForwardingOptions options, TimeProvider clock)
@@ -103,7 +101,7 @@ internal sealed class CommandSender(
     private async ValueTask<ForwardedAnswer> AttemptAsync(Attempts attempts, CancellationToken cancellationToken)
     {
         if (attempts.Left <= TimeSpan.Zero)
-            return ForwardedAnswer.NotExecuted(ClusterErrors.NoLeader("No leader accepted the command in time."));
+            return attempts.GiveUp("No leader accepted the command in time.");
 
         ClusterStatus? view = coordinator.Status;
         if (attempts.IsRetry)
@@ -112,7 +110,7 @@ internal sealed class CommandSender(
         {
             view = await queue.WaitAsync(attempts.Left, cancellationToken).ConfigureAwait(false);
             if (view is null)
-                return ForwardedAnswer.NotExecuted(ClusterErrors.NoLeader(coordinator.Status.NoLeaderReason));
+                return attempts.GiveUp(coordinator.Status.NoLeaderReason);
             attempts.LookAt(view);
         }
 
@@ -138,7 +136,7 @@ internal sealed class CommandSender(
 
         if (answer.Node is { } node)
             nodes.Note(node);
-        return attempts.Learn(answer);
+        return attempts.Learn(answer, isLast: command.Timeout < _options.AttemptTimeout);
     }
 
     /// <summary>What the attempts to send one command have learned.</summary>
@@ -152,6 +150,9 @@ internal sealed class CommandSender(
 
         // The term in which the leader is known to lead; 0 if it is not known. The status can name a newer leader.
         private long _leaderTerm = leader == status.LeaderEndpoint ? status.Term : 0;
+
+        // Why the attempts have failed, as a sentence. The last one often just runs out of time.
+        private string? _cause;
 
         public ForwardedCommand Command { get; private set; } = command;
 
@@ -195,9 +196,14 @@ internal sealed class CommandSender(
 
         /// <summary>Takes in an answer.</summary>
         /// <param name="answer">The answer.</param>
+        /// <param name="isLast">Whether the attempt had only the rest of the command's time.</param>
         /// <returns>The answer as the sender sees it.</returns>
-        public ForwardedAnswer Learn(ForwardedAnswer answer)
+        public ForwardedAnswer Learn(ForwardedAnswer answer, bool isLast)
         {
+            if (!answer.IsLate)
+                _cause = answer.Failure ?? answer.Error?.Message;
+            else if (_cause is null || !isLast)
+                _cause = answer.Failure;
             IsUnanswered =
                 answer.MayRetry && (answer.Outcome == ForwardedOutcome.Unknown || Command.BegunTerm is not null);
             if (answer.Outcome == ForwardedOutcome.Unknown)
@@ -205,7 +211,8 @@ internal sealed class CommandSender(
                 Command = Command with { BegunTerm = Command.BegunTerm ?? _leaderTerm };
 
                 // When the command ran, its answer is recorded, and a later leader finds it.
-                answer = answer with { MayRetry = answer.MayRetry || Command.RecordedSince is not null };
+                bool isRecorded = Command.RecordedSince is not null && !answer.IsFinal;
+                answer = answer with { MayRetry = answer.MayRetry || isRecorded };
             }
 
             if (answer.Outcome == ForwardedOutcome.NotRecordable)
@@ -218,10 +225,28 @@ internal sealed class CommandSender(
                     Leader = answer.Leader == Leader ? null : answer.Leader;
                 }
 
-                answer = answer with { Error = ClusterErrors.NoLeader("No node accepted the command as the leader.") };
+                _cause = "No node accepted the command as the leader.";
+                answer = answer with { Error = ClusterErrors.NoLeader(_cause) };
             }
 
             return answer;
         }
+
+        /// <summary>Ends the attempts, because no further one is possible.</summary>
+        public ForwardedAnswer GiveUp(string reason) =>
+            ForwardedAnswer.NotExecuted(AddCause(ClusterErrors.NoLeader(reason)));
+
+        /// <summary>Turns the answer to the last attempt into that of the command.</summary>
+        public ForwardedAnswer Conclude(ForwardedAnswer last)
+        {
+            if (last.Outcome != ForwardedOutcome.NotExecuted || Command.BegunTerm is null)
+                return last;
+
+            ForwardedAnswer unknown = ForwardedAnswer.Unknown(Command, $"No answer came within {Command.Limit}.");
+            return unknown with { Error = AddCause(unknown.Error!) };
+        }
+
+        private CatgaError AddCause(CatgaError error) =>
+            _cause is null ? error : error with { Message = $"{error.Message} The last failure was: {_cause}" };
     }
 }

@@ -3,6 +3,7 @@ using System.Security.Claims;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Cluster.Forwarding.Values;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Http.Features.Authentication;
 
@@ -16,6 +17,8 @@ internal sealed class CommandSerializer(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptions exceptions,
+    ReleaseCheck releases,
+    ValueCheck values,
     ILogger<CommandSerializer> logger)
 {
     private const int LongestCaller = 256;
@@ -61,6 +64,7 @@ internal sealed class CommandSerializer(
             HasNoMessageId = request is IIdentified { MessageId: var id } && id == Guid.Empty,
             Message = registry.GetName(type),
             Body = body,
+            RefusesLostValues = values.RefusesLostValues(type),
             Timeout = context.Timeout,
             Caller = context.Caller,
             Origin = context.Origin,
@@ -84,6 +88,8 @@ internal sealed class CommandSerializer(
     /// <exception cref="Exception">The handler threw an exception of a registered type.</exception>
     public CatgaResult<TResponse> Read<TResponse>(ForwardedCommand command, ForwardedAnswer answer)
     {
+        if (answer.Differences is { } differences)
+            releases.Report(command.Message, differences);
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
         if (answer.Outcome != ForwardedOutcome.Succeeded)
@@ -91,8 +97,10 @@ internal sealed class CommandSerializer(
         try
         {
             ReadOnlySpan<byte> value = answer.Value is { } json ? json.Span : "null"u8;
-            return CatgaResult<TResponse>.Success(
-                JsonSerializer.Deserialize(value, (JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse)))!);
+            var contract = (JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse));
+            TResponse response = JsonSerializer.Deserialize(value, contract)!;
+            releases.CheckResponse(command.Message, contract, value);
+            return CatgaResult<TResponse>.Success(response);
         }
         catch (JsonException failure)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Telemetry;
 
@@ -10,10 +11,13 @@ internal sealed class HttpClusterForwarder(
     CommandSerializer serializer,
     CommandCaller caller,
     IOptions<RaftClusterConfiguration> cluster,
+    ValueCheck values,
     TimeProvider clock)
-    : IClusterForwarder
+    : IClusterForwarder, IHasForwardingCheck
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
+
+    public IForwardingCheck Check => values;
 
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CancellationToken cancellationToken = default)

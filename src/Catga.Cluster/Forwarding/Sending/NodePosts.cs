@@ -1,21 +1,14 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
-using Catga.Cluster.Forwarding.Receiving;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Posts commands to one node.</summary>
 internal sealed class NodePosts(
-    string endpoint,
-    HttpClient http,
-    PeerProof proof,
-    ForwardingOptions options,
-    TimeProvider clock,
-    RefusedCertificates? refused)
+    NodeConnection connection, PeerProof proof, ForwardingOptions options, TimeProvider clock)
     : IThreadPoolWorkItem
 {
     // While two requests wait for the node's first sign, further commands gather for the next one.
@@ -23,12 +16,12 @@ internal sealed class NodePosts(
     private const int MostCommands = 100;
     private const int EnoughBytes = 64 * 1024;
 
-    private readonly Uri _address = new(endpoint + CommandEndpoint.Path);
     private readonly Lock _lock = new();
     private readonly List<WaitingCommand> _waiting = [];
     private int _starting;
     private bool _isGathering;
-    private volatile string? _number;
+
+    public NodeConnection Connection => connection;
 
     /// <summary>Sends a command as soon as possible.</summary>
     public void Add(WaitingCommand command)
@@ -86,70 +79,54 @@ internal sealed class NodePosts(
 
     private async Task PostAsync(WaitingCommand[] batch)
     {
-        // A node gets no command before it has proved to be one. The first request is therefore empty, and the
-        // response contains the number of the node's process.
-        string? number = _number;
-        bool mayHaveRun = number is not null;
-        string reason;
+        using CancellationTokenSource limit = new(batch.Max(each => each.Limit), clock);
+        if (connection.Peer is { } peer)
+        {
+            if (await ExchangeAsync(batch, peer, limit.Token).ConfigureAwait(false) is { } failure)
+                AnswerRest(batch, failure);
+            if (batch is [{ Answer: not null } alone])
+                alone.Execute(); // The connection is free again, so the sender can go on here.
+            return;
+        }
+
+        // A node gets no command before it has proved to be one.
+        NodeFailure? refusal = await connection.GreetAsync(limit.Token).ConfigureAwait(false);
+        if (refusal is null)
+            PutBack(batch);
+        else
+            AnswerRest(batch, refusal);
+        NoteSign();
+    }
+
+    /// <summary>Sends commands, and reads their answers.</summary>
+    /// <returns>Why answers are missing; null if each command has one, or waits again.</returns>
+    private async Task<NodeFailure?> ExchangeAsync(
+        WaitingCommand[] batch, KnownPeer peer, CancellationToken cancellationToken)
+    {
         try
         {
-            using CancellationTokenSource limit = new(batch.Max(each => each.Limit), clock);
-            ForwardedCommand[] commands = mayHaveRun ? [.. batch.Select(each => each.Command)] : [];
             (HttpResponseMessage response, string requestProof) =
-                await StartAsync(commands, number ?? PeerProof.AnyRecipient, limit.Token).ConfigureAwait(false);
-            string? refusal = null;
+                await StartAsync(batch, peer, cancellationToken).ConfigureAwait(false);
             using (response)
             {
-                if (proof.ReadRefusal(response, requestProof) is { } current)
-                {
-                    _number = current;
-                    Refuse(batch, response.StatusCode);
-                    return;
-                }
+                if (connection.IsRefusal(response, requestProof, peer))
+                    return Refuse(batch, response.StatusCode);
 
                 if (response.IsSuccessStatusCode)
-                    await ReadAnswersAsync(response, requestProof, batch, limit.Token).ConfigureAwait(false);
-                else
-                    refusal = refused?.Find(_address, response);
+                    await ReadAnswersAsync(response, requestProof, batch, cancellationToken).ConfigureAwait(false);
+                return Array.TrueForAll(batch, each => each.Answer is not null) ? null : connection.Explain(response);
             }
-
-            if (batch is [{ Answer: not null } alone])
-            {
-                alone.Execute(); // The connection is free again, so the sender can go on here.
-                return;
-            }
-
-            reason = refusal ?? "did not prove that it is a node of this cluster";
-        }
-        catch (OperationCanceledException late)
-        {
-            // The handler reports a connection that was not made in time like this.
-            mayHaveRun &= late.InnerException is not TimeoutException;
-            reason = "did not answer in time";
-        }
-        catch (HttpRequestException failure) when (failure.HttpRequestError is HttpRequestError.ConnectionError
-            or HttpRequestError.SecureConnectionError or HttpRequestError.NameResolutionError)
-        {
-            mayHaveRun = false;
-            _number = null; // When the node can be reached again, it may be another process.
-            reason = refused?.Find(_address, failure) ?? $"cannot be reached: {failure.Message}";
         }
         catch (Exception failure)
         {
-            reason = refused?.Find(_address, failure) ?? $"broke the connection: {failure.Message}";
+            return connection.Explain(failure);
         }
-
-        AnswerRest(batch, $"{endpoint} {reason}.", mayHaveRun);
     }
 
-    private static void AnswerRest(WaitingCommand[] batch, string reason, bool mayHaveRun)
+    private static void AnswerRest(WaitingCommand[] batch, NodeFailure failure)
     {
         foreach (WaitingCommand each in batch.Where(each => each.Answer is null))
-        {
-            Answer(each, mayHaveRun
-                ? ForwardedAnswer.Unknown(each.Command, reason, mayRetry: true)
-                : ForwardedAnswer.NotExecuted(ClusterErrors.NoLeader(reason), mayRetry: true));
-        }
+            Answer(each, ForwardedAnswer.Missing(each.Command, failure.Reason, failure.MayHaveRun, failure.IsLate));
     }
 
     // On a thread of its own, so that no sender delays the others.
@@ -161,59 +138,53 @@ internal sealed class NodePosts(
 
     /// <summary>Sends a request, and waits for the first sign of the node.</summary>
     private async Task<(HttpResponseMessage Response, string Proof)> StartAsync(
-        ForwardedCommand[] commands, string number, CancellationToken cancellationToken)
+        WaitingCommand[] batch, KnownPeer peer, CancellationToken cancellationToken)
     {
         try
         {
-            using HttpRequestMessage request = new(HttpMethod.Post, _address)
-            {
-                Content = JsonContent.Create(commands, ForwardingJson.Default.ForwardedCommandArray),
-                Version = http.DefaultRequestVersion,
-                VersionPolicy = http.DefaultVersionPolicy,
-            };
-
-            // The proof is in a header, and covers the raw bytes. The content keeps them, and sends exactly these.
-            byte[] body = await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
-            string header = proof.SignRequest(number, body);
-            request.Headers.TryAddWithoutValidation(PeerProof.Header, header);
-            HttpResponseMessage response = await http
-                .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken)
+            return await connection.SendAsync([.. batch.Select(each => each.Command.AsSent())], peer, cancellationToken)
                 .ConfigureAwait(false);
-            return (response, header[^PeerProof.Length..]);
         }
         finally
         {
-            lock (_lock)
-                _starting--;
-            PostNext();
+            NoteSign();
         }
     }
 
+    private void NoteSign()
+    {
+        lock (_lock)
+            _starting--;
+        PostNext();
+    }
+
+    private void PutBack(WaitingCommand[] batch)
+    {
+        lock (_lock)
+            _waiting.AddRange(batch);
+    }
+
     /// <summary>The node has executed nothing of the request, and proved that.</summary>
-    private void Refuse(WaitingCommand[] batch, HttpStatusCode status)
+    private NodeFailure? Refuse(WaitingCommand[] batch, HttpStatusCode status)
     {
         if (status is HttpStatusCode.OK or HttpStatusCode.Unauthorized)
         {
-            lock (_lock)
-                _waiting.AddRange(batch);
+            PutBack(batch);
             PostNext(); // The next request has the node's current number.
-            return;
+            return null;
         }
 
-        foreach (WaitingCommand each in batch)
+        // Only the largest command can have made the request too large; the others are sent again.
+        foreach (WaitingCommand each in batch.Where(
+            each => status == HttpStatusCode.RequestEntityTooLarge && each.Command.Body.Length >= EnoughBytes))
         {
-            // Only the largest command can have made the request too large; the others are sent again.
-            bool isTooLarge = status == HttpStatusCode.RequestEntityTooLarge
-                && each.Command.Body.Length >= EnoughBytes;
-            Answer(each, isTooLarge
-                ? ForwardedAnswer.NotExecuted(ClusterErrors.TooLarge(
-                    each.Command.Message,
-                    each.Command.Body.Length - 1,
-                    "Cluster:Forwarding:MaxRequestBytes of the leader"))
-                : ForwardedAnswer.NotExecuted(
-                    ClusterErrors.NoLeader($"{endpoint} refused the request with status {(int)status}."),
-                    mayRetry: true));
+            Answer(each, ForwardedAnswer.NotExecuted(ClusterErrors.TooLarge(
+                each.Command.Message,
+                each.Command.Body.Length - 1,
+                "Cluster:Forwarding:MaxRequestBytes of the leader")));
         }
+
+        return new($"{connection.Endpoint} refused the request with status {(int)status}.", MayHaveRun: false);
     }
 
     private async Task ReadAnswersAsync(

@@ -22,6 +22,7 @@ public sealed class ClusterGate
 
     private readonly IClusterCoordinator _coordinator;
     private readonly IClusterForwarder _forwarder;
+    private readonly IForwardingCheck? _check;
     private readonly CommandExecutor _executor;
     private readonly CommandScope _commands;
     private readonly CommandCaller _caller;
@@ -45,6 +46,7 @@ public sealed class ClusterGate
     {
         (_coordinator, _forwarder, _executor, _commands) = (coordinator, forwarder, executor, commands);
         (_caller, _queue, _nodes, _timeout, _clock, _logger) = (caller, queue, nodes, timeout, clock, logger);
+        _check = (forwarder as IHasForwardingCheck)?.Check;
     }
 
     /// <summary>Explains why there is no gate.</summary>
@@ -86,6 +88,12 @@ public sealed class ClusterGate
     {
         // If a handler sends the request, it can change data even if the handler's own transaction does not commit.
         _commands.Running?.Reach(CommandProgress.MayHaveChangedData);
+
+        // What the leader's own work sends is never forwarded, however many nodes there are.
+        IForwardingCheck? check = canForward && _commands.Leadership is null ? _check : null;
+        if (check?.CheckRequest(request) is { } refusal)
+            return refusal;
+
         CommandContext context = CommandContext.Of(request, _timeout, _caller, _clock);
         long start = _clock.GetTimestamp();
         for (TimeSpan left = _timeout; left > TimeSpan.Zero; left = _timeout - _clock.GetElapsedTime(start))
@@ -94,11 +102,13 @@ public sealed class ClusterGate
             if (FindLeadership(status) is { } leadership)
             {
                 _nodes.Note(status.NodeId);
+                long begun = _clock.GetTimestamp();
                 CommandOutcome<TResponse> outcome = await _executor.RunAsync(
                     new(context, typeof(TRequest), leadership),
                     static (state, token) => state.next.InvokeAsync(state.request, token),
                     (next, request),
                     cancellationToken).ConfigureAwait(false);
+                check?.CheckLocalRun(typeof(TRequest), outcome.Result, _clock.GetElapsedTime(begun));
                 if (outcome.End != CommandEnd.NothingDone)
                     return outcome.Result;
                 if (_coordinator.Status.IsSelf)

@@ -1,0 +1,17 @@
+using Catga.Raft.Hosting.Transport;
+using DotNext.Net.Cluster.Consensus.Raft.Http;
+
+namespace Catga.Cluster.DotNext;
+
+/// <summary>Lets the requests for votes fail as long as <see cref="OwnPort"/> keeps this node from leading.</summary>
+internal sealed class VoteDelay(OwnPort port, HttpClusterMemberConfiguration node) : DelegatingHandler
+{
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken) =>
+        request.Headers.TryGetValues("X-Raft-Message-Type", out IEnumerable<string>? types)
+        && types.First() is "PreVote"
+        && !port.MayCampaign(TimeSpan.FromMilliseconds(node.LowerElectionTimeout))
+            ? Task.FromException<HttpResponseMessage>(
+                new HttpRequestException("This node asks for no votes before its server listens."))
+            : base.SendAsync(request, cancellationToken);
+}

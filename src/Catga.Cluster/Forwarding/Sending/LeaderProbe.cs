@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using Catga.Cluster.Leadership;
+using Catga.Raft.Hosting.Runtime;
+
+namespace Catga.Cluster.Forwarding.Sending;
+
+/// <summary>
+/// Greets the leader on the way that commands take, so that health and the log name a problem before a command fails.
+/// </summary>
+/// <remarks>The engine cannot tell: it elects through a database, or through connections of its own.</remarks>
+internal sealed class LeaderProbe(
+    LeaderContact contact,
+    IServiceProvider services,
+    IOptions<RaftClusterConfiguration> cluster,
+    ILogger<LeaderProbe> logger)
+    : BackgroundService
+{
+    // A leader that has just ended fails once or twice before another one is known. That is no reason for a warning.
+    private const int FailuresUntilWarning = 3;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan IntervalAfterFailure = TimeSpan.FromSeconds(1);
+
+    private string? _leader;
+    private int _failures;
+    private bool _hasWarned;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (!contact.IsNeeded || cluster.Value.IsAlone)
+            return;
+
+        IClusterCoordinator coordinator = services.GetRequiredService<IClusterCoordinator>();
+        LeaderChanges changes = services.GetRequiredService<LeaderChanges>();
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            using CancellationTokenSource change =
+                CancellationTokenSource.CreateLinkedTokenSource(changes.Next, stoppingToken);
+            if (coordinator.Status is { IsSelf: false, LeaderEndpoint: { } leader })
+            {
+                string? reason = await ProbeAsync(leader, change.Token).ConfigureAwait(false);
+                if (!change.IsCancellationRequested)
+                    Note(leader, reason);
+            }
+
+            // The clock of the application may be one that a test holds.
+            await Task.Delay(_failures == 0 ? Interval : IntervalAfterFailure, BootClock.Best, change.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        }
+    }
+
+    private async Task<string?> ProbeAsync(string leader, CancellationToken cancellationToken)
+    {
+        // Below a parent that is not recorded, the request begins no trace on either node.
+        using Activity unrecorded = new Activity(nameof(LeaderProbe)).Start();
+        try
+        {
+            return await services.GetRequiredService<CommandPosts>().ProbeAsync(leader, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            // The application can configure the client. An exception here would stop its host.
+            return $"The HTTP client cannot be created: {failure.Message}";
+        }
+    }
+
+    private void Note(string leader, string? reason)
+    {
+        _failures = reason is null ? 0 : leader == _leader ? _failures + 1 : 1;
+        _leader = leader;
+        if (_failures == FailuresUntilWarning)
+        {
+            _hasWarned = true;
+            ForwardingLog.CannotForward(logger, reason!);
+        }
+        else if (reason is null && _hasWarned)
+        {
+            _hasWarned = false;
+            ForwardingLog.CanForward(logger, leader);
+        }
+
+        contact.Note(leader, _failures >= FailuresUntilWarning ? reason : null);
+    }
+}

@@ -1,0 +1,137 @@
+using System.Net;
+using System.Net.Http.Json;
+using Catga.Cluster.Forwarding.Receiving;
+using Catga.Raft.Hosting.Transport;
+
+namespace Catga.Cluster.Forwarding.Sending;
+
+/// <summary>Sends proved requests to one node, and explains why they fail.</summary>
+internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof proof, RefusedCertificates? refused)
+{
+    private readonly Uri _address = new(endpoint + CommandEndpoint.Path);
+    private volatile KnownPeer? _peer;
+
+    public string Endpoint => endpoint;
+
+    /// <summary>The process that has last proved to be this node; null if it has to be greeted first.</summary>
+    public KnownPeer? Peer => _peer;
+
+    /// <summary>Sends a request without commands, whose response names the process and shows its protocol.</summary>
+    /// <returns>Why the node takes no commands; null if it does.</returns>
+    public async Task<NodeFailure?> GreetAsync(CancellationToken cancellationToken)
+    {
+        KnownPeer? greeted = null;
+        try
+        {
+            using HttpResponseMessage response = _peer is { NeedsHttp2: true }
+                ? await SendGreetingAsync(usesHttp2: true).ConfigureAwait(false)
+                : await Http2Fallback.SendAsync(_address, SendGreetingAsync, IsFromNode).ConfigureAwait(false);
+            if (greeted is null)
+                return Explain(response) with { MayHaveRun = false };
+            _peer = greeted;
+            return null;
+        }
+        catch (Exception failure)
+        {
+            return Explain(failure) with { MayHaveRun = false };
+        }
+
+        bool IsFromNode(HttpResponseMessage response) =>
+            greeted is not null || response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
+
+        async Task<HttpResponseMessage> SendGreetingAsync(bool usesHttp2)
+        {
+            (HttpResponseMessage response, string requestProof) =
+                await SendAsync([], new(PeerProof.AnyRecipient, usesHttp2), cancellationToken).ConfigureAwait(false);
+            greeted = proof.ReadRefusal(response, requestProof) is { } number ? new(number, usesHttp2) : null;
+            return response;
+        }
+    }
+
+    /// <summary>Sends commands, and waits for the headers of the response.</summary>
+    /// <returns>The response, and the proof of the request, to which the answers refer.</returns>
+    public async Task<(HttpResponseMessage Response, string Proof)> SendAsync(
+        ForwardedCommand[] commands, KnownPeer peer, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, _address)
+        {
+            Content = JsonContent.Create(commands, ForwardingJson.Default.ForwardedCommandArray),
+            Version = http.DefaultRequestVersion,
+            VersionPolicy = http.DefaultVersionPolicy,
+        };
+        if (peer.NeedsHttp2)
+            request.UseHttp2();
+
+        // The proof is in a header, and covers the raw bytes. The content keeps them, and sends exactly these.
+        byte[] body = await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+        string header = proof.SignRequest(peer.Number, body);
+        request.Headers.TryAddWithoutValidation(PeerProof.Header, header);
+        HttpResponseMessage response = await http
+            .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken)
+            .ConfigureAwait(false);
+        return (response, header[^PeerProof.Length..]);
+    }
+
+    /// <summary>Whether the node proves that it has executed nothing of a request. It then names its process.</summary>
+    public bool IsRefusal(HttpResponseMessage response, string requestProof, KnownPeer peer)
+    {
+        if (proof.ReadRefusal(response, requestProof) is not { } number)
+            return false;
+        _peer = peer with { Number = number };
+        return true;
+    }
+
+    /// <summary>Explains a response that has no proof, and lets the next request be a greeting.</summary>
+    public NodeFailure Explain(HttpResponseMessage response)
+    {
+        _peer = null;
+        string reason = refused?.Find(_address, response)
+            ?? $"answers with the status {(int)response.StatusCode}, and did not prove that it is a node of this "
+                + $"cluster. {Advise(response.StatusCode)}";
+        return new($"{endpoint} {reason}.", MayHaveRun: true);
+    }
+
+    /// <summary>Explains why a request has no response, or only a part of it.</summary>
+    public NodeFailure Explain(Exception failure)
+    {
+        // The handler reports a connection that was not made in time with a TimeoutException inside.
+        if (failure is OperationCanceledException)
+            return new($"{endpoint} did not answer in time.", failure.InnerException is not TimeoutException, true);
+
+        bool isUnreachable = failure is HttpRequestException
+        {
+            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError
+                or HttpRequestError.NameResolutionError,
+        };
+
+        // When the node answers again, it may be another process, with another protocol.
+        if (failure is HttpRequestException)
+            _peer = null;
+        string reason = refused?.Find(_address, failure)
+            ?? $"{(isUnreachable ? "cannot be reached" : "broke the connection")}: {Describe(failure)}";
+        return new($"{endpoint} {reason}.", MayHaveRun: !isUnreachable);
+    }
+
+    // The outer exception often only says that there is an inner one.
+    private static string Describe(Exception failure) => failure.GetBaseException().Message.TrimEnd('.');
+
+    private static string Advise(HttpStatusCode status) => status switch
+    {
+        HttpStatusCode.Unauthorized => "Check that Cluster:Secret is the same on both nodes",
+        HttpStatusCode.Forbidden => "Check that its Cluster:AllowedNetworks contains the address of this node",
+        HttpStatusCode.BadRequest =>
+            "If it has an earlier version of Catga, add the host of this address to its AllowedHosts",
+        _ => $"Check that no proxy and no other program answers for {CommandEndpoint.Path}",
+    };
+}
+
+/// <summary>What a greeting has found out about a node.</summary>
+/// <param name="Number">The number of its process.</param>
+/// <param name="NeedsHttp2">Whether its server has refused HTTP/1.1.</param>
+internal sealed record KnownPeer(string Number, bool NeedsHttp2);
+
+/// <summary>Why a request to a node has failed.</summary>
+/// <param name="Reason">A sentence that names the node.</param>
+/// <param name="MayHaveRun">Whether the node can have executed the commands of the request.</param>
+/// <param name="IsLate">Whether the time for the request has run out.</param>
+internal sealed record NodeFailure(string Reason, bool MayHaveRun, bool IsLate = false);

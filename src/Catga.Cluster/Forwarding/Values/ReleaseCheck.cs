@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Messaging;
+
+namespace Catga.Cluster.Forwarding.Values;
+
+/// <summary>Names the members in which the releases of two nodes differ, as during a rolling update.</summary>
+internal sealed class ReleaseCheck(
+    IOptions<MessageSerializerOptions> messages, ValueWarnings warnings, ILogger<ReleaseCheck> logger)
+{
+    private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedContent> _expected = new();
+
+    /// <summary>The error for a command that has <see cref="RefuseLostValuesAttribute"/>.</summary>
+    public static CatgaError Refuse(string message, IReadOnlyList<string> differences) => new(
+        ClusterErrorCodes.UnknownMessage,
+        $"{message} is refused, because the nodes have different releases of it. {string.Join(' ', differences)} "
+        + "Nothing was done; send it again when all nodes are updated.");
+
+    /// <summary>Compares the JSON of a command with its type on this node.</summary>
+    /// <returns>A sentence for each difference; null if there is none.</returns>
+    public IReadOnlyList<string>? CompareReceived(string message, Type type, ReadOnlySpan<byte> body) =>
+        Compare(message, _json.GetTypeInfo(type), body);
+
+    /// <summary>Logs the differences of a command that has run all the same.</summary>
+    public void Report(string message, IReadOnlyList<string> differences)
+    {
+        foreach (string problem in differences.Where(each => warnings.IsNew(message, each)))
+            ValuesLog.ReleasesDiffer(logger, message, problem);
+    }
+
+    /// <summary>Logs the differences of a response. The handler has run, so it is too late for a refusal.</summary>
+    public void CheckResponse(string message, JsonTypeInfo contract, ReadOnlySpan<byte> response)
+    {
+        if (Compare(message, contract, response) is not { } differences)
+            return;
+        foreach (string problem in differences.Where(each => warnings.IsNew($"response to {message}", each)))
+            ValuesLog.ResponsesDiffer(logger, message, problem);
+    }
+
+    // The messages of Catga itself are made for nodes of different versions.
+    private List<string>? Compare(string message, JsonTypeInfo contract, ReadOnlySpan<byte> json) =>
+        contract.Kind == JsonTypeInfoKind.None || message.StartsWith("catga.", StringComparison.Ordinal)
+            ? null
+            : ContentComparison.Run(json, ExpectedContent.Of(contract, _expected));
+}

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Messaging;
+
+namespace Catga.Cluster.Forwarding.Values;
+
+/// <summary>Finds out once for each type where its values are, and which of them the JSON leaves out.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed member only gets no warning.")]
+[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A default value needs no constructor.")]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member only gets no warning.")]
+internal sealed class ValueShapes(JsonSerializerOptions json)
+{
+    private const BindingFlags Declared =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+
+    private readonly ConcurrentDictionary<(Type, Type), ValueShape> _known = new();
+
+    public bool RefusesCycles => json.ReferenceHandler is null;
+
+    /// <summary>Describes the values of one type in the members that are declared with another, or the same.</summary>
+    public ValueShape Of(Type declared, Type actual) =>
+        _known.GetOrAdd((declared, actual), static (types, self) => self.Describe(types.Item1, types.Item2), this);
+
+    private ValueShape Describe(Type declared, Type actual)
+    {
+        try
+        {
+            declared = Nullable.GetUnderlyingType(declared) ?? declared;
+            return json.TryGetTypeInfo(declared, out JsonTypeInfo? contract)
+                ? Describe(contract, actual)
+                : new() { Problem = $"has the type {declared}, which the JSON options do not know." };
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or NotSupportedException)
+        {
+            return new() { Problem = $"cannot be sent as JSON. {failure.Message}" };
+        }
+        catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
+        {
+            return new(); // A program works without the assembly of an attribute, as long as nobody reads that one.
+        }
+    }
+
+    private ValueShape Describe(JsonTypeInfo contract, Type actual)
+    {
+        if (contract.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly)
+            return new();
+        if (contract.Type == typeof(object) && actual != typeof(JsonElement))
+        {
+            return new()
+            {
+                Problem = "has a value that is declared as object, and arrives as a JsonElement. Declare its real "
+                    + "type, or JsonElement.",
+            };
+        }
+
+        if (Array.Exists([typeof(Stream), typeof(Delegate), typeof(MemberInfo), typeof(Task)], actual.IsAssignableTo))
+            return new() { Problem = $"is a {contract.Type.Name}, which cannot be sent as JSON." };
+        if (ArrivalCheck.FindRefusal(contract, actual) is { } refusal)
+            return new() { Problem = $"cannot be sent as JSON. {refusal}" };
+        if (contract.PolymorphismOptions is not null && actual != contract.Type)
+            return Of(actual, actual);
+        return contract.Kind switch
+        {
+            JsonTypeInfoKind.Object => DescribeObject(contract),
+            JsonTypeInfoKind.None => new(),
+            _ => IsInMemory(actual) ? new() { ItemType = contract.ElementType } : new(),
+        };
+    }
+
+    // Any other sequence can run a query, or give its items only once.
+    private static bool IsInMemory(Type collection) =>
+        collection.IsArray
+        || collection.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal)
+        || (collection.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true
+            && !collection.IsNested);
+
+    private static ValueShape DescribeObject(JsonTypeInfo contract)
+    {
+        List<SentMember> sent = [];
+        HashSet<string> named = [];
+        foreach (JsonPropertyInfo member in contract.Properties)
+        {
+            string name = (member.AttributeProvider as MemberInfo)?.Name ?? member.Name;
+            named.Add(name);
+            if (member is { Get: not null, CustomConverter: null, IsExtensionData: false }
+                && new StoredMember(member.AttributeProvider).Field is { } field)
+            {
+                sent.Add(new($"{contract.Type.Name}.{name}", member.Name.Length, member.PropertyType, field));
+            }
+        }
+
+        // A public property that is computed, or has code of its own, may carry what a hidden member holds.
+        bool mayCarryMore = contract.Properties.Any(member => member.Get is not null && StoredState.CanBeRead(member)
+            && member.AttributeProvider is PropertyInfo { GetMethod: { } getter }
+            && !getter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
+        return new() { Sent = [.. sent], Hidden = mayCarryMore ? [] : [.. FindHidden(contract.Type, named)] };
+    }
+
+    // What only the type itself can set is its own state, such as a cache. A sender can set the other members.
+    private static IEnumerable<HiddenMember> FindHidden(Type type, HashSet<string> named)
+    {
+        for (Type? each = type; each is not null && !StoredMember.IsOfTheFramework(each); each = each.BaseType)
+        {
+            foreach (MemberInfo member in each.GetMembers(Declared))
+            {
+                bool isOpen = member is FieldInfo { IsInitOnly: false, IsPrivate: false, IsFamily: false }
+                    or PropertyInfo { SetMethod: { IsPrivate: false, IsFamily: false } };
+                if (isOpen && !named.Contains(member.Name) && !member.IsDefined(typeof(JsonIgnoreAttribute))
+                    && new StoredMember(member).Field is { } field)
+                {
+                    yield return new($"{type.Name}.{member.Name}", field, DefaultOf(field.FieldType));
+                }
+            }
+        }
+    }
+
+    private static object? DefaultOf(Type type) => type.IsValueType && Nullable.GetUnderlyingType(type) is null
+        ? RuntimeHelpers.GetUninitializedObject(type)
+        : null;
+}
+
+/// <summary>What becomes of the values of a type in JSON. Without members and items, they stay closed.</summary>
+internal sealed record ValueShape
+{
+    /// <summary>Why such a value does not arrive, as a sentence without its subject; null if it does.</summary>
+    public string? Problem { get; init; }
+
+    public SentMember[] Sent { get; init; } = [];
+
+    public HiddenMember[] Hidden { get; init; } = [];
+
+    /// <summary>The declared type of the items, if the value is a collection that is safe to read.</summary>
+    public Type? ItemType { get; init; }
+}
+
+internal sealed record SentMember(string Name, int NameBytes, Type Type, FieldInfo Field);
+
+internal sealed record HiddenMember(string Name, FieldInfo Field, object? Default);

@@ -1,0 +1,19 @@
+using System.Collections.Concurrent;
+
+namespace Catga.Cluster.Forwarding.Values;
+
+/// <summary>Remembers which problems of which messages are in the log already.</summary>
+internal sealed class ValueWarnings
+{
+    // The names of members can come from other nodes, and from converters that make them up.
+    private const int Most = 1000;
+
+    private readonly ConcurrentDictionary<(string, string), bool> _logged = new();
+    private int _count;
+
+    public bool IsNew(string message, string problem) =>
+        Volatile.Read(ref _count) < Most
+        && !_logged.ContainsKey((message, problem))
+        && _logged.TryAdd((message, problem), true)
+        && Interlocked.Increment(ref _count) <= Most;
+}

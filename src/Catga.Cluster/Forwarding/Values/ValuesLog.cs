@@ -1,0 +1,19 @@
+namespace Catga.Cluster.Forwarding.Values;
+
+/// <summary>Event ids 3250 to 3259.</summary>
+internal static partial class ValuesLog
+{
+    [LoggerMessage(EventId = 3250, Level = LogLevel.Warning,
+        Message = "{Message} behaves differently when a follower forwards it to the leader. {Problem} This is logged "
+            + "once")]
+    internal static partial void DiffersOnFollower(ILogger logger, string message, string problem);
+
+    [LoggerMessage(EventId = 3251, Level = LogLevel.Warning,
+        Message = "{Message} is handled although the nodes have different releases of it. {Problem} This is logged "
+            + "once. To refuse such a command, add [RefuseLostValues] to it")]
+    internal static partial void ReleasesDiffer(ILogger logger, string message, string problem);
+
+    [LoggerMessage(EventId = 3252, Level = LogLevel.Warning,
+        Message = "The nodes have different releases of the response to {Message}. {Problem} This is logged once")]
+    internal static partial void ResponsesDiffer(ILogger logger, string message, string problem);
+}

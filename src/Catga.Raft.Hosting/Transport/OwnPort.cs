@@ -1,0 +1,38 @@
+namespace Catga.Raft.Hosting.Transport;
+
+/// <summary>Keeps a node out of elections while its port is closed, because no command could reach it.</summary>
+/// <remarks>
+/// The server listens after all hosted services have started, and one of them may be waiting for a leader. So the node
+/// campaigns all the same if no other node has won after many election timeouts.
+/// </remarks>
+internal sealed class OwnPort(TimeProvider clock, IHostApplicationLifetime? lifetime = null)
+{
+    // In election timeouts. A standby node waits for ten of them, and needs some more to hand over.
+    private const int Patience = 30;
+    private const int LongestGap = 20;
+
+    private readonly Lock _lock = new();
+    private volatile bool _hasGotRequest;
+    private (long First, long Last)? _attempts;
+
+    /// <summary>Takes note of a request. The port opens a little before the application counts as started.</summary>
+    public void NoteRequest() => _hasGotRequest = true;
+
+    /// <summary>Decides about an attempt of this node to become the leader.</summary>
+    public bool MayCampaign(TimeSpan electionTimeout)
+    {
+        if (_hasGotRequest || lifetime?.ApplicationStarted.IsCancellationRequested != false)
+            return true;
+
+        lock (_lock)
+        {
+            // After a long gap, another node has led in between, and the others get their time again.
+            long now = clock.GetTimestamp();
+            long first = _attempts is { } known && clock.GetElapsedTime(known.Last, now) < LongestGap * electionTimeout
+                ? known.First
+                : now;
+            _attempts = (first, now);
+            return clock.GetElapsedTime(first, now) >= Patience * electionTimeout;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text.Json.Serialization;
+using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Tests.Fakes;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Tests.Values;
+
+/// <summary>What the leader says about the commands that are sent on itself.</summary>
+public sealed class LocalCommandTests
+{
+    [Fact]
+    public async Task A_sequence_is_not_enumerated_and_a_getter_is_not_called()
+    {
+        int calls = 0;
+
+        string[] warnings = await SendAsync(new Lazily(Enumerable.Range(0, 3).Select(_ => calls++)));
+
+        Assert.Equal(0, calls);
+        Assert.Empty(warnings);
+    }
+
+    [Fact]
+    public async Task Many_small_items_count_towards_the_size() => Assert.Contains(
+        "Cluster:Forwarding:MaxRequestBytes",
+        Assert.Single(await SendAsync(Enumerable.Range(0, 100_000).Select(each => new Part { Name = "a small part" }).ToList())));
+
+    [Fact]
+    public async Task Values_that_arrive_cause_no_warning() => Assert.Empty(await SendAsync(new Part
+    {
+        Name = new('x', 900_000), Note = "not sent on purpose", Inner = new(),
+    }));
+
+    [Fact]
+    public async Task A_hidden_member_of_an_inner_object_is_named() => Assert.Contains(
+        "Part.Secret is not part of the JSON",
+        Assert.Single(await SendAsync(new[] { new Part { Inner = new() { Secret = 1 } } })));
+
+    [Fact]
+    public async Task A_cycle_is_named()
+    {
+        Part part = new();
+        part.Inner = new() { Inner = part };
+
+        Assert.Contains("Part.Inner refers to an object that contains it", Assert.Single(await SendAsync(part)));
+    }
+
+    [Fact]
+    public async Task A_value_of_a_derived_class_is_named() =>
+        Assert.Contains("[JsonDerivedType]", Assert.Single(await SendAsync<Shape>(new Circle(2))));
+
+    [Fact]
+    public async Task With_the_attribute_the_leader_refuses_what_a_follower_would_lose()
+    {
+        await using HttpNode node = await StartAsync<Exactly<Part>>();
+
+        CatgaResult<Unit> whole = await node.Mediator.SendAsync(new Exactly<Part>(new()));
+        CatgaResult<Unit> lossy = await node.Mediator.SendAsync(new Exactly<Part>(new() { Secret = 1 }));
+
+        Assert.True(whole.IsSuccess);
+        Assert.Equal(CatgaErrorCodes.Invalid, lossy.Error?.Code);
+        Assert.Contains("Part.Secret", lossy.Error!.Message);
+    }
+
+    [Fact]
+    public async Task Without_AddCatga_the_error_names_the_call()
+    {
+        await using ServiceProvider services =
+            new ServiceCollection().AddForwardToLeaderBehavior<Greet, string>().BuildServiceProvider();
+
+        Exception failure = Assert.Throws<InvalidOperationException>(services.GetRequiredService<IMediator>);
+
+        Assert.Contains("Call AddCatga()", failure.Message);
+    }
+
+    private static async Task<string[]> SendAsync<T>(T value)
+    {
+        await using HttpNode node = await StartAsync<Holding<T>>();
+        Assert.True((await node.Mediator.SendAsync<Holding<T>, Unit>(new(value))).IsSuccess);
+        return [.. node.Log.Lines.Where(line => line.Contains("behaves differently"))];
+    }
+
+    private static async Task<HttpNode> StartAsync<T>()
+        where T : IRequest<Unit>
+    {
+        HttpNode node = await HttpNode.StartAsync(
+            FreePorts.Endpoints(1)[0],
+            builder => builder.Services.AddRequestHandler<T, Unit, Accepting<T>>().AddForwardToLeaderBehavior<T, Unit>());
+        node.Host.Leads(term: 1);
+        return node;
+    }
+
+    internal sealed record Holding<T>(T Value) : ICommand;
+
+    [RefuseLostValues]
+    internal sealed record Exactly<T>(T Value) : ICommand;
+
+    internal sealed record Lazily(IEnumerable<int> Numbers)
+    {
+        public int Sum => Numbers.Sum();
+    }
+
+    internal sealed class Part
+    {
+        public string? Name { get; init; }
+
+        public Part? Inner { get; set; }
+
+        internal int Secret { get; init; }
+
+        [JsonIgnore]
+        internal string? Note { get; init; }
+    }
+
+    internal record Shape;
+
+    internal sealed record Circle(int Radius) : Shape;
+
+    [NotRegistered]
+    internal sealed class Accepting<T> : IRequestHandler<T, Unit>
+        where T : IRequest<Unit>
+    {
+        public ValueTask<CatgaResult<Unit>> HandleAsync(T request, CancellationToken cancellationToken) =>
+            new(CatgaResult.Success());
+    }
+}

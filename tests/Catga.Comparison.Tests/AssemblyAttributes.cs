@@ -1,0 +1,2 @@
+// The nodes run in this process, and measure real time.
+[assembly: Trait("Kind", "Elections")]

@@ -1,0 +1,11 @@
+namespace Catga.Comparison.Tests.Harness;
+
+/// <summary>What elects the leader.</summary>
+public enum Engine
+{
+    Raft,
+    Database,
+    Etcd,
+    Kubernetes,
+    DotNext,
+}
