@@ -9,6 +9,7 @@ internal static class ClusterDiagnosticIds
     internal const string MisplacedAttribute = "CATGA102";
     internal const string HttpContext = "CATGA103";
     internal const string ForgottenCall = "CATGA104";
+    internal const string LostValue = "CATGA105";
 
     /// <summary>
     /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.

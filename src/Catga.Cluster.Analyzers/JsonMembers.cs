@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Catga.Cluster.Analyzers;
 
@@ -57,6 +58,21 @@ internal static class JsonMembers
     internal static ISymbol? FindOwnMember(INamedTypeSymbol collection) =>
         FieldsOf(collection).FirstOrDefault() ?? (ISymbol?)PropertiesOf(collection).FirstOrDefault(IsAutomatic);
 
+    /// <summary>True for a member that a sender can set, and that the JSON leaves out without being told to.</summary>
+    /// <remarks>An initializer or a public property with code of its own can give it its value on the leader.</remarks>
+    internal static bool IsHidden(ISymbol member) =>
+        !member.IsStatic && member.DeclaredAccessibility is Accessibility.Internal or Accessibility.ProtectedOrInternal
+        && member switch
+        {
+            IFieldSymbol field => !field.IsReadOnly,
+            IPropertySymbol { SetMethod.DeclaredAccessibility: not (Accessibility.Private or Accessibility.Protected) }
+                property => IsAutomatic(property),
+            _ => false,
+        }
+        && !Has(member, "JsonIncludeAttribute") && !IsExcluded(member)
+        && !member.DeclaringSyntaxReferences.Any(declaration => IsComputed(declaration.GetSyntax()))
+        && !PropertiesOf(member.ContainingType).Any(each => each.SetMethod is not null && !IsAutomatic(each));
+
     internal static bool HasConverter(ISymbol symbol) => Has(symbol, "JsonConverterAttribute");
 
     internal static bool Has(ISymbol symbol, string attribute) => symbol.GetAttributes().Any(each =>
@@ -79,6 +95,10 @@ internal static class JsonMembers
                 yield return member;
         }
     }
+
+    private static bool IsComputed(SyntaxNode declaration) =>
+        declaration.ChildNodes().OfType<EqualsValueClauseSyntax>().Any(initializer =>
+            initializer.DescendantNodes().OfType<IdentifierNameSyntax>().Any());
 
     private static bool CanBeSet(INamedTypeSymbol type, IPropertySymbol property) =>
         property.SetMethod is not null

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Catga.Cluster.Analyzers;
+
+/// <summary>CATGA105: a forwarded handler must not rely on a value that only a local command has.</summary>
+/// <remarks>
+/// It looks at what the handler does, and not at the declaration of the command. A command can have internal members
+/// and members of the type object for good reasons.
+/// </remarks>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+internal sealed class LostValueAnalyzer : DiagnosticAnalyzer
+{
+    private static readonly DiagnosticDescriptor Rule = new(
+        ClusterDiagnosticIds.LostValue,
+        "A forwarded handler reads a value that does not arrive",
+        "When a follower forwards the command, {0}",
+        "Catga.Cluster",
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        description: "The handler gets the value only if the command is sent on the leader.",
+        helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.LostValue + ".md");
+
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
+
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(start =>
+        {
+            if (ClusterSymbols.From(start.Compilation) is { } symbols)
+                start.RegisterSymbolStartAction(type => Watch(type, symbols), SymbolKind.NamedType);
+        });
+    }
+
+    private static void Watch(SymbolStartAnalysisContext context, ClusterSymbols symbols)
+    {
+        var handler = (INamedTypeSymbol)context.Symbol;
+        if (handler.TypeKind != TypeKind.Class || !symbols.IsForwarded(handler))
+            return;
+        ITypeSymbol[] requests = [.. symbols.RequestsOf(handler).Select(each => each.Request)];
+        if (requests.Length == 0)
+            return;
+
+        RequestUses uses = new(requests);
+        context.RegisterOperationBlockAction(block => uses.Add(block.OperationBlocks));
+        context.RegisterSymbolEndAction(end =>
+        {
+            foreach ((Location place, string problem) in uses.FindLost())
+                end.ReportDiagnostic(Diagnostic.Create(Rule, place, problem));
+        });
+    }
+}
