@@ -51,6 +51,7 @@ public sealed class RefusedFollowers(Servers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_error_of_a_command_keeps_the_last_real_cause()
     {
         Firewall firewall = new();
@@ -68,6 +69,7 @@ public sealed class RefusedFollowers(Servers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_log_does_not_blame_the_secret_if_something_else_answers_for_a_node()
     {
         Firewall firewall = new() { Path = "/.catga/raft" };

@@ -11,7 +11,7 @@ public sealed class ForwardingLimits(Servers servers)
 {
     [Theory]
     [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes")]
-    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes")]
+    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Traits = ["Suite", "Full"])]
     public async Task A_single_node_runs_what_is_too_large_and_warns_once(int sent, int answered, string setting)
     {
         await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1);
@@ -26,6 +26,7 @@ public sealed class ForwardingLimits(Servers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_single_node_runs_what_takes_too_long_and_warns()
     {
         await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: AllowTwoSeconds);
