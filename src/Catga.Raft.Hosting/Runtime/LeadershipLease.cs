@@ -75,9 +75,9 @@ internal sealed class LeadershipLease(Func<TimeSpan> now, Subscribers<RaftLeader
         Volatile.Write(ref _holder, null);
         HostLog.LeadershipEnded(logger, holder.Leadership.Term.Value);
 
-        // Callbacks of the token belong to the application, so they run on another thread. They do not wait for the
-        // subscribers.
-        ThreadPool.UnsafeQueueUserWorkItem(static holder => holder.Cancel(), holder, preferLocal: false);
+        // Callbacks of the token belong to the application, so they run on another thread. They wait neither for the
+        // subscribers nor for the thread pool, because another node can lead soon.
+        new Thread(holder.Cancel) { Name = "raft lost leadership", IsBackground = true }.UnsafeStart();
         subscribers.Publish(null);
     }
 

@@ -21,6 +21,7 @@ internal sealed class PeerStream
     private readonly FrameFiller _filler;
     private readonly CancellationTokenSource _dead;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _offersSpare = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastHeard;
     private volatile bool _isPingDue = true;
     private StreamEnd? _end;
@@ -59,7 +60,10 @@ internal sealed class PeerStream
     /// <summary>Completes when the connection has been removed from the table and its end has been reported.</summary>
     public Task Ended => _ended.Task;
 
-    private TimeSpan Silence => _clock.GetElapsedTime(Volatile.Read(ref _lastHeard));
+    /// <summary>Completes when the peer has said that it accepts a spare connection.</summary>
+    public Task OffersSpare => _offersSpare.Task;
+
+    public TimeSpan Silence => _clock.GetElapsedTime(Volatile.Read(ref _lastHeard));
 
     private bool IsEnding => Volatile.Read(ref _end) is not null;
 
@@ -131,6 +135,9 @@ internal sealed class PeerStream
         Volatile.Write(ref _lastHeard, _clock.GetTimestamp());
         switch (kind)
         {
+            case FrameKind.Messages when payload.IsEmpty:
+                _offersSpare.TrySetResult();
+                return true;
             case FrameKind.Messages:
                 Deliver(payload);
                 return true;
@@ -180,6 +187,10 @@ internal sealed class PeerStream
         {
             // The first frame contains the time, so that a node that receives a vote also knows the clock of the voter.
             await WritePingIfDueAsync().ConfigureAwait(false);
+
+            // A frame without messages offers a spare connection. Earlier releases ignore it.
+            if (_options.SpareAfter is not null)
+                await _opened.Writer.WriteAsync(FrameKind.Messages, default, _dead.Token).ConfigureAwait(false);
             while (await _queue.WaitAsync(_dead.Token).ConfigureAwait(false))
                 await WriteWaitingAsync().ConfigureAwait(false);
 

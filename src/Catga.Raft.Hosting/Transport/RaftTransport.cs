@@ -14,6 +14,8 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     private readonly LogThrottle _logThrottle;
     private readonly PeerConnector _connector;
     private readonly StreamOpening _opening;
+    private readonly StreamOpening _spareOpening;
+    private readonly SpareStreams _spares;
     private readonly Lock _gate = new();
     private readonly Dictionary<Uri, PeerDialer> _dialers = [];
     private volatile ITransportEvents? _events;
@@ -30,6 +32,8 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         Secret = new SharedSecret(options.Secret ?? "");
         _connector = new PeerConnector(options, Secret, new PeerCertificates(options.Tls, clock, logger));
         _opening = new StreamOpening(options, Secret, CheckPeer);
+        _spares = new SpareStreams(options, clock);
+        _spareOpening = new StreamOpening(options, Secret, (peer, _) => _spares.Check(peer));
     }
 
     public SharedSecret Secret { get; }
@@ -62,6 +66,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
                 _dialers.Remove(former, out PeerDialer? dialer);
                 dialer!.Stop();
                 _table.FindAt(former)?.Close("it is no longer a peer of this node");
+                _spares.Close(main => main.IsReachedAt(former));
             }
 
             foreach (Uri endpoint in wanted.Except(_dialers.Keys).ToArray())
@@ -70,7 +75,11 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     }
 
     /// <inheritdoc/>
-    public void Send(MemberId to, RaftMessage message) => Send(to, (object)message);
+    public void Send(MemberId to, RaftMessage message)
+    {
+        Send(to, (object)message);
+        _spares.SendPing(to, message);
+    }
 
     /// <inheritdoc/>
     public void Send(MemberId to, FormationMessage message) => Send(to, (object)message);
@@ -80,6 +89,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     {
         if (_table.TryFind(peer, out PeerStream? stream))
             stream.Close(reason, isFault: true);
+        _spares.Close(main => main.Member == peer);
     }
 
     /// <summary>Returns the connected incarnation of a node, or null if the node is not connected.</summary>
@@ -130,6 +140,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
 
         foreach (PeerDialer dialer in dialers)
             dialer.Stop();
+        _spares.CloseAll();
         PeerStream[] streams = [.. _table.All];
         foreach (PeerStream stream in streams)
             stream.Close("this node stops");
@@ -160,6 +171,8 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     private PeerCheckResult CheckPeer(PeerHello peer, StreamDescription description)
     {
         ITransportEvents events = _events ?? throw new InvalidOperationException("The transport has not started.");
+        if (SpareStreams.IsSpare(peer))
+            return _spares.Check(peer);
         if (_isDisposed)
             return new PeerCheckResult(PeerCheckOutcome.Refused, "this node stops");
         if (events.CheckPeer(peer) is { } refusal)
@@ -174,6 +187,12 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         ITransportEvents events = _events ?? throw new InvalidOperationException("The transport has not started.");
         OpenedStream opened =
             await OpenInTimeAsync(open, events.DescribeSelf(), cancellationToken).ConfigureAwait(false);
+        if (SpareStreams.IsSpare(opened.Peer))
+        {
+            await _spares.RunAsync(new SpareStream(opened, breakOff, events)).ConfigureAwait(false);
+            return;
+        }
+
         PeerStream stream = new(opened, _options, events, _logger, _clock, _clocks);
         if (!await _table.TryAddAsync(stream).ConfigureAwait(false))
         {
@@ -183,7 +202,21 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
 
         if (cancellationToken.IsCancellationRequested)
             stream.Close("it is no longer a peer of this node");
+        _spares.AddMain(stream);
+        _ = _spares.KeepAsync(stream, endpoint => DialSpareAsync(endpoint, events));
         await RunAsync(stream, breakOff, events).ConfigureAwait(false);
+    }
+
+    private async Task DialSpareAsync(Uri endpoint, ITransportEvents events)
+    {
+        using DialledConnection connection =
+            await _connector.ConnectAsync(endpoint, CancellationToken.None).ConfigureAwait(false);
+        BlockingStream stream = new(connection.Stream);
+        OpenedStream opened = await OpenInTimeAsync(
+            (self, inTime) => _spareOpening.DialAsync(endpoint, stream, self, inTime),
+            SpareStreams.AsSpare(events.DescribeSelf()), CancellationToken.None).ConfigureAwait(false);
+        stream.Blocks = true;
+        await _spares.RunAsync(new SpareStream(opened, connection.Break, events)).ConfigureAwait(false);
     }
 
     private async Task<OpenedStream> OpenInTimeAsync(

@@ -53,6 +53,9 @@ internal sealed record RaftTransportOptions
     /// <summary>The time without any message after which a connection counts as broken.</summary>
     public TimeSpan SilenceLimit { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>The silence after which pings take the <see cref="SpareStreams"/>; null to have none.</summary>
+    public TimeSpan? SpareAfter { get; init; }
+
     /// <summary>The time limit for sending the remaining messages when a connection is closed.</summary>
     public TimeSpan ClosingTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 
@@ -71,6 +74,7 @@ internal sealed record RaftTransportOptions
             ?? throw new ArgumentException("A node without a LocalEndpoint cannot be reached.", nameof(options))),
         Secret = options.Secret,
         Tls = options.Tls,
+        SpareAfter = options.HeartbeatInterval * 1.5,
         MaxCommandBytes = options.MaxCommandBytes,
         MaxQueuedBytes = (int)Math.Min(int.MaxValue, Math.Max(8L * 1024 * 1024, 2L * options.MaxCommandBytes)),
     };

@@ -1,0 +1,104 @@
+using System.Collections.Concurrent;
+using Catga.Raft.Hosting.Formation;
+
+namespace Catga.Raft.Hosting.Transport;
+
+/// <summary>Keeps a leader and its followers in contact while the thread pool of one of them is starved.</summary>
+/// <remarks>
+/// The main connection needs the thread pools of both nodes. So each node also dials a spare connection to each peer,
+/// and serves its own end with threads. While the main connection is silent, pings travel over both spare ones.
+/// </remarks>
+internal sealed class SpareStreams(RaftTransportOptions options, TimeProvider clock)
+{
+    // Only the hello of a spare connection has this entry, and only nodes that have offered one receive it.
+    private const string Mark = "catga-raft:spare-connection";
+
+    private static readonly TimeSpan RedialPause = TimeSpan.FromSeconds(1);
+
+    // A leader that cannot replicate for this long must give way to another one.
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<(NodeId Node, bool IsDialledHere), SpareStream> _spares = new();
+
+    // The latest main connection of each peer, also after it has ended.
+    private readonly ConcurrentDictionary<NodeId, PeerStream> _mains = new();
+    private volatile bool _isClosed;
+
+    public static bool IsSpare(PeerHello hello) => hello.Metadata.ContainsKey(Mark);
+
+    public static PeerHello AsSpare(PeerHello hello) =>
+        hello with { Metadata = new Dictionary<string, string>(StringComparer.Ordinal) { [Mark] = "" } };
+
+    /// <summary>Accepts the spare connection of a member whose main connection has been accepted.</summary>
+    public PeerCheckResult Check(PeerHello peer) =>
+        !_isClosed && _mains.GetValueOrDefault(peer.Self.Node)?.Member == peer.Self
+            ? PeerCheckResult.Accepted
+            : PeerCheckResult.Duplicate;
+
+    public void AddMain(PeerStream main) => _mains[main.Member.Node] = main;
+
+    /// <summary>Dials a spare connection whenever there is none, for as long as a main connection lasts.</summary>
+    public async Task KeepAsync(PeerStream main, Func<Uri, Task> dial)
+    {
+        await Task.WhenAny(main.OffersSpare, main.Ended).ConfigureAwait(false);
+        while (!main.Ended.IsCompleted && !_isClosed && options.SpareAfter is not null)
+        {
+            // The main connection reports why a peer cannot be reached.
+            await dial(main.DialledAt ?? main.Peer.Endpoint).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await main.Ended.WaitAsync(RedialPause, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Uses a connection in place of the former one, and returns when it has ended.</summary>
+    public async Task RunAsync(SpareStream spare)
+    {
+        (NodeId, bool) key = (spare.Peer.Self.Node, spare.IsDialledHere);
+        SpareStream? former;
+        lock (_spares)
+            (former, _spares[key]) = (_spares.GetValueOrDefault(key), spare);
+        former?.Close();
+        if (_isClosed)
+            spare.Close();
+        await spare.RunAsync().ConfigureAwait(false);
+        _spares.TryRemove(KeyValuePair.Create(key, spare));
+    }
+
+    /// <summary>Sends the part of a message that keeps the lease of the leader, if the message may be stuck.</summary>
+    public void SendPing(MemberId to, RaftMessage message)
+    {
+        RaftMessage? ping = message switch
+        {
+            PingReply => message,
+            Ping when IsSilent(to) => message,
+            AppendEntries append when IsSilent(to) => new Ping(append.Term, append.Round),
+            _ => null,
+        };
+        if (ping is null)
+            return;
+
+        foreach (bool isDialledHere in (ReadOnlySpan<bool>)[true, false])
+        {
+            if (_spares.TryGetValue((to.Node, isDialledHere), out SpareStream? spare) && spare.Peer.Self == to)
+                spare.Send(ping);
+        }
+    }
+
+    /// <summary>Closes the spare connections of peers that this node no longer wants.</summary>
+    public void Close(Func<PeerStream, bool> isUnwanted)
+    {
+        foreach (PeerStream main in _mains.Values.Where(isUnwanted))
+            _mains.TryRemove(KeyValuePair.Create(main.Member.Node, main));
+        foreach (SpareStream spare in _spares.Values.Where(spare => !_mains.ContainsKey(spare.Peer.Self.Node)))
+            spare.Close();
+    }
+
+    public void CloseAll()
+    {
+        _isClosed = true;
+        Close(static _ => true);
+    }
+
+    private bool IsSilent(MemberId peer) =>
+        _mains.GetValueOrDefault(peer.Node)?.Silence is { } silence
+        && silence > options.SpareAfter && silence < LongestSilence;
+}
