@@ -72,6 +72,9 @@ internal sealed record Snapshot
     public required ReceivedState? Received { get; init; }
 
     public required IReadOnlyList<HeldLock>? Locks { get; init; }
+
+    /// <summary>The names of the singleton tasks that have returned on the leader, so that no node runs them.</summary>
+    public required IReadOnlyList<string> EndedTasks { get; init; }
 }
 
 /// <summary>A node of the cluster.</summary>

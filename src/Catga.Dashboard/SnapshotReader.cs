@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Cluster.SingletonTasks;
 using Catga.Dashboard.Asking;
 using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Messages;
@@ -25,6 +26,7 @@ internal sealed class SnapshotReader(
         ClusterStatus? status = coordinator?.Status;
         IReadOnlyList<ClusterMember> members = NodeAddress.FindServers(coordinator);
         Task<IReadOnlyList<HeldLock>?> locks = ReadLocksAsync(status, cancellationToken);
+        Task<string[]> endedTasks = ReadEndedTasksAsync(status, members, cancellationToken);
         Task<(Traffic All, Traffic Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<NamedRequests>?> byName = requests.ReadNamesAsync(members, cancellationToken);
         var readings = (
@@ -75,6 +77,7 @@ internal sealed class SnapshotReader(
             DeadLetters = work.Outbox is null ? null : outbox.Value?.DeadLetters ?? [],
             Received = received.Value,
             Locks = await locks.ConfigureAwait(false),
+            EndedTasks = await endedTasks.ConfigureAwait(false),
         };
     }
 
@@ -108,6 +111,18 @@ internal sealed class SnapshotReader(
                 ? last.Status
                 : null;
         }
+    }
+
+    private async Task<string[]> ReadEndedTasksAsync(
+        ClusterStatus? status, IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
+    {
+        if (status?.LeaderNodeId is not { } leader)
+            return [];
+
+        IReadOnlyDictionary<string, string[]> reports = await questions.ReadReportsAsync(
+            EndedTasks.Report, EndedTasksJson.Default.StringArray, members.Where(member => member.NodeId == leader),
+            cancellationToken).ConfigureAwait(false);
+        return reports.GetValueOrDefault(leader) ?? [];
     }
 
     private async Task<IReadOnlyList<HeldLock>?> ReadLocksAsync(

@@ -87,6 +87,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, ClusterCheck>());
         ProcessPart.AddTo(services, PartKind.Engine, ClusterCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
+        services.AddHostedService<EndedTasks>();
         return services;
     }
 

@@ -22,6 +22,15 @@ public static class ClusterTelemetry
     public const string LeaderChanges = "catga.cluster.leader.changes";
 
     /// <summary>
+    /// Gauge: 1 for each singleton task that has returned on the leader, so that no node runs it. Tags:
+    /// <see cref="Node"/> and <see cref="TaskName"/>.
+    /// </summary>
+    public const string EndedTask = "catga.cluster.task.ended";
+
+    /// <summary>Tag: the name of a singleton task.</summary>
+    public const string TaskName = "catga.cluster.task.name";
+
+    /// <summary>
     /// Gauge: messages that wait in the outbox of the replicated store. All nodes report the same number. Tag:
     /// <see cref="Node"/>.
     /// </summary>

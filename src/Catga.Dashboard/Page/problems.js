@@ -19,6 +19,12 @@ export function findWorkProblems(snapshot) {
   const [ofRuns, ofOutbox, ofReceived] = Object.values(kinds).map(kind => kind.count(snapshot));
   const failedRun = jobs?.failedRuns[0];
   return [
+    ...(snapshot.endedTasks ?? []).map(name => ({
+      text: `The singleton task ${name} has ended`,
+      advice: "No node runs it until the leader changes. Its property AfterReturn can ask for a restart, or say that "
+        + "the task has finished.",
+      target: "#nodes",
+    })),
     outbox?.hasNoSender && {
       text: "Nothing sends the messages of the outbox",
       advice: "Call AddOutboxProcessor() where you register the services, or AddOutboxRelay() without a cluster.",

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Catga.Cluster;
 
 /// <summary>A period in which this node leads. When it has ended, the node can only begin a new one.</summary>
@@ -55,6 +57,9 @@ public sealed class LeadershipTerm
 
     /// <summary>Why a store refuses the fencing token, although this node leads; null while none does.</summary>
     internal string? WriteRefusal { get; set; }
+
+    /// <summary>The names of the singleton tasks that have returned unexpectedly, so that no node runs them.</summary>
+    internal ConcurrentQueue<string> EndedTasks { get; } = new();
 
     /// <summary>The running work of the leader.</summary>
     internal LeadershipWork Work { get; }

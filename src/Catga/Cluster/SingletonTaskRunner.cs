@@ -12,8 +12,8 @@ namespace Catga.Cluster;
 /// <remarks>
 /// <para>
 /// The task starts when this node becomes the leader. It is cancelled when the node stops leading, and never runs twice
-/// at the same time on one node. If it returns, it starts again when the node next becomes the leader. If it throws an
-/// exception, it starts again after a pause, which grows up to 30 times the check interval.
+/// at the same time on one node. If it throws an exception, it starts again after a pause, which grows up to 30 times
+/// the check interval. <see cref="AfterReturn"/> says what happens if it returns.
 /// </para>
 /// <para>
 /// After a change of leader, the task may run on two nodes until the old one has ended. To protect data from the old
@@ -51,6 +51,10 @@ public abstract class SingletonTaskRunner : BackgroundService
 
     /// <summary>The name of the task in the log.</summary>
     protected abstract string TaskName { get; }
+
+    /// <summary>What happens if the task returns although this node still leads.</summary>
+    /// <value>Default: <see cref="AfterReturn.Report"/>.</value>
+    protected virtual AfterReturn AfterReturn => AfterReturn.Report;
 
     /// <summary>The log.</summary>
     [SuppressMessage("Naming", "CA1707", Justification = "Tasks of applications write to _logger.")]
@@ -93,8 +97,15 @@ public abstract class SingletonTaskRunner : BackgroundService
             await RunAndWatchAsync(cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
 
+            if (AfterReturn == AfterReturn.Restart)
+                throw new InvalidOperationException("The task has returned, although this node still leads.");
+            if (AfterReturn == AfterReturn.Report)
+            {
+                term.EndedTasks.Enqueue(TaskName);
+                ClusterLog.TaskReturned(_logger, TaskName);
+            }
+
             // A task that has returned waits for the next leadership term, and a hand-over need not wait for it.
-            ClusterLog.TaskReturned(_logger, TaskName);
             await permit.DisposeAsync().ConfigureAwait(false);
             await Task.Delay(Timeout.InfiniteTimeSpan, _clock, cancellationToken).ConfigureAwait(false);
         }

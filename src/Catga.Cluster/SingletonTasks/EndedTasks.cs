@@ -1,0 +1,41 @@
+using System.Diagnostics.Metrics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Catga.Cluster.Leadership;
+using Catga.Cluster.Operations;
+using Catga.Cluster.Telemetry;
+
+namespace Catga.Cluster.SingletonTasks;
+
+/// <summary>Tells the metrics and the dashboard which singleton tasks have returned on this leader.</summary>
+internal sealed class EndedTasks(
+    IClusterCoordinator coordinator, LeadershipTracker tracker, NodeReports reports) : IHostedService, IDisposable
+{
+    /// <summary>The name of the report, which is a JSON array with the names of the tasks.</summary>
+    public const string Report = "ended-tasks.v1";
+
+    private readonly Meter _meter = new(ClusterTelemetry.MeterName);
+
+    private string[] Names => [.. tracker.Current?.EndedTasks ?? []];
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        reports.Add(Report, () => JsonSerializer.Serialize(Names, EndedTasksJson.Default.StringArray));
+        _meter.CreateObservableGauge(
+            ClusterTelemetry.EndedTask,
+            () => Names.Select(name => new Measurement<long>(
+                1,
+                KeyValuePair.Create<string, object?>(ClusterTelemetry.Node, coordinator.NodeId),
+                KeyValuePair.Create<string, object?>(ClusterTelemetry.TaskName, name))),
+            "{task}",
+            "Singleton tasks that have returned, so that no node runs them.");
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _meter.Dispose();
+}
+
+[JsonSerializable(typeof(string[]))]
+internal sealed partial class EndedTasksJson : JsonSerializerContext;
