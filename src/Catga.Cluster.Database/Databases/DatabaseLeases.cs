@@ -16,6 +16,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     private const string RowLock = "the lock of the row 'leader' in CatgaLeases or CatgaFences";
 
     private readonly ApplicationDatabase _database;
+    private readonly TimeSpan _longestStatement;
     private readonly string _lock;
     private readonly ProcessHeartbeat? _heartbeat;
     private LeaseConnection? _connection;
@@ -25,9 +26,11 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the table.</exception>
-    public DatabaseLeases(ApplicationDatabase database, ProcessHeartbeat? heartbeat = null)
+    public DatabaseLeases(
+        ApplicationDatabase database, ProcessHeartbeat? heartbeat = null, DatabaseEngineOptions? options = null)
     {
         (_database, _heartbeat) = (database, heartbeat);
+        _longestStatement = LeaseRules.RenewalOf((options ?? new()).Lease);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireLeases(context);
         _lock = context.Dialect().HasOneWriter ? FileLock : RowLock;
@@ -105,8 +108,8 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     private async Task<T> RunAsync<T>(
         Func<LeaseConnection, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        LeaseConnection connection = _connection ??= new LeaseConnection(_database);
-        Task<T> running = Task.Run(() => work(connection, cancellationToken), CancellationToken.None);
+        LeaseConnection connection = _connection ??= new LeaseConnection(_database, _longestStatement);
+        Task<T> running = connection.BeginAsync(() => work(connection, cancellationToken));
         _running = running;
         try
         {

@@ -2,27 +2,34 @@ using System.Data;
 using System.Data.Common;
 using System.Text.Json;
 using Catga.Cluster.Database.Leases;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Databases;
 
 /// <summary>An open connection with the statements that read and change the leases.</summary>
+/// <remarks>Only opening the connection, and taking over from another leader, need the thread pool.</remarks>
 internal sealed class LeaseConnection : IDisposable
 {
     private readonly AsyncServiceScope _scope;
     private readonly DbContext _context;
     private readonly TableStatements _leases;
     private readonly TableStatements _fences;
+    private readonly BlockingStatements _statements;
 
-    public LeaseConnection(ApplicationDatabase database)
+    public LeaseConnection(ApplicationDatabase database, TimeSpan longestStatement)
     {
         _scope = database.Open(out _context);
         _leases = new TableStatements(_context, typeof(LeaseRow));
         _fences = new TableStatements(_context, typeof(FenceRow));
+        _statements = new BlockingStatements(longestStatement);
     }
 
     private DbConnection Connection => _context.Database.GetDbConnection();
+
+    /// <inheritdoc cref="BlockingStatements.BeginAsync"/>
+    public Task<T> BeginAsync<T>(Func<Task<T>> work) => _statements.BeginAsync(work);
 
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
     {
@@ -30,26 +37,19 @@ internal sealed class LeaseConnection : IDisposable
         DbCommand select = _leases.Select(
             nameof(LeaseRow.Name), nameof(LeaseRow.Version), nameof(LeaseRow.Epoch), nameof(LeaseRow.Holder),
             nameof(LeaseRow.Milliseconds), nameof(LeaseRow.Node));
-        return await select.ReadAsync(Read, cancellationToken).ConfigureAwait(false);
+        return await _statements
+            .RunAsync(select, () => ReadAll(select), token => select.ReadAsync(Read, token), cancellationToken)
+            .ConfigureAwait(false);
     }
 
-    public async Task<bool> TryHoldAsync(long process, CancellationToken cancellationToken)
-    {
-        await OpenAsync(cancellationToken).ConfigureAwait(false);
-        return await SessionLock.TryHoldAsync(_context, process, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<bool> TryHoldAsync(long process, CancellationToken cancellationToken) =>
+        AskAsync(locks => locks.TryHold(Connection, process), cancellationToken);
 
-    public async Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken)
-    {
-        await OpenAsync(cancellationToken).ConfigureAwait(false);
-        return await SessionLock.IsFreeAsync(_context, process, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken) =>
+        AskAsync(locks => locks.IsFree(process), cancellationToken);
 
-    public async Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken)
-    {
-        await OpenAsync(cancellationToken).ConfigureAwait(false);
-        return await SessionLock.IsHeldHereAsync(_context, process, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken) =>
+        AskAsync(locks => locks.IsHeldHere(process), cancellationToken);
 
     public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
     {
@@ -79,8 +79,31 @@ internal sealed class LeaseConnection : IDisposable
     public void Dispose()
     {
         // The context can return to a pool, and must not keep the connection.
+        _statements.Dispose();
         Connection.Close();
         _scope.Dispose();
+    }
+
+    /// <summary>Asks about the named lock of a session. Such a lock is a hint, and protects nothing.</summary>
+    private async Task<bool> AskAsync(Func<INamedLocks, string> question, CancellationToken cancellationToken)
+    {
+        await OpenAsync(cancellationToken).ConfigureAwait(false);
+        if (_context.Dialect() is not INamedLocks locks)
+            return false;
+
+        DbCommand command = Connection.CreateCommand();
+        command.CommandText = question(locks);
+        try
+        {
+            return await _statements
+                .RunAsync(command, command.ExecuteScalar, command.ExecuteScalarAsync, cancellationToken)
+                .ConfigureAwait(false) is 1 or 1L;
+        }
+        catch (DbException) when (Connection.State == ConnectionState.Open)
+        {
+            // Some servers refuse named locks. The election must work without the hint.
+            return false;
+        }
     }
 
     private async Task<bool> TryTakeOverAsync(LeaseRecord? seen, LeaseRecord next, CancellationToken cancellationToken)
@@ -142,6 +165,15 @@ internal sealed class LeaseConnection : IDisposable
             record.Node is null ? null : JsonSerializer.Serialize(record.Node, LeaseJson.Default.NodeDescription)),
     ];
 
+    private static List<LeaseRecord> ReadAll(DbCommand select)
+    {
+        using DbDataReader reader = select.ExecuteReader();
+        List<LeaseRecord> records = [];
+        while (reader.Read())
+            records.Add(Read(reader));
+        return records;
+    }
+
     private static LeaseRecord Read(DbDataReader reader)
     {
         int column = 0;
@@ -168,10 +200,9 @@ internal sealed class LeaseConnection : IDisposable
         await RowCounts.ShowAsync(_context, cancellationToken).ConfigureAwait(false);
     }
 
-    private static Task<int> RunAsync(
-        DbCommand command, DbTransaction? transaction, CancellationToken cancellationToken)
+    private Task<int> RunAsync(DbCommand command, DbTransaction? transaction, CancellationToken cancellationToken)
     {
         command.Transaction = transaction;
-        return command.RunAsync(cancellationToken);
+        return _statements.RunAsync(command, command.ExecuteNonQuery, command.ExecuteNonQueryAsync, cancellationToken);
     }
 }

@@ -40,7 +40,8 @@ public static class DatabaseEngineRegistrationExtensions
             provider.GetService<ApplicationDatabase>() ?? throw new InvalidOperationException(
                 "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() too, where you "
                 + "register the services."),
-            provider.GetService<ProcessHeartbeat>()));
+            provider.GetService<ProcessHeartbeat>(),
+            provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value));
         services.TryAddSingleton<ITransactionFence, LeaderFence>();
         return services;
     }

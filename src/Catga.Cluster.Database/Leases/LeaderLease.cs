@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster.Engines;
 
 namespace Catga.Cluster.Database.Leases;
@@ -38,8 +39,12 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
             return false;
 
         (Record, RenewedAt) = (taken, asked);
-        Volatile.Write(
-            ref _lease, new Lease(taken.Epoch, () => Now, asked + rules.Leadership, CancellationToken.None));
+        Lease lease = new(taken.Epoch, () => Now, asked + rules.Leadership, CancellationToken.None);
+
+        // The timers of the engine can be busy with a store that hangs.
+        if (clock is DedicatedTimers)
+            lease.EndInTime(new DedicatedTimers(clock));
+        Volatile.Write(ref _lease, lease);
         return true;
     }
 

@@ -1,10 +1,17 @@
+using System.Runtime.CompilerServices;
+using Catga.Background;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Leadership;
 using Catga.Raft.Hosting.Runtime;
 
 namespace Catga.Cluster.Database.Leases;
 
 /// <summary>Elects the leader with leases that all nodes can read and change, for example in their database.</summary>
-internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDisposable
+/// <remarks>
+/// A turn begins on the thread of the engine's timers, and continues on the thread that has the store's answer. With a
+/// database, a renewal thus never waits for the thread pool. Callers of the engine return to the pool.
+/// </remarks>
+internal sealed class LeaseEngine : IClusterEngine, IStartsEarly, IHostedLifecycleService, IDisposable
 {
     private readonly ILeaseStore _store;
     private readonly LeaseNode _node;
@@ -14,17 +21,19 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     private readonly TimeProvider _clock;
     private readonly Subscribers<LeaseEngine> _subscribers;
     private readonly CancellationTokenSource _stopped = new();
-    private Task _running = Task.CompletedTask;
+    private readonly ThreadPoolWatch? _pool;
+    private readonly Lazy<Task> _running;
     private volatile NodeDescription? _rival;
     private volatile bool _isFailing;
     private long _refusedTerm;
 
     public LeaseEngine(
         ILeaseStore store, LeaseRules rules, IHostApplicationLifetime lifetime, ILogger<LeaseEngine> logger,
-        LeaseClock? clock = null)
+        LeaseClock? clock = null, ThreadPoolWatch? pool = null)
     {
-        (_rules, _lifetime, _logger, _clock) = (rules, lifetime, logger, clock?.Value ?? BootClock.Best);
-        _store = store;
+        (_store, _rules, _lifetime, _logger, _pool) = (store, rules, lifetime, logger, pool);
+        _clock = clock?.Value ?? new DedicatedTimers(BootClock.Best);
+        _running = new Lazy<Task>(BeginAsync);
         _subscribers = new Subscribers<LeaseEngine>(keepsAll: false, logger);
         _node = new LeaseNode(store, rules, _clock, () => _subscribers.Publish(this));
     }
@@ -59,7 +68,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     {
         try
         {
-            return await _node.StepDownAsync(successor, cancellationToken).ConfigureAwait(false);
+            return await OnPoolAsync(_node.StepDownAsync(successor, cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -85,7 +94,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
 
         try
         {
-            return await _node.RemoveAsync(member, cancellationToken).ConfigureAwait(false) switch
+            return await OnPoolAsync(_node.RemoveAsync(member, cancellationToken)).ConfigureAwait(false) switch
             {
                 true => null,
                 false => CatgaError.Unavailable("The member changed at the same time. Try again."),
@@ -98,12 +107,12 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         }
     }
 
+    public void Start() => _ = _running.Value;
+
     // Early, because other services can wait for a leader while they start.
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        _lifetime.ApplicationStarted.Register(() => _node.IsListening = true);
-        _lifetime.ApplicationStopping.Register(() => _node.IsStopping = true);
-        _running = Task.Run(RunAsync, CancellationToken.None);
+        Start();
         return Task.CompletedTask;
     }
 
@@ -119,7 +128,8 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stopped.CancelAsync().ConfigureAwait(false);
-        await _running.ConfigureAwait(false);
+        if (_running.IsValueCreated)
+            await _running.Value.ConfigureAwait(false);
         try
         {
             await _node.LeaveAsync(cancellationToken).ConfigureAwait(false);
@@ -128,14 +138,36 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         {
             LeaseLog.NotReleased(_logger, failure.Message, _rules.Duration);
         }
+
+        await ReturnToPool();
     }
 
     // A host whose start has failed is disposed without a stop, so a turn can still run.
-    public void Dispose()
+    public void Dispose() => _stopped.Cancel();
+
+    private static ConfiguredTaskAwaitable ReturnToPool() =>
+        Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+    private static async Task<T> OnPoolAsync<T>(Task<T> work)
     {
-        _stopped.Cancel();
-        if (_running.IsCompleted)
-            _node.Dispose();
+        try
+        {
+            return await work.ConfigureAwait(false);
+        }
+        finally
+        {
+            await ReturnToPool();
+        }
+    }
+
+    private Task BeginAsync()
+    {
+        _lifetime.ApplicationStarted.Register(() => _node.IsListening = true);
+        _lifetime.ApplicationStopping.Register(() => _node.IsStopping = true);
+
+        // A caller that starts the engine must not pass on its context, such as its transaction.
+        using (ExecutionContext.SuppressFlow())
+            return Task.Run(RunAsync, CancellationToken.None);
     }
 
     private async Task<(EngineLeadership Leadership, long Version)?> ProveAsync(
@@ -145,7 +177,7 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
             return null;
         try
         {
-            return await _node.ProveAsync(needsVersion, cancellationToken).ConfigureAwait(false);
+            return await OnPoolAsync(_node.ProveAsync(needsVersion, cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
@@ -160,6 +192,9 @@ internal sealed class LeaseEngine : IClusterEngine, IHostedLifecycleService, IDi
         TimeSpan pause = _rules.Turn;
         while (!_stopped.IsCancellationRequested)
         {
+            // The lease of a process that can do no work runs out.
+            if (_pool is { IsStuck: true })
+                await ReturnToPool();
             try
             {
                 await EndRefusedTermAsync().ConfigureAwait(false);

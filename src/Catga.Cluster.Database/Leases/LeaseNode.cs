@@ -7,7 +7,7 @@ namespace Catga.Cluster.Database.Leases;
 /// leader is silent.
 /// </summary>
 /// <remarks>The node sends one statement in each turn, or two with <see cref="QuickTakeover"/>.</remarks>
-internal sealed class LeaseNode : IDisposable
+internal sealed class LeaseNode
 {
     // After a minute of silence, at the default lease, nobody needs the address of a node any more.
     private const int LeasesUntilForgotten = 6;
@@ -21,7 +21,7 @@ internal sealed class LeaseNode : IDisposable
     private readonly QuickTakeover? _quick;
     private readonly CopyGuard _copy;
     private readonly Action _changed;
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly TurnGate _gate = new();
     private EngineStatus _status;
     private EngineLeadership? _toldLeadership;
     private bool _hasAnnounced;
@@ -168,8 +168,6 @@ internal sealed class LeaseNode : IDisposable
         },
         cancellationToken);
 
-    public void Dispose() => _turn.Dispose();
-
     private async Task<bool> DoNextAsync(CancellationToken cancellationToken)
     {
         bool leads = _leader.Record is not null;
@@ -240,7 +238,7 @@ internal sealed class LeaseNode : IDisposable
     /// </summary>
     private async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        TaskCompletionSource turn = await _gate.EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_leader.Record is not null && Leadership is null)
@@ -263,7 +261,7 @@ internal sealed class LeaseNode : IDisposable
             if (_leader.Record is not null && Leadership is null)
                 await _leader.EndAsync().ConfigureAwait(false);
             bool isNews = Report();
-            _turn.Release();
+            turn.SetResult();
             if (isNews)
                 _changed();
         }

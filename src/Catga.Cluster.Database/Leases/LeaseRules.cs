@@ -28,7 +28,7 @@ internal sealed class LeaseRules(NodeDescription self, TimeSpan duration)
     public TimeSpan LongestIdle => duration < LongestCommit ? duration : LongestCommit;
 
     /// <summary>How often the leader renews its lease, and how long it waits for an answer.</summary>
-    public TimeSpan Renewal => duration / 5;
+    public TimeSpan Renewal => RenewalOf(duration);
 
     /// <summary>How often a node shows that it runs.</summary>
     public TimeSpan Announcement => duration / 2;
@@ -36,6 +36,9 @@ internal sealed class LeaseRules(NodeDescription self, TimeSpan duration)
     /// <summary>How long a leader leads after it has sent a renewal.</summary>
     /// <remarks>The last quarter of the lease allows for clocks that run at different speeds.</remarks>
     public TimeSpan Leadership => duration * 0.75;
+
+    /// <summary>Returns the <see cref="Renewal"/> of a lease with this duration.</summary>
+    public static TimeSpan RenewalOf(TimeSpan duration) => duration / 5;
 
     /// <summary>Whether this node may take a lease now.</summary>
     /// <param name="watch">Knows how long the lease has not changed.</param>

@@ -72,6 +72,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton(
             static provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()));
         services.TryAddSingleton(static provider => new HandlingNodes(provider.GetRequiredService<CommandScope>()));
+        services.TryAddSingleton<ThreadPoolWatch>();
         services.TryAddSingleton<LeadershipTracker>();
         services.TryAddSingleton<LeaderChanges>();
         services.RemovePlaceholder(MissingCluster);
@@ -193,7 +194,13 @@ public static class ClusterRegistrationExtensions
     private static void AddLocks(this IServiceCollection services)
     {
         services.TryAddSingleton<IClusterLocks, LockClient>();
+        services.TryAddSingleton<LockKeeper>();
+        services.TryAddSingleton<BlockingSender>();
+        services.TryAddSingleton<EarlyStart>();
+        services.AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<EarlyStart>());
         services.AddRequestHandler<LockRequest, LockReply, LockService>()
+            .AddRequestHandler<RenewLocks, Renewals, LockService>()
+            .AddRequestHandler<CollectRenewals, RenewLocks, NodeLocks>()
             .AddForwardToLeaderBehavior<LockRequest, LockReply>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, LockJson.Default));

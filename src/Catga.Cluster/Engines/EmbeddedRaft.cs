@@ -1,12 +1,13 @@
 using Catga.Cluster.Replication;
 using Catga.Raft;
 using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Runtime;
 using Catga.Raft.Identity;
 
 namespace Catga.Cluster.Engines;
 
 /// <summary>Makes the embedded Raft available as an engine.</summary>
-internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : IClusterEngine
+internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : IClusterEngine, IStartsEarly
 {
     // If a member has failed, its connection is closed within this time.
     private static readonly TimeSpan LongestDoubt = TimeSpan.FromSeconds(10);
@@ -30,6 +31,8 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : ICluste
             return latest!.Status;
         }
     }
+
+    public void Start() => (host as RaftHost)?.Start();
 
     public IDisposable OnChanged(Action changed) =>
         new Subscription(host.OnLeadershipChanged(_ => changed()), host.OnStatusChanged(_ => changed()));

@@ -1,3 +1,5 @@
+using Catga.Background;
+
 namespace Catga.Cluster.Engines;
 
 /// <summary>The leadership of this node, for as long as the others have confirmed it.</summary>
@@ -14,6 +16,7 @@ internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, Cance
     private readonly CancellationTokenSource _lost = new();
     private TimeSpan _until = until;
     private bool _isOver;
+    private ITimer? _expiry;
 
     /// <summary>The leadership; null once the lease has run out, and for ever after that.</summary>
     public EngineLeadership? Leadership => Holds(null) ? new EngineLeadership(term, _lost.Token) : null;
@@ -25,13 +28,31 @@ internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, Cance
     /// <returns>False when it has run out before; the leadership is over then.</returns>
     public bool TryRenew(TimeSpan until) => Holds(until);
 
+    /// <summary>Cancels the work of the leader when the lease runs out, even if the engine is stuck then.</summary>
+    public void EndInTime(DedicatedTimers timers)
+    {
+        _expiry = timers.CreateTimer(_ => Expire(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        Expire();
+    }
+
     /// <summary>Ends the lease, and cancels the work of the leader.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_lock)
             _isOver = true;
-        await _lost.CancelAsync().ConfigureAwait(false);
+        _expiry?.Dispose();
+        await (_expiry is null ? _lost.CancelAsync() : CancelOnOwnThreadAsync()).ConfigureAwait(false);
     }
+
+    private void Expire()
+    {
+        if (Holds(null))
+            _expiry!.Change(Remaining, Timeout.InfiniteTimeSpan);
+        else
+            _ = CancelOnOwnThreadAsync();
+    }
+
+    private Task CancelOnOwnThreadAsync() => DedicatedThread.RunAsync("catga lost leadership", _lost.Cancel);
 
     // One lock for reads and renewals: a caller that was told "over" must never see the same leadership again.
     private bool Holds(TimeSpan? renewedUntil)

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster.Engines;
 
 namespace Catga.Cluster.Leadership;
@@ -7,7 +8,8 @@ namespace Catga.Cluster.Leadership;
 /// The locks and the coordinator share it, so that both use the same object. On a busy machine, a lease can run out a
 /// moment before it is renewed. No other node has led if the term is still the same, so the work of the leader goes on.
 /// </remarks>
-internal sealed class LeadershipTracker(IClusterEngine engine, TimeProvider clock, LeadershipScope? scope = null)
+internal sealed class LeadershipTracker(
+    IClusterEngine engine, TimeProvider clock, LeadershipScope? scope = null, ThreadPoolWatch? pool = null)
 {
     // In less time, no other node can be elected and begin to lead: its votes and its first entry need two round trips.
     private static readonly TimeSpan LongestLapse = TimeSpan.FromMilliseconds(10);
@@ -18,6 +20,9 @@ internal sealed class LeadershipTracker(IClusterEngine engine, TimeProvider cloc
 
     /// <summary>The current leadership; null if this node does not lead, or is handing leadership over.</summary>
     public LeadershipTerm? Current => engine.Leadership is { } leadership ? Find(leadership) : null;
+
+    /// <summary>The current leadership, also while it is being handed over.</summary>
+    public LeadershipTerm? Held => engine.Leadership is { } leadership ? Track(leadership).LeadershipTerm : null;
 
     /// <summary>Whether this node leads and is handing leadership over.</summary>
     public bool IsEnding =>
@@ -124,7 +129,8 @@ internal sealed class LeadershipTracker(IClusterEngine engine, TimeProvider cloc
 
     private async Task EndUnlessRenewedAsync(Tracked tracked)
     {
-        await Task.Delay(LongestLapse, clock, tracked.LeadershipTerm.Lost)
+        // The work must be cancelled before another node leads, also if the thread pool is starved.
+        await Task.Delay(LongestLapse, DedicatedTimers.For(clock), tracked.LeadershipTerm.Lost)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         End(tracked);
     }
@@ -139,6 +145,9 @@ internal sealed class LeadershipTracker(IClusterEngine engine, TimeProvider cloc
                 return; // The lease was renewed.
         }
 
+        bool isUnplanned = !tracked.IsEnding && !tracked.Lost.IsCancellationRequested;
+        if (isUnplanned)
+            pool?.Explain("its leadership");
         tracked.Lost.Cancel();
     }
 

@@ -1,11 +1,25 @@
 using Catga.Cluster.Engines;
+using Catga.Cluster.Leadership;
+using Catga.Raft.Hosting.Transport;
 
 namespace Catga.Cluster.Locks;
 
 /// <summary>Gets locks for callers on this node. Its requests go to the leader like other commands.</summary>
 internal sealed class LockClient(
-    IMediator mediator, IClusterEngine engine, IOptions<LockOptions> options, TimeProvider clock) : IClusterLocks
+    IMediator mediator,
+    IClusterEngine engine,
+    LeadershipTracker tracker,
+    LockKeeper keeper,
+    EarlyStart earlyStart,
+    ThreadPoolWatch pool,
+    IOptions<LockOptions> options,
+    TimeProvider clock,
+    ILogger<LockClient> logger)
+    : IClusterLocks
 {
+    // A start waits for the grace periods of this many leaders.
+    private const int MostGracePeriods = 3;
+
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
     // Both together are well below the time limit of a forwarded command.
@@ -13,6 +27,7 @@ internal sealed class LockClient(
     private static readonly TimeSpan LongestTransfer = TimeSpan.FromSeconds(2);
 
     private readonly LockTurns _turns = new(clock);
+    private readonly LogThrottle _logThrottle = new(clock);
 
     public async ValueTask<DistributedLock?> TryAcquireAsync(
         string resource, TimeSpan timeout, CancellationToken cancellationToken = default)
@@ -23,6 +38,7 @@ internal sealed class LockClient(
         if (engine.FencingRefusal is { } reason)
             throw new InvalidOperationException($"This cluster grants no locks. {reason}");
 
+        earlyStart.Begin();
         long start = clock.GetTimestamp();
         using LockTurns.Turn? turn =
             await _turns.TakeAsync(resource, timeout, cancellationToken).ConfigureAwait(false);
@@ -36,13 +52,14 @@ internal sealed class LockClient(
     {
         Guid holder = Guid.NewGuid();
         DistributedLock? held = null;
+        long countedFrom = start;
         try
         {
             while (true)
             {
                 // The leader keeps the place in the queue for the time to live. Asking again after half of it keeps
                 // the place, and leaves the holder enough time to renew a lock that it gets at the end of the wait.
-                TimeSpan left = timeout - clock.GetElapsedTime(start);
+                TimeSpan left = timeout - clock.GetElapsedTime(countedFrom);
                 TimeSpan wait = Shortest(
                     left > TimeSpan.Zero ? left : TimeSpan.Zero, LongestWait, options.Value.TimeToLive / 2);
                 long askedAt = clock.GetTimestamp();
@@ -51,20 +68,22 @@ internal sealed class LockClient(
                 CatgaResult<LockReply> answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
                 if (answer is { IsSuccess: true, Value: { IsHeld: true, Token: var token } })
                 {
-                    return held = new DistributedLock(
-                        resource,
-                        new FencingToken(token),
-                        options.Value.TimeToRely,
-                        askedAt,
-                        renew: stop => RenewAsync(resource, holder, stop),
-                        release: () => ReleaseAsync(resource, holder),
-                        clock);
+                    if (clock.GetElapsedTime(askedAt) < options.Value.TimeToRely)
+                        return held = Hold(request, token, askedAt);
+                    answer = CatgaError.Unavailable("The lock had run out when it arrived.");
                 }
 
-                left = timeout - clock.GetElapsedTime(start);
+                bool waitsForGrace = WaitsForGrace(answer, clock.GetElapsedTime(start), timeout);
+                if (waitsForGrace)
+                    countedFrom = clock.GetTimestamp();
+                left = waitsForGrace ? PauseAfterFailure : timeout - clock.GetElapsedTime(countedFrom);
                 if (left <= TimeSpan.Zero)
+                {
+                    Explain(resource, timeout, answer);
                     return null;
-                if (!answer.IsSuccess)
+                }
+
+                if (!answer.IsSuccess || waitsForGrace)
                 {
                     await Task.Delay(Shortest(left, PauseAfterFailure), clock, cancellationToken)
                         .ConfigureAwait(false);
@@ -78,20 +97,80 @@ internal sealed class LockClient(
         }
     }
 
-    /// <summary>Renews a lock.</summary>
-    /// <returns>Whether it is still held; or an error when the leader did not answer.</returns>
-    private async ValueTask<CatgaResult<bool>> RenewAsync(
-        string resource, Guid holder, CancellationToken cancellationToken)
+    // Every new cluster begins with a grace period, so a start with a short timeout would never get a lock.
+    private bool WaitsForGrace(CatgaResult<LockReply> answer, TimeSpan waited, TimeSpan timeout) =>
+        answer is { IsSuccess: true, Value.IsInGracePeriod: true }
+        && earlyStart.IsStarting && waited - (options.Value.TimeToLive * MostGracePeriods) < timeout;
+
+    private DistributedLock Hold(LockRequest granted, long token, long askedAt)
     {
-        CatgaResult<LockReply> answer = await SendAsync(
-            new LockRequest(LockAction.Renew, resource, holder), cancellationToken).ConfigureAwait(false);
+        // A lock of the leader's own node ends with that leadership, so its holder never reclaims it.
+        LockRequest renewal = new(
+            LockAction.Renew, granted.Resource, granted.Holder, Node: granted.Node,
+            Token: tracker.Held is null ? token : 0);
+        DistributedLock held = new(
+            granted.Resource, new FencingToken(token), options.Value.TimeToRely, askedAt, new Grant(this, renewal),
+            clock, pool.Timers);
+        keeper.Locks.Add(held, renewal);
+        if (!held.IsValid)
+            keeper.Locks.Remove(granted.Holder);
+        return held;
+    }
+
+    /// <summary>Says why a caller gets null, unless somebody else holds the lock.</summary>
+    private void Explain(string resource, TimeSpan timeout, CatgaResult<LockReply> answer)
+    {
+        if (answer is { IsSuccess: true, Value.IsInGracePeriod: false })
+            return;
+
+        string reason = answer.Error is not { } error
+            ? $"A new leader grants no locks for {options.Value.TimeToLive} (Cluster:Locks:TimeToLive)."
+            : engine.Status is { LeaderNodeId: null } status ? DescribeMissingLeader(status)
+            : $"The request to the leader failed: {error.Message}";
+        if (!_logThrottle.ShouldLog(resource, reason))
+            return;
+        if (earlyStart.IsStarting)
+            LockLog.NotGrantedAtStart(logger, resource, timeout, $"{reason} {earlyStart.Obstacle}".TrimEnd());
+        else
+            LockLog.NotGranted(logger, resource, timeout, reason);
+    }
+
+    private static string DescribeMissingLeader(EngineStatus status)
+    {
+        string missing = string.Join(
+            ", ", status.Members.Where(member => !member.IsHealthy).Select(member => member.Endpoint));
+        return $"This node knows no leader. {status.Problem}".TrimEnd()
+            + (missing.Length > 0 ? $" These members do not answer: {missing}." : "");
+    }
+
+    private async ValueTask<CatgaResult<bool>> RenewAsync(LockRequest renewal, CancellationToken cancellationToken)
+    {
+        CatgaResult<LockReply> answer = await SendAsync(renewal, cancellationToken).ConfigureAwait(false);
         return answer.TryGetValue(out LockReply? reply, out CatgaError? error) ? reply.IsHeld : error;
     }
 
+    private void Lose(LockRequest renewal, CancellationTokenSource lost)
+    {
+        keeper.Locks.Remove(renewal.Holder);
+        try
+        {
+            lost.Cancel();
+        }
+        catch (AggregateException failure)
+        {
+            LockLog.CallbackFailed(logger, failure, renewal.Resource);
+        }
+
+        pool.Explain($"the lock {renewal.Resource}");
+    }
+
     /// <summary>Gives up a lock, or a place in the queue for it. If that fails, its time to live ends it.</summary>
-    private async ValueTask ReleaseAsync(string resource, Guid holder) =>
+    private async ValueTask ReleaseAsync(string resource, Guid holder)
+    {
+        keeper.Locks.Remove(holder);
         _ = await SendAsync(new LockRequest(LockAction.Release, resource, holder), CancellationToken.None)
             .ConfigureAwait(false);
+    }
 
     private static TimeSpan Shortest(params ReadOnlySpan<TimeSpan> times)
     {
@@ -114,7 +193,17 @@ internal sealed class LockClient(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return CatgaError.Unavailable(failure.Message);
+            return CatgaError.Unavailable(limit.IsCancellationRequested ? "The time was over." : failure.Message);
         }
+    }
+
+    private sealed class Grant(LockClient client, LockRequest renewal) : ILockGrant
+    {
+        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) =>
+            client.RenewAsync(renewal, cancellationToken);
+
+        public ValueTask ReleaseAsync() => client.ReleaseAsync(renewal.Resource, renewal.Holder);
+
+        public void Lose(CancellationTokenSource lost) => client.Lose(renewal, lost);
     }
 }

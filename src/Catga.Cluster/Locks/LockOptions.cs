@@ -5,7 +5,7 @@ public sealed class LockOptions
 {
     /// <summary>
     /// How long a lock stays taken when its holder no longer renews it, for example after a crash. A new leader also
-    /// waits this long before it grants the first lock, because locks of the former leader may still be in use.
+    /// waits this long before it grants the first lock, so that holders can reclaim their locks from it.
     /// </summary>
     /// <value>At least 1 s. Default: 5 s.</value>
     public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(5);

@@ -11,6 +11,9 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
     /// <summary>Tells that a caller has left the queue.</summary>
     public ChangeSignal Changed { get; } = new();
 
+    /// <summary>Whether the holder got the lock from an earlier leader.</summary>
+    public bool IsReclaimed => !IsEmpty() && _places[0].Token != 0;
+
     /// <summary>Keeps the place of a caller, or gives it the last one.</summary>
     public void Enter(LockRequest request)
     {
@@ -19,7 +22,7 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
         if (index < 0)
             _places.Add(place);
         else
-            _places[index] = place;
+            _places[index] = place with { Token = _places[index].Token };
     }
 
     /// <summary>Renews the lock of its holder.</summary>
@@ -29,6 +32,18 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
         if (Find(holder) != 0)
             return false;
         _places[0] = _places[0] with { RenewedAt = clock.GetTimestamp() };
+        return true;
+    }
+
+    /// <summary>Puts the holder of an earlier leader's lock ahead of all callers that wait.</summary>
+    /// <returns>False when another one has a greater token, because this caller's lock had ended before that.</returns>
+    public bool TryReclaim(LockRequest request)
+    {
+        if (IsReclaimed && _places[0].Token > request.Token)
+            return false;
+
+        _places.RemoveAll(place => place.Token != 0 || place.Holder == request.Holder);
+        _places.Insert(0, new Place(request.Holder, request.Node, Behind: 0, clock.GetTimestamp(), request.Token));
         return true;
     }
 
@@ -60,5 +75,5 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
 
     private int Find(Guid holder) => IsEmpty() ? -1 : _places.FindIndex(place => place.Holder == holder);
 
-    private readonly record struct Place(Guid Holder, string? Node, int Behind, long RenewedAt);
+    private readonly record struct Place(Guid Holder, string? Node, int Behind, long RenewedAt, long Token = 0);
 }

@@ -9,9 +9,18 @@ namespace Catga.Cluster.Locks;
 /// <param name="Wait">How long the leader may wait for the lock before it answers.</param>
 /// <param name="Node">The name of the node that asks; null from nodes with an older version.</param>
 /// <param name="Behind">How many callers on that node wait behind this one.</param>
+/// <param name="Token">
+/// In a renewal, the fencing token with which the holder reclaims its lock from a new leader; otherwise zero.
+/// </param>
 [MessageName("catga.lock.v1")]
 internal sealed record LockRequest(
-    LockAction Action, string Resource, Guid Holder, TimeSpan Wait = default, string? Node = null, int Behind = 0)
+    LockAction Action,
+    string Resource,
+    Guid Holder,
+    TimeSpan Wait = default,
+    string? Node = null,
+    int Behind = 0,
+    long Token = 0)
     : ICommand<LockReply>;
 
 internal enum LockAction
@@ -29,8 +38,11 @@ internal enum LockAction
 /// <summary>The leader's answer.</summary>
 /// <param name="IsHeld">Whether the caller holds the lock now.</param>
 /// <param name="Token">The fencing token of a lock that was granted.</param>
-internal sealed record LockReply(bool IsHeld, long Token = 0);
+/// <param name="IsInGracePeriod">Whether the leader is new, and grants no locks yet.</param>
+internal sealed record LockReply(bool IsHeld, long Token = 0, bool IsInGracePeriod = false);
 
 [JsonSerializable(typeof(LockRequest))]
 [JsonSerializable(typeof(LockReply))]
+[JsonSerializable(typeof(RenewLocks))]
+[JsonSerializable(typeof(CollectRenewals))]
 internal sealed partial class LockJson : JsonSerializerContext;

@@ -15,6 +15,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     private readonly Func<IRaftStorage> _openStorage;
     private readonly IHostApplicationLifetime? _lifetime;
     private readonly Task? _requestsEnded;
+    private readonly Lazy<Task> _started;
     private readonly Lazy<Task> _stop;
     private readonly Lazy<Task> _end;
     private readonly ILogger _logger;
@@ -37,7 +38,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     {
         (_options, _state, _openStorage, _transport) = (options.Value, state, openStorage, transport);
         (_clock, _logger, _lifetime, _requestsEnded) = (clock, logger, lifetime, requestsEnded);
-        (_stop, _end) = (new Lazy<Task>(HandOverAndEndAsync), new Lazy<Task>(EndAsync));
+        (_started, _stop, _end) = (new(OpenAsync), new(HandOverAndEndAsync), new(EndAsync));
         _leadershipSubscribers = new Subscribers<RaftLeadership?>(keepsAll: true, logger);
         _statusSubscribers = new Subscribers<RaftHostStatus>(keepsAll: false, logger);
         _proposalEnded = () => Interlocked.Decrement(ref _pending);
@@ -108,16 +109,10 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     public ValueTask<Refusal?> ReformAsync(CancellationToken cancellationToken) =>
         RunAsync(RefusalReason.StateLost, (membership, request) => membership.Reform(request), cancellationToken);
 
-    /// <summary>Opens the stored state, and starts the node. Does not wait until there is a cluster.</summary>
-    public Task StartAsync(CancellationToken cancellationToken)
-    {
-        _running = RunningNode.Open(
-            _options, _state, _openStorage(), _transport, _clock, _logger, Fail, _leadershipSubscribers,
-            _statusSubscribers);
-        _running.Loop.Start();
-        _transport.Start(this);
-        return Task.CompletedTask;
-    }
+    /// <summary>Opens the stored state, and starts the node unless it runs. Does not wait for a cluster.</summary>
+    public void Start() => _ = _started.Value;
+
+    public Task StartAsync(CancellationToken cancellationToken) => _started.Value;
 
     /// <summary>
     /// Called before the server stops. The node continues until all requests have been handled, and must end before the
@@ -223,6 +218,16 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     {
         RunningNode running = Running;
         running.Services.EventQueue.Post(() => work(running.Membership));
+    }
+
+    private Task OpenAsync()
+    {
+        _running = RunningNode.Open(
+            _options, _state, _openStorage(), _transport, _clock, _logger, Fail, _leadershipSubscribers,
+            _statusSubscribers);
+        _running.Loop.Start();
+        _transport.Start(this);
+        return Task.CompletedTask;
     }
 
     private async Task StopAfterAsync(Task requestsEnded)

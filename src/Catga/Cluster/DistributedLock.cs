@@ -1,50 +1,51 @@
+using Catga.Background;
+
 namespace Catga.Cluster;
 
 /// <summary>A lock that is held. Dispose it to release it.</summary>
 /// <remarks>
-/// The lock renews itself until it is disposed. It counts its time on the clock of this node, and less of it than the
-/// leader does, so <see cref="IsValid"/> is false before another caller can get the lock. A process can still be paused
-/// between that check and a write. Therefore the resource should also compare the <see cref="FencingToken"/>: a later
-/// holder has a greater one.
+/// The lock renews itself until it is disposed, and outlives a change of leader unless its own node has stopped
+/// leading. It counts its time on the clock of this node, and less of it than the leader does, so <see cref="IsValid"/>
+/// is false before another caller can get the lock. A process can still be paused between that check and a write.
+/// Therefore the resource should also compare the <see cref="FencingToken"/>: a later holder has a greater one.
 /// </remarks>
 public sealed class DistributedLock : IAsyncDisposable
 {
-    private readonly Func<CancellationToken, ValueTask<CatgaResult<bool>>> _renew;
-    private readonly Func<ValueTask> _release;
+    private readonly ILockGrant _grant;
     private readonly TimeSpan _timeToRely;
     private readonly TimeProvider _clock;
-    private readonly CancellationTokenSource _lost;
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _released = new();
+    private readonly ITimer _expiry;
     private readonly Task _renewing;
     private long _renewedAt;
-    private volatile bool _isOver;
+    private bool _isOver;
 
     /// <summary>Begins to hold a lock that the leader has granted.</summary>
     /// <param name="resource">The name of the lock.</param>
     /// <param name="fencingToken">The token that the leader gave.</param>
     /// <param name="timeToRely">How long the lock is held after each successful request.</param>
     /// <param name="askedAt">The clock's timestamp before the leader was asked.</param>
-    /// <param name="renew">Asks the leader whether the lock is still held, and lets it last longer.</param>
-    /// <param name="release">Tells the leader that the lock is free.</param>
+    /// <param name="grant">Talks to the leader about this lock.</param>
     /// <param name="clock">The clock of this node.</param>
+    /// <param name="timers">The same clock, with timers that end the lock in time.</param>
     internal DistributedLock(
         string resource,
         FencingToken fencingToken,
         TimeSpan timeToRely,
         long askedAt,
-        Func<CancellationToken, ValueTask<CatgaResult<bool>>> renew,
-        Func<ValueTask> release,
-        TimeProvider clock)
+        ILockGrant grant,
+        TimeProvider clock,
+        TimeProvider timers)
     {
-        _renew = renew;
-        _release = release;
-        _timeToRely = timeToRely;
-        _clock = clock;
-        _renewedAt = askedAt;
-        _lost = new CancellationTokenSource(TimeLeft, clock);
+        (_grant, _timeToRely, _clock, _renewedAt) = (grant, timeToRely, clock, askedAt);
         Resource = resource;
         FencingToken = fencingToken;
         Lost = _lost.Token;
+        _expiry = timers.CreateTimer(
+            _ => Expire(timers is DedicatedTimers), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _expiry.Change(TimeLeft, Timeout.InfiniteTimeSpan);
         _renewing = RenewAsync(_released.Token);
     }
 
@@ -54,18 +55,25 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <summary>A number that is greater than those of all earlier holders, also after a change of leader.</summary>
     public FencingToken FencingToken { get; }
 
-    /// <summary>Cancelled when the lock is lost without having been released.</summary>
+    /// <summary>Cancelled when the lock is lost without having been released. This needs no thread pool.</summary>
     public CancellationToken Lost { get; }
 
     /// <summary>Whether the lock is held now. Each read compares the clock, so no timer has to fire first.</summary>
-    public bool IsValid => !_isOver && TimeLeft > TimeSpan.Zero;
+    public bool IsValid => TimeLeft > TimeSpan.Zero;
 
+    /// <summary>Whether the lock is held, and the answer to its renewal should have arrived by now.</summary>
+    internal bool IsOverdue => TimeLeft is var left && left > TimeSpan.Zero && left < _timeToRely * 0.7;
+
+    // Reads and renewals share a lock: a caller that was told "over" must never see this lock valid again.
     private TimeSpan TimeLeft
     {
         get
         {
-            TimeSpan left = _timeToRely - _clock.GetElapsedTime(Volatile.Read(ref _renewedAt));
-            return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+            lock (_lock)
+            {
+                TimeSpan left = _timeToRely - _clock.GetElapsedTime(_renewedAt);
+                return left > TimeSpan.Zero && !_isOver ? left : TimeSpan.Zero;
+            }
         }
     }
 
@@ -74,7 +82,10 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <param name="resource">What is locked: any name, compared ordinally.</param>
     /// <param name="timeout">How long to wait while the lock is taken; zero to try once.</param>
     /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
-    /// <returns>The lock, which the caller disposes; null when it did not become free in time.</returns>
+    /// <returns>
+    /// The lock, which the caller disposes; null when it did not become free in time. If no leader could grant it, the
+    /// result is null too, and the log says why.
+    /// </returns>
     public static ValueTask<DistributedLock?> TryAcquireAsync(
         IClusterCoordinator coordinator,
         string resource,
@@ -92,41 +103,84 @@ public sealed class DistributedLock : IAsyncDisposable
         if (_released.IsCancellationRequested)
             return;
 
-        bool wasValid = IsValid;
-        _isOver = true;
+        bool wasValid;
+        lock (_lock)
+            (wasValid, _isOver) = (IsValid, _isOver || IsValid);
+        if (!wasValid)
+            Lose(onOwnThread: true);
         await _released.CancelAsync().ConfigureAwait(false);
         await _renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _expiry.DisposeAsync().ConfigureAwait(false);
         if (wasValid)
-            await _release().ConfigureAwait(false);
-        _lost.Dispose();
+            await _grant.ReleaseAsync().ConfigureAwait(false);
         _released.Dispose();
+    }
+
+    /// <summary>Takes note of a renewal. A lock whose time has run out stays lost, whatever answer arrives.</summary>
+    /// <param name="askedAt">The clock's timestamp before the leader was asked.</param>
+    internal void Extend(long askedAt)
+    {
+        lock (_lock)
+        {
+            if (IsValid)
+                _renewedAt = long.Max(_renewedAt, askedAt);
+        }
     }
 
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
         while (IsValid)
         {
-            // A lock that was granted after a long wait is renewed at once.
-            TimeSpan pause = TimeLeft - (_timeToRely * 2 / 3);
+            // Most of the time must be left for an election. A lock that was granted after a wait is renewed at once.
+            TimeSpan pause = TimeLeft - (_timeToRely * 5 / 6);
             if (pause > TimeSpan.Zero)
                 await Task.Delay(pause, _clock, cancellationToken).ConfigureAwait(false);
             long askedAt = _clock.GetTimestamp();
-            CatgaResult<bool> renewed = await _renew(cancellationToken).ConfigureAwait(false);
+            CatgaResult<bool> renewed = await _grant.RenewAsync(cancellationToken).ConfigureAwait(false);
             if (!renewed.TryGetValue(out bool isHeld, out _))
-            {
-                // The leader may answer again before the time is over.
                 await Task.Delay(_timeToRely / 10, _clock, cancellationToken).ConfigureAwait(false);
-            }
-            else if (isHeld && IsValid)
-            {
-                Volatile.Write(ref _renewedAt, askedAt);
-                _lost.CancelAfter(TimeLeft);
-            }
+            else if (isHeld)
+                Extend(askedAt);
             else
-            {
-                _isOver = true;
-                await _lost.CancelAsync().ConfigureAwait(false);
-            }
+                Lose(onOwnThread: true);
         }
     }
+
+    private void Expire(bool onOwnThread)
+    {
+        if (TimeLeft is { Ticks: > 0 } left)
+            _expiry.Change(TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+        else
+            Lose(onOwnThread);
+    }
+
+    // The callbacks of the token belong to the application, and must not delay the timers of other locks.
+    private void Lose(bool onOwnThread)
+    {
+        lock (_lock)
+        {
+            if (_isOver)
+                return;
+            _isOver = true;
+        }
+
+        if (onOwnThread)
+            _ = DedicatedThread.RunAsync("catga lost lock", () => _grant.Lose(_lost));
+        else
+            _grant.Lose(_lost);
+    }
+}
+
+/// <summary>Connects a <see cref="DistributedLock"/> to the cluster that has granted it.</summary>
+internal interface ILockGrant
+{
+    /// <summary>Asks the leader to let the lock last longer.</summary>
+    /// <returns>Whether the lock is still held; or an error when no leader answered.</returns>
+    ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken);
+
+    /// <summary>Tells the leader that the lock is free.</summary>
+    ValueTask ReleaseAsync();
+
+    /// <summary>Cancels the token of a lock that is lost, and reports the loss.</summary>
+    void Lose(CancellationTokenSource lost);
 }

@@ -10,7 +10,10 @@ public interface IClusterLocks
     /// <param name="resource">What is locked: any name, compared ordinally.</param>
     /// <param name="timeout">How long to wait while the lock is taken; zero to try once.</param>
     /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
-    /// <returns>The lock, to be disposed; null when it did not become free in time.</returns>
+    /// <returns>
+    /// The lock, to be disposed; null when it did not become free in time. If no leader could grant it, the result is
+    /// null too, and the log says why.
+    /// </returns>
     ValueTask<DistributedLock?> TryAcquireAsync(
         string resource, TimeSpan timeout, CancellationToken cancellationToken = default);
 }

@@ -78,6 +78,13 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
 
     public void Continue() => Signal.SendContinue(_process!.Id);
 
+    /// <summary>Asks the process to end, as a deployment does, and waits for that.</summary>
+    public Task TerminateAsync()
+    {
+        Signal.SendTerminate(_process!.Id);
+        return _process.WaitForExitAsync(Cancelled);
+    }
+
     /// <summary>Ends the process immediately, as a power failure does.</summary>
     public async Task KillAsync()
     {

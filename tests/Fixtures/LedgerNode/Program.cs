@@ -7,6 +7,7 @@ using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Store;
 using LedgerNode;
+using LedgerNode.Locking;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
@@ -15,6 +16,12 @@ using Microsoft.Extensions.Logging;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
+if (builder.Configuration["Folder"] is not null)
+{
+    await LockingNode.RunAsync(builder);
+    return;
+}
+
 string engine = builder.Configuration["Engine"]!;
 builder.Services.AddCatga();
 builder.Services.AddCatgaCluster();
@@ -54,7 +61,7 @@ app.MapGet("/jobs/{job}/runs", async (string job, int max, IJobScheduler jobs, C
     Answer(await jobs.ReadRunsAsync(job, max, cancellationToken)));
 app.MapPost("/jobs/{job}/pause", async (string job, IJobScheduler jobs, CancellationToken cancellationToken) =>
     Answer(await jobs.PauseAsync(job, cancellationToken)));
-app.Run();
+await app.RunAsync();
 
 static IResult Answer<T>(CatgaResult<T> result) => result.Match<IResult>(
     value => TypedResults.Ok(value),

@@ -1,0 +1,43 @@
+using System.Data.Common;
+using Catga.Background;
+
+namespace Catga.Cluster.Database.Databases;
+
+/// <summary>Runs the statements of one connection on a thread of its own, so that they need no thread pool.</summary>
+/// <param name="longest">How long anybody waits for a statement. The database cancels it soon after that.</param>
+internal sealed class BlockingStatements(TimeSpan longest) : IDisposable
+{
+    private readonly DedicatedThread _thread = new("catga leases");
+    private bool _canBlock = true;
+
+    /// <summary>Begins work on the thread, because a client can also block in its asynchronous methods.</summary>
+    public Task<T> BeginAsync<T>(Func<Task<T>> work) => _thread.RunAsync(work).Unwrap();
+
+    /// <summary>Runs a command in one of two equal ways, and disposes it.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="run">Runs it synchronously.</param>
+    /// <param name="runAsync">Runs it for a client that cannot block, such as Npgsql with multiplexing.</param>
+    /// <param name="cancellationToken">Keeps a statement from beginning.</param>
+    public async Task<T> RunAsync<T>(
+        DbCommand command, Func<T> run, Func<CancellationToken, Task<T>> runAsync, CancellationToken cancellationToken)
+    {
+        using (command)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            command.CommandTimeout = (int)Math.Ceiling(longest.TotalSeconds) + 1;
+            try
+            {
+                if (_canBlock)
+                    return await _thread.RunAsync(run).ConfigureAwait(false);
+            }
+            catch (NotSupportedException)
+            {
+                _canBlock = false;
+            }
+
+            return await runAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public void Dispose() => _thread.Dispose();
+}
