@@ -19,8 +19,8 @@ public interface IClusterOperations
     /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
     /// <returns>
     /// The locks, sorted by their names; <see cref="CatgaErrorCodes.Invalid"/> if the engine of this cluster has no
-    /// locks; or the reason why the leader has not answered. After a change of leader, the list is empty until the new
-    /// leader grants locks.
+    /// locks; or the reason why the leader has not answered. After a change of leader, a lock is missing until its
+    /// holder has reclaimed it.
     /// </returns>
     ValueTask<CatgaResult<IReadOnlyList<HeldLock>>> GetLocksAsync(CancellationToken cancellationToken = default);
 

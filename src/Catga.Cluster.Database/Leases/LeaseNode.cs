@@ -219,6 +219,12 @@ internal sealed class LeaseNode
         else if (CanLead && (_rules.MayTake(_watch, leader, IsListening)
             || (_quick is not null && await _quick.HasEndedAsync(leader, cancellationToken).ConfigureAwait(false))))
         {
+            if (!IsListening && await Deference.IsDueAsync(_rules.Self, leader, Successors, _clock, cancellationToken)
+                .ConfigureAwait(false))
+            {
+                return;
+            }
+
             // If another node was faster, this one follows it from now on.
             if (!await _leader.TryTakeAsync(cancellationToken).ConfigureAwait(false))
                 _watch.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));

@@ -145,7 +145,7 @@ public static class ClusterRegistrationExtensions
     {
         // The host creates the task before it checks anything, and the container would name only the service.
         services.TryAddSingleton<IClusterCoordinator>(MissingCluster);
-        return services.AddHostedService<TTask>();
+        return OutboxTasks.TryAdd<TTask>(services) ? services : services.AddHostedService<TTask>();
     }
 
     /// <summary>

@@ -59,6 +59,8 @@ internal sealed class ClusterHealthCheck(
             ["IsLeader"] = view.IsSelf,
             ["LeaderEndpoint"] = view.LeaderEndpoint ?? "none",
         };
+        if (view.LeadershipTerm?.EndedTasks is { IsEmpty: false } ended)
+            facts["EndedTasks"] = string.Join(", ", ended);
         MemberRole? role = coordinator.Members.FirstOrDefault(member => member.NodeId == view.NodeId)?.Role;
         return view switch
         {

@@ -41,6 +41,20 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task A_leader_names_a_singleton_task_that_has_ended()
+    {
+        await using HttpNode node = await StartAsync();
+        node.Host.Leads(term: 3);
+        LeadershipTerm term = node.Services.GetRequiredService<IClusterCoordinator>().Status.LeadershipTerm!;
+        term.EndedTasks.Enqueue("price import");
+
+        (HttpStatusCode status, string body) = await GetAsync(node, "/health");
+
+        Assert.Equal(HttpStatusCode.OK, status);
+        Assert.Contains("\"EndedTasks\": \"price import\"", body);
+    }
+
+    [Fact]
     public async Task A_follower_says_that_there_is_a_leader()
     {
         await using HttpNode node = await StartAsync();

@@ -1,0 +1,31 @@
+using System.Diagnostics.CodeAnalysis;
+using Catga.Outbox;
+
+namespace Catga.Cluster.DependencyInjection;
+
+/// <summary>Names the missing call if a singleton task needs the outbox, and the application has none.</summary>
+/// <remarks>The container refuses such a task before any check of Catga runs, and names only the service.</remarks>
+internal static class OutboxTasks
+{
+    /// <summary>Registers a task that needs an outbox which is not registered yet. It may still be.</summary>
+    /// <returns>False for every other task.</returns>
+    public static bool TryAdd<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TTask>(
+        IServiceCollection services)
+        where TTask : SingletonTaskRunner
+    {
+        if (typeof(TTask).GetConstructors() is not [var only]
+            || !only.GetParameters().Any(each => each.ParameterType == typeof(IOutboxStore) && !each.IsOptional)
+            || services.Any(service => service.ServiceType == typeof(IOutboxStore)))
+        {
+            return false;
+        }
+
+        services.AddHostedService(static provider => provider.GetService<IOutboxStore>() is not null
+            ? ActivatorUtilities.CreateInstance<TTask>(provider)
+            : throw new InvalidOperationException(
+                $"{typeof(TTask).Name} needs an IOutboxStore, but the application has no outbox. Call "
+                + "AddReplicatedStore() or AddCatgaEntityFramework<TContext>() where you register the services, or "
+                + "AddInMemoryOutbox() if messages may be lost when the process ends."));
+        return true;
+    }
+}
