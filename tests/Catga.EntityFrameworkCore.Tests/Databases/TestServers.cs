@@ -1,5 +1,4 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
-using Microsoft.EntityFrameworkCore;
 
 [assembly: AssemblyFixture(typeof(TestServers))]
 
@@ -30,7 +29,8 @@ public sealed class TestServers : IAsyncLifetime
     public string MariaDb => Require(MariaDbServer.IsInstalled, "MariaDB", _mariaDb.Connection);
 
     // NextVersionTests runs a copy of the tests on a later version.
-    private static bool HasProviders => typeof(DbContext).Assembly.GetName().Version!.Major == 10;
+    private static bool HasProviders =>
+        typeof(Microsoft.EntityFrameworkCore.DbContext).Assembly.GetName().Version!.Major == 10;
 
     public async ValueTask InitializeAsync() => await Task.WhenAll(
         HasPostgres ? _postgres.StartAsync() : Task.CompletedTask,
