@@ -83,13 +83,15 @@ public sealed class DialectContract(TestServers servers)
     {
         ProcessMark mark = new(TimeProvider.System);
         mark.UseFor(TimeSpan.FromHours(1));
-        bool hasLocks = own.Dialect() is INamedLocks;
-
-        Assert.Equal(hasLocks, await SessionLock.IsFreeAsync(other, mark.Id, Cancelled));
-        Assert.Equal(hasLocks, await SessionLock.TryHoldAsync(own, mark.Id, Cancelled));
-        Assert.Equal(hasLocks, await SessionLock.IsHeldHereAsync(other, mark.Id, Cancelled));
-        if (!hasLocks)
+        if (own.Dialect() is not INamedLocks locks)
+        {
+            Assert.Contains(kind, (DatabaseKind[])[DatabaseKind.Sqlite, DatabaseKind.SqlServer]);
             return;
+        }
+
+        Assert.True(await other.AskSessionAsync(locks.IsFree(mark.Id), Cancelled) is 1 or 1L);
+        Assert.True(await own.AskSessionAsync(locks.TryHold(own.Database.GetDbConnection(), mark.Id), Cancelled) is 1 or 1L);
+        Assert.True(await other.AskSessionAsync(locks.IsHeldHere(mark.Id), Cancelled) is 1 or 1L);
 
         await own.Database.BeginTransactionAsync(Cancelled);
         await mark.MarkAsync(own, limits: "", mayWait: true, Cancelled);
