@@ -40,8 +40,9 @@ internal static partial class ContextLog
     internal static partial void KeepsMessages(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4806, Level = LogLevel.Warning,
-        Message = "The caller of {Request} tracks a {Entity}, whose JSON columns and optional complex values cannot be "
-            + "reloaded, so the handler may see old values there. Let the caller read it with AsNoTracking()")]
+        Message = "The caller of {Request} tracks a {Entity}, whose JSON columns, optional complex values and loaded "
+            + "collections cannot be reloaded, so the handler may see old values there, and overwrite newer ones. Let "
+            + "the caller read it with AsNoTracking()")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4807, Level = LogLevel.Warning, Message = "{Problem}")]

@@ -10,8 +10,13 @@ internal static class FreshRows
 {
     /// <summary>Whether an entity has parts in a JSON column or a collection that keep their old values.</summary>
     internal static bool StaysPartlyStale(IEntityType type) =>
-        type.GetNavigations().Any(part => !part.IsOnDependent && part.TargetEntityType.IsMappedToJson())
+        OwnedBy(type).Any(part => part.TargetEntityType.IsMappedToJson())
         || type.GetComplexProperties().Any(part => part.IsCollection || part.IsNullable);
+
+    /// <summary>Whether an entity has loaded others into a collection, which new rows do not enter.</summary>
+    /// <remarks>The query can have had a filter, so it cannot be repeated.</remarks>
+    internal static bool HasLoadedCollection(EntityEntry entry) => TrackedEntries.WithoutDetection(
+        entry.Context, () => entry.Collections.Any(each => each.IsLoaded && !each.Metadata.TargetEntityType.IsOwned()));
 
     /// <summary>Reloads some entities.</summary>
     /// <param name="tracked">Their entries.</param>
@@ -43,7 +48,16 @@ internal static class FreshRows
         // to an entity that has moved to another parent.
         gone.ForEach(static entry => entry.State = EntityState.Deleted);
         gone.ForEach(static entry => entry.State = EntityState.Detached);
+        foreach (IGrouping<IEntityType, EntityEntry> owners in byType.Where(each => CanGetOwned(each.Key)))
+            await new RowQuery(owners.Key, []).LoadOwnedAsync(owners, cancellationToken).ConfigureAwait(false);
     }
+
+    // A query of the outermost owner loads all that it owns. It would mix old and new items of a JSON column.
+    private static bool CanGetOwned(IEntityType type) =>
+        !type.IsOwned() && OwnedBy(type).Any() && !OwnedBy(type).Any(part => part.TargetEntityType.IsMappedToJson());
+
+    private static IEnumerable<INavigation> OwnedBy(IEntityType type) =>
+        type.GetNavigations().Where(part => part is { IsOnDependent: false, ForeignKey.IsOwnership: true });
 
     private static IEnumerable<IProperty> ColumnsOf(ITypeBase type) => type.GetProperties().Concat(
         type.GetComplexProperties().Where(part => !part.IsCollection && !part.IsNullable)

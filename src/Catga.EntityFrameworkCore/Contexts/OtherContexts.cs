@@ -98,11 +98,17 @@ internal sealed class OtherContexts : IDisposable
                 .. context.ChangeTracker.Entries().Where(each => each.State != EntityState.Added
                     && !(keepsVersioned && each.Metadata.GetProperties().Any(column => column.IsConcurrencyToken))),
             ];
-            IEnumerable<IEntityType> types = entries.Select(entry => entry.Metadata).Distinct();
-            foreach (IEntityType type in types.Where(FreshRows.StaysPartlyStale))
-                _rules.WarnOfStaleParts(_request, type.ClrType);
-            await FreshRows.ReloadAsync(entries, type => _rules.ReloadsToken(_request, type.ClrType), cancellationToken)
-                .ConfigureAwait(false);
+            foreach (IGrouping<IEntityType, EntityEntry> type in entries.GroupBy(entry => entry.Metadata))
+            {
+                if (FreshRows.StaysPartlyStale(type.Key) || type.Any(FreshRows.HasLoadedCollection))
+                    _rules.WarnOfStaleParts(_request, type.Key.ClrType);
+            }
+
+            // A new token would let the handler overwrite the parts that stay old.
+            await FreshRows.ReloadAsync(
+                entries,
+                type => _rules.ReloadsToken(_request, type.ClrType) && !FreshRows.StaysPartlyStale(type),
+                cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -37,6 +37,16 @@ internal sealed class RowQuery(IEntityType type, IProperty[] columns)
         return rows;
     }
 
+    /// <summary>Tracks the owned entities that the rows have got since. Tracked entities keep their values.</summary>
+    internal async Task LoadOwnedAsync(IEnumerable<EntityEntry> entries, CancellationToken cancellationToken)
+    {
+        foreach (EntityEntry[] some in entries.Chunk(MostParameters / _key.Count))
+        {
+            await ((IQueryable<object>)FindRows(some, QueryTrackingBehavior.TrackAll)).LoadAsync(cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
     private static MethodCallExpression Read(Expression entity, IPropertyBase member) =>
         Read(entity, member, member.ClrType);
 
@@ -53,21 +63,21 @@ internal sealed class RowQuery(IEntityType type, IProperty[] columns)
         source.Provider.CreateQuery(Expression.Call(
             typeof(Queryable), method, [source.ElementType, .. more], source.Expression, Expression.Quote(argument)));
 
-    private static IQueryable SetOf<TEntity>(DbContext context, IEntityType type)
+    private static IQueryable SetOf<TEntity>(DbContext context, IEntityType type, QueryTrackingBehavior tracking)
         where TEntity : class =>
         (type.HasSharedClrType ? context.Set<TEntity>(type.Name) : context.Set<TEntity>())
-            .AsNoTracking().IgnoreQueryFilters();
+            .AsTracking(tracking).IgnoreQueryFilters().IgnoreAutoIncludes();
 
     // An owned type has no set, so its query begins at its owner.
-    private static IQueryable All(DbContext context, IEntityType type)
+    private static IQueryable All(DbContext context, IEntityType type, QueryTrackingBehavior tracking)
     {
         if (type.FindOwnership() is not { PrincipalToDependent: { } owned } ownership)
         {
-            return (IQueryable)new Func<DbContext, IEntityType, IQueryable>(SetOf<object>).Method
-                .GetGenericMethodDefinition().MakeGenericMethod(type.ClrType).Invoke(obj: null, [context, type])!;
+            return (IQueryable)((Delegate)SetOf<object>).Method.GetGenericMethodDefinition()
+                .MakeGenericMethod(type.ClrType).Invoke(obj: null, [context, type, tracking])!;
         }
 
-        IQueryable owners = All(context, ownership.PrincipalEntityType);
+        IQueryable owners = All(context, ownership.PrincipalEntityType, tracking);
         ParameterExpression owner = Expression.Parameter(owners.ElementType);
         (string method, Type result) = owned.IsCollection
             ? (nameof(Queryable.SelectMany), typeof(IEnumerable<>).MakeGenericType(type.ClrType))
@@ -91,15 +101,21 @@ internal sealed class RowQuery(IEntityType type, IProperty[] columns)
     }
 
     // Each part of a composite key is compared by itself, so the query can also return rows that nobody tracks.
-    private IQueryable<object?[]> CreateQuery(EntityEntry[] entries)
+    private IQueryable FindRows(EntityEntry[] entries, QueryTrackingBehavior tracking)
     {
         ParameterExpression entity = Expression.Parameter(type.ClrType);
         Expression isTracked =
             _key.Select(Expression (part) => IsAmong(entity, part, entries)).Aggregate(Expression.AndAlso);
+        return Apply(
+            All(entries[0].Context, type, tracking), nameof(Queryable.Where), Expression.Lambda(isTracked, entity));
+    }
+
+    private IQueryable<object?[]> CreateQuery(EntityEntry[] entries)
+    {
+        ParameterExpression entity = Expression.Parameter(type.ClrType);
         NewArrayExpression values = Expression.NewArrayInit(
             typeof(object), columns.Select(column => Expression.Convert(Read(entity, column), typeof(object))));
-        IQueryable rows =
-            Apply(All(entries[0].Context, type), nameof(Queryable.Where), Expression.Lambda(isTracked, entity));
+        IQueryable rows = FindRows(entries, QueryTrackingBehavior.NoTracking);
         return (IQueryable<object?[]>)Apply(
             rows, nameof(Queryable.Select), Expression.Lambda(values, entity), typeof(object[]));
     }

@@ -1,4 +1,4 @@
-// The reload before a key takes one query for each type, and gives the caller what a new context would read.
+// The reload before a key takes one query for each type and one for the owners, and gives the caller what a new context would read.
 // Uses: Ledger
 // Uses: Queries
 foreach (Func<Task<string>> database in (Func<Task<string>>[])[async () => NewSqlite(), NewPostgresAsync, NewMariaDbAsync])
@@ -9,7 +9,7 @@ foreach (Func<Task<string>> database in (Func<Task<string>>[])[async () => NewSq
     await using Request request = new(app), other = new(app);
     foreach (int number in Enumerable.Range(1, 12))
     {
-        Shelf shelf = new() { Id = new($"shelf {number}"), Sign = new(), Boards = [new(), new()], Tags = [new() { Id = [1, (byte)number] }] };
+        Shelf shelf = new() { Id = new($"shelf {number}"), Sign = number > 3 ? new() : null, Boards = [new(), new()], Tags = [new() { Id = [1, (byte)number] }] };
         other.Ledger.AddRange(shelf, new Slot { Aisle = $"aisle {number % 4}", Place = number / 4 }, new ColdSlot { Aisle = "cold", Place = number });
     }
 
@@ -18,12 +18,28 @@ foreach (Func<Task<string>> database in (Func<Task<string>>[])[async () => NewSq
     int changes = 0;
     foreach (Counted row in other.Ledger.ChangeTracker.Entries().Select(entry => entry.Entity).OfType<Counted>())
         (row as Shelf ?? new()).Size.Width = row.Count = ++changes;
+    foreach (Shelf shelf in other.Ledger.Set<Shelf>().Local)
+    {
+        shelf.Sign ??= new() { Count = 100 };
+        shelf.Boards.Add(new() { Count = 200 });
+    }
+
     await other.Ledger.SaveChangesAsync();
 
     int before = queries.Count(request.Ledger);
     Assert.True(await request.SendAsync(new Look(1)));
 
-    Assert.Equal(request.Ledger.ChangeTracker.Entries().DistinctBy(entry => entry.Metadata).Count(), queries.Count(request.Ledger) - before);
+    Assert.Equal(request.Ledger.ChangeTracker.Entries().DistinctBy(entry => entry.Metadata).Count() + 1, queries.Count(request.Ledger) - before);
+    Assert.Equal(Describe(await LoadAsync(other.Ledger)), Describe(request.Ledger));
+    Assert.All(request.Ledger.Set<Shelf>().Local, shelf => Assert.Equal((true, 3), (shelf.Sign is not null, shelf.Boards.Count)));
+    Assert.InRange(Logged("Warning", "tracks a Shelf", "loaded collections"), 1, 3);
+
+    // The caller's own changes of owned entities stay.
+    Shelf[] own = [.. request.Ledger.Set<Shelf>().Local.Take(2)];
+    (own[0].Sign, own[1].Sign) = (null, new() { Count = 7 });
+    own[0].Boards.RemoveAt(0);
+    Assert.True(await request.SendAsync(new Look(1, ExpectsChanges: true)));
+    Assert.Equal((null, 2, 7), (own[0].Sign, own[0].Boards.Count, own[1].Sign!.Count));
     Assert.Equal(Describe(await LoadAsync(other.Ledger)), Describe(request.Ledger));
 
     // A deleted row leaves the context. One whose key only the collation of the database takes for equal stays.
@@ -100,11 +116,11 @@ class Slot : Counted
 
 class ColdSlot : Slot;
 
-record Look(int Id) : ICommand;
+record Look(int Id, bool ExpectsChanges = false) : ICommand;
 
 [OneAtATime(nameof(Look.Id))]
 class LookHandler(Ledger ledger) : IRequestHandler<Look>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Look look, CancellationToken cancellationToken) =>
-        ledger.ChangeTracker.HasChanges() ? CatgaError.Conflict("A reload is no change.") : Unit.Value;
+        ledger.ChangeTracker.HasChanges() != look.ExpectsChanges ? CatgaError.Conflict("A reload is no change.") : Unit.Value;
 }
