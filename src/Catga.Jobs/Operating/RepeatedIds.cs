@@ -32,10 +32,15 @@ internal sealed class RepeatedIds(
         return chosen ?? true;
     }
 
-    /// <summary>Whether a delayed command that is in no queue is added beside an enqueued one with its id.</summary>
-    /// <remarks>Programs give both the id of an order, because they have been stored apart from the start.</remarks>
-    internal bool CanShareId(JobRun stored, JobRun run) =>
-        run.Queue is null && stored is { Queue: not null, State: not JobRunState.Cancelled } && !IsEqual(stored, run);
+    /// <summary>Finds the stored run that decides what becomes of a new one with its id; null if it is added.</summary>
+    /// <remarks>
+    /// A delayed command that is in no queue is added beside another, enqueued one. Programs give both the id of an
+    /// order, because they have been stored apart from the start.
+    /// </remarks>
+    internal JobRun? FindOwnerOfId(IReadOnlyList<JobRun> stored, JobRun run) =>
+        stored.FirstOrDefault(each => each.State != JobRunState.Cancelled && IsEqual(each, run))
+        ?? stored.FirstOrDefault(each => each.Identity == run.Identity)
+        ?? stored.FirstOrDefault(each => run.Queue is not null || each.State == JobRunState.Cancelled);
 
     /// <summary>Answers a caller whose run is not added, and warns if it has probably meant new work.</summary>
     internal CatgaResult<Unit> Answer(JobRun stored, JobRun run)

@@ -31,8 +31,7 @@ internal sealed class RunChangeHandler(
             IReadOnlyList<JobRun> found = attempt > 0 || run is { HasOwnId: true, Queue: not null }
                 ? await store.FindRunsAsync([run.Id], cancellationToken).ConfigureAwait(false)
                 : [];
-            JobRun? stored = found.FirstOrDefault(each => each.Identity == run.Identity)
-                ?? found.FirstOrDefault(each => !repeats.CanShareId(each, run));
+            JobRun? stored = repeats.FindOwnerOfId(found, run);
             if (stored is not null && (stored.State != JobRunState.Cancelled || !repeats.ReplacesCancelled(run)))
                 return repeats.Answer(stored, run);
 

@@ -20,9 +20,14 @@ internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, Comma
         World world = replica.World;
         if (Transaction is { } transaction)
         {
-            IReadOnlyList<JobRun> stored = await FindRunsAsync([changes.Runs[0].Id], cancellationToken);
-            if ((changes.RemovedRuns is [var removed] ? removed : changes.Runs[0]).Version != (stored is [var run] ? run.Version : 0))
+            JobRun expected = changes.RemovedRuns is [var removed] ? removed : changes.Runs[0];
+            IReadOnlyList<JobRun> stored = await FindRunsAsync([expected.Id], cancellationToken);
+            if (expected is { Version: 0, SharesId: false }
+                ? stored.Count > 0
+                : expected.Version != (stored.FirstOrDefault(run => run.Identity == expected.Identity)?.Version ?? 0))
+            {
                 return false;
+            }
 
             transaction.Changes = changes;
             return true;

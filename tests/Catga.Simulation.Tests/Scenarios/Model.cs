@@ -44,7 +44,7 @@ internal sealed class Model(World world, Fleet fleet)
             if (work.Kind == Kind.Event)
                 CheckEvent(work, [.. ofWork[work.Number]], runs);
             else
-                CheckCommand(work, adds, [.. ofWork[work.Number]], [.. runs.Where(run => run.Id == work.Id)]);
+                CheckId(work, adds, [.. ofWork[work.Number]], [.. runs.Where(run => run.Id == work.Id)]);
         }
 
         CheckLimit(effects.Where(effect => effect.Handler == nameof(Tick)), 1, "Two runs of the job overlap.");
@@ -68,12 +68,36 @@ internal sealed class Model(World world, Fleet fleet)
     private static bool IsUntouched(Assignment work) =>
         !work.Calls.Any(call => call is { Verb: Verb.Stop or Verb.Retry, IsAccepted: not false });
 
-    private void CheckCommand(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs)
+    private static bool IsOther(JobRun run) => run.Message.EndsWith(nameof(Other), StringComparison.Ordinal);
+
+    // Another command that is in no queue can stand beside an enqueued one. Each of the two then takes effect once.
+    private void CheckId(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs)
+    {
+        // A stop ends one run.
+        world.Require(
+            effects.Length < Math.Max(1, runs.Length)
+            || !work.CallsOf(Verb.Stop).Any(stop => stop.IsAccepted == true && adds.All(add => add.Ended < stop.Began)),
+            $"{work} was stopped, and has an effect.");
+        if (runs.Length != 2 || runs.SingleOrDefault(run => run.Queue is null) is not { } other || !IsOther(other))
+        {
+            CheckCommand(work, adds, effects, runs, startsOfOther: 0);
+            return;
+        }
+
+        foreach (JobRun run in runs)
+        {
+            CheckCommand(
+                work,
+                [.. adds.Where(add => (add.Verb == Verb.AddOtherCommand) == IsOther(run))],
+                [.. effects.Where(effect => (effect.Handler == nameof(Other)) == IsOther(run))],
+                [run],
+                other.Starts);
+        }
+    }
+
+    private void CheckCommand(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs, int startsOfOther)
     {
         world.Require(effects.Length <= 1 && runs.Length <= 1, $"{work} has {effects.Length} effects and {runs.Length} runs.");
-        world.Require(
-            effects.Length == 0 || !work.CallsOf(Verb.Stop).Any(stop => stop.IsAccepted == true && adds.All(add => add.Ended < stop.Began)),
-            $"{work} was stopped, and has an effect.");
         if (runs is not [var run])
         {
             world.Require(adds.All(add => add.IsAccepted is null) && effects.Length == 0, $"{work} is lost.");
@@ -86,7 +110,7 @@ internal sealed class Model(World world, Fleet fleet)
         if (!IsUntouched(work))
             return;
 
-        bool isOther = run.Message.EndsWith(nameof(Other), StringComparison.Ordinal);
+        bool isOther = IsOther(run);
         world.Require(
             adds.All(add => add.IsAccepted is null || isOther == (add.Verb == Verb.AddOtherCommand)),
             $"Two different commands were accepted with the id of {work}.");
@@ -98,7 +122,7 @@ internal sealed class Model(World world, Fleet fleet)
             isOther || work.Kind is Kind.Plain or Kind.Pages || run.Failures + (hasSucceeded ? 1 : 0) <= attempts,
             $"{work} has too many attempts.");
         world.Require(
-            isOther || work.Kind != Kind.Mail || !fleet.HasNewDefaults || work.Attempts.Count <= 1,
+            isOther || work.Kind != Kind.Mail || !fleet.HasNewDefaults || work.Attempts.Count <= 1 + startsOfOther,
             $"{work} has one attempt, and has begun twice.");
     }
 

@@ -38,9 +38,8 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         foreach (Guid[] some in old.Chunk(MostRemovedAtOnce))
         {
             IReadOnlyList<JobRun> runs = await store.FindRunsAsync(some, cancellationToken).ConfigureAwait(false);
-            await store
-                .SaveAsync(new() { RemovedRuns = [.. runs.Where(run => run.Stage == line.Stage)] }, cancellationToken)
-                .ConfigureAwait(false);
+            JobRun[] removed = [.. runs.Where(run => run.Queue == line.Queue && run.Stage == line.Stage)];
+            await store.SaveAsync(new() { RemovedRuns = removed }, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -14,6 +14,10 @@ Assert.Equal([(waiting, null)], (await FindWaitingAsync()).Select(run => (run.Id
 await app.Jobs().CancelAsync(waiting).OkAsync();
 Assert.Empty(await FindWaitingAsync());
 
+// The confirmation does not take the place of the cancelled reminder, where it would run a second time.
+await app.Jobs().SendAtAsync(new Place(0, 0, null), tomorrow, confirmed).OkAsync();
+Assert.Empty(await FindWaitingAsync());
+
 // A cancelled reminder can be scheduled again.
 await app.Jobs().SendAtAsync(new Place(1, 0, null), tomorrow, confirmed).OkAsync();
 Assert.Equal(confirmed, Assert.Single(await FindWaitingAsync()).Id);
