@@ -1,4 +1,6 @@
 using Catga.Cluster.Redirection;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace Catga.Cluster.Yarp;
@@ -9,7 +11,8 @@ internal sealed class LeaderProxy(
     IClusterCoordinator coordinator,
     IHttpForwarder forwarder,
     HttpMessageInvoker client,
-    RequestDelegate next)
+    RequestDelegate next,
+    CancellationToken stopping)
 {
     public async Task InvokeAsync(HttpContext context)
     {
@@ -27,13 +30,34 @@ internal sealed class LeaderProxy(
             return;
         }
 
+        RewindBody(context);
+
+        // The leader does not learn that this node stops, so it would keep a WebSocket open, and the node waiting.
+        CancellationToken end = IsWebSocket(context) ? stopping : CancellationToken.None;
         ForwarderError error = await forwarder
-            .SendAsync(context, leader, client, ForwarderRequestConfig.Empty, LeaderTransformer.Instance)
+            .SendAsync(context, leader, client, ForwarderRequestConfig.Empty, LeaderTransformer.Instance, end)
             .ConfigureAwait(false);
         if (error != ForwarderError.None && !context.Response.HasStarted && IsUnreachable(context))
         {
             context.Response.Clear();
             await NoLeaderAnswer.WriteAsync(context).ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsWebSocket(HttpContext context) =>
+        context.Request.Headers.ContainsKey(HeaderNames.SecWebSocketVersion);
+
+    private static void RewindBody(HttpContext context)
+    {
+        if (context.Request.Body.CanSeek)
+        {
+            context.Request.Body.Position = 0;
+        }
+        else if (context.Features.Get<IFormFeature>()?.Form is { Count: > 0 } or { Files.Count: > 0 })
+        {
+            throw new InvalidOperationException(
+                "The form of this request has been read, so it cannot be passed on to the leader. Call UseLeaderProxy "
+                + "before the middleware that reads it, such as UseHttpMethodOverride or UseAntiforgery.");
         }
     }
 
@@ -48,40 +72,4 @@ internal sealed class LeaderProxy(
             OperationCanceledException late => late.InnerException is TimeoutException,
             _ => false,
         };
-}
-
-/// <summary>Writes the request to the leader. It has the usual headers of a proxy.</summary>
-internal sealed class LeaderTransformer : HttpTransformer
-{
-    /// <summary>The header of a request that another node has passed on.</summary>
-    public const string Passed = "Catga-Proxied";
-
-    public static LeaderTransformer Instance { get; } = new();
-
-    public override async ValueTask TransformRequestAsync(
-        HttpContext httpContext,
-        HttpRequestMessage proxyRequest,
-        string destinationPrefix,
-        CancellationToken cancellationToken)
-    {
-        await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken)
-            .ConfigureAwait(false);
-        HttpRequest request = httpContext.Request;
-        proxyRequest.RequestUri = RequestUtilities.MakeDestinationAddress(
-            destinationPrefix, request.PathBase.Add(request.Path), request.QueryString);
-
-        // The certificate of the leader is for its own host name, and not for the name that the client uses.
-        proxyRequest.Headers.Host = null;
-        Set("X-Forwarded-For", httpContext.Connection.RemoteIpAddress?.ToString());
-        Set("X-Forwarded-Host", request.Host.ToUriComponent());
-        Set("X-Forwarded-Proto", request.Scheme);
-        Set(Passed, "1");
-
-        void Set(string name, string? value)
-        {
-            proxyRequest.Headers.Remove(name);
-            if (!string.IsNullOrEmpty(value))
-                proxyRequest.Headers.TryAddWithoutValidation(name, value);
-        }
-    }
 }

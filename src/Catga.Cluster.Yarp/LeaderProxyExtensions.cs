@@ -37,6 +37,7 @@ public static class LeaderProxyExtensions
 
         // A single slash means all paths, which the framework writes as an empty path.
         PathString below = path == "/" ? PathString.Empty : path;
-        return app.Use(next => new LeaderProxy(below, coordinator, forwarder, client, next).InvokeAsync);
+        CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        return app.Use(next => new LeaderProxy(below, coordinator, forwarder, client, next, stopping).InvokeAsync);
     }
 }

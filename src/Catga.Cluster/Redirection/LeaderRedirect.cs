@@ -20,8 +20,16 @@ internal sealed class LeaderRedirect(
             return NoLeaderAnswer.WriteAsync(context);
 
         string address = options.PublicAddress(leader).TrimEnd('/');
-        return options.Answer(context, new Uri(address + context.Request.GetEncodedPathAndQuery()));
+        HttpRequest request = context.Request;
+        string target = UriHelper.BuildRelative(Escape(request.PathBase), Escape(request.Path), request.QueryString);
+        return options.Answer(context, new Uri(address + target));
     }
+
+    // The server has decoded all of a path but its escaped slashes. The leader would decode a percent sign again.
+    private static PathString Escape(PathString decoded) => new(decoded.Value?
+        .Replace("%", "%25", StringComparison.Ordinal)
+        .Replace("%252F", "%2F", StringComparison.Ordinal)
+        .Replace("%252f", "%2f", StringComparison.Ordinal));
 }
 
 /// <summary>The answer to a request that needs a leader while there is none. Nothing was done.</summary>

@@ -1,10 +1,15 @@
 using System.Net;
+using System.Net.WebSockets;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Cluster.Yarp;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Catga.Cluster.Tests.Redirection;
 
@@ -61,6 +66,59 @@ public sealed class LeaderProxyTests : IDisposable
         Assert.Equal("second", await lines.ReadLineAsync(Cancelled));
     }
 
+    [Theory(Timeout = 120_000)]
+    [InlineData("/orders/where", null, " /orders/where")]
+    [InlineData("/shop/orders/where", null, "/shop /orders/where")]
+    [InlineData("/orders/where", "/api", "/api /orders/where")]
+    public async Task Middleware_before_the_proxy_gives_the_same_answer_on_both_nodes(
+        string path, string? prefix, string expected)
+    {
+        await using HttpNode leader = await StartLeaderAsync();
+        await using HttpNode follower = await StartFollowerAsync(leader);
+
+        foreach (HttpNode node in (HttpNode[])[leader, follower])
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, node.Endpoint + path);
+            if (prefix is not null)
+                request.Headers.Add("X-Forwarded-Prefix", prefix);
+            using HttpResponseMessage response = await _http.SendAsync(request, Cancelled);
+
+            Assert.Equal(expected, await response.Content.ReadAsStringAsync(Cancelled));
+            Assert.Equal(["DENY"], response.Headers.GetValues("X-Frame-Options"));
+        }
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task A_form_that_was_read_before_the_proxy_arrives_if_it_is_buffered_and_is_named_otherwise()
+    {
+        await using HttpNode leader = await StartLeaderAsync();
+        await using HttpNode follower = await StartFollowerAsync(leader);
+        using FormUrlEncodedContent form = new([new("item", "tea")]);
+
+        using HttpResponseMessage buffered =
+            await _http.PostAsync($"{follower.Endpoint}/orders/form?buffers", form, Cancelled);
+        using HttpResponseMessage read = await _http.PostAsync($"{follower.Endpoint}/orders/form", form, Cancelled);
+
+        Assert.Equal("tea", await buffered.Content.ReadAsStringAsync(Cancelled));
+        Assert.Contains("Call UseLeaderProxy before", await read.Content.ReadAsStringAsync(Cancelled));
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task A_WebSocket_does_not_keep_a_follower_from_stopping()
+    {
+        await using HttpNode leader = await StartLeaderAsync();
+        await using HttpNode follower = await StartFollowerAsync(leader);
+        using ClientWebSocket socket = new();
+        await socket.ConnectAsync(
+            new UriBuilder($"{follower.Endpoint}/orders/socket") { Scheme = "ws" }.Uri, Cancelled);
+        Assert.Equal(1, (await socket.ReceiveAsync(new byte[1].AsMemory(), Cancelled)).Count);
+
+        await follower.StopAsync();
+
+        await Assert.ThrowsAsync<WebSocketException>(
+            async () => await socket.ReceiveAsync(new byte[1].AsMemory(), Cancelled));
+    }
+
     [Fact]
     public async Task Two_nodes_that_disagree_about_the_leader_do_not_send_a_request_in_circles()
     {
@@ -103,7 +161,57 @@ public sealed class LeaderProxyTests : IDisposable
         Assert.Contains(ClusterErrorCodes.NoLeader, await response.Content.ReadAsStringAsync(Cancelled));
     }
 
-    private static void Configure(WebApplicationBuilder builder) => builder.Services.AddHttpForwarder();
+    private static async Task<HttpNode> StartLeaderAsync()
+    {
+        HttpNode leader = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0], Configure, MapBehindMiddleware);
+        leader.Host.Leads(term: 1);
+        return leader;
+    }
+
+    private static async Task<HttpNode> StartFollowerAsync(HttpNode leader)
+    {
+        HttpNode follower = await HttpNode.StartAsync(
+            FreePorts.Endpoints(1)[0],
+            builder => Configure(builder.Services.Configure<HostOptions>(
+                host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan)),
+            MapBehindMiddleware);
+        follower.Host.Follows(leader.Endpoint, term: 1);
+        return follower;
+    }
+
+    private static void Configure(WebApplicationBuilder builder) => Configure(builder.Services);
+
+    private static void Configure(IServiceCollection services) => services.AddHttpForwarder();
+
+    private static void MapBehindMiddleware(WebApplication app)
+    {
+        app.UseExceptionHandler(new ExceptionHandlerOptions
+        {
+            ExceptionHandler = context => context.Response.WriteAsync(
+                context.Features.GetRequiredFeature<IExceptionHandlerFeature>().Error.Message),
+        });
+        app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedPrefix });
+        app.UsePathBase("/shop");
+        app.Use(async (context, next) =>
+        {
+            context.Response.Headers.XFrameOptions = "DENY";
+            if (context.Request.Query.ContainsKey("buffers"))
+                context.Request.EnableBuffering();
+            if (context.Request.HasFormContentType)
+                await context.Request.ReadFormAsync();
+            await next(context);
+        });
+        app.UseLeaderProxy("/orders");
+        app.UseWebSockets();
+        app.MapGet("/orders/where", (HttpRequest request) => $"{request.PathBase} {request.Path}");
+        app.MapPost("/orders/form", (HttpRequest request) => request.Form["item"].ToString());
+        app.MapGet("/orders/socket", async (HttpContext context) =>
+        {
+            using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync();
+            await socket.SendAsync(new byte[1].AsMemory(), WebSocketMessageType.Binary, true, context.RequestAborted);
+            await socket.ReceiveAsync(new byte[1].AsMemory(), context.RequestAborted);
+        });
+    }
 
     private static void Map(WebApplication app)
     {

@@ -59,6 +59,7 @@ public sealed class LeaderRedirectTests : IDisposable
     [Theory]
     [InlineData("/orders", "/orders/tea%20pot?size=large&size=small")]
     [InlineData("/", "/")]
+    [InlineData("/orders", "/orders/50%2520off/a%2541/tea%2Fpot?code=50%2520")]
     public async Task Behind_a_proxy_the_client_is_sent_to_the_public_address(string path, string requested)
     {
         await using HttpNode follower = await FollowerAsync(app => app.UseLeaderRedirect(path, options =>
