@@ -49,8 +49,26 @@ internal static class FreshRows
         gone.ForEach(static entry => entry.State = EntityState.Deleted);
         gone.ForEach(static entry => entry.State = EntityState.Detached);
         foreach (IGrouping<IEntityType, EntityEntry> owners in byType.Where(each => CanGetOwned(each.Key)))
-            await new RowQuery(owners.Key, []).LoadOwnedAsync(owners, cancellationToken).ConfigureAwait(false);
+        {
+            HashSet<IEntityType> deleted = FindDeletedTypes(owners.First().Context);
+            EntityEntry[] safe = [.. owners.Where(owner => deleted.Count == 0 || !HasReplacedPart(owner, deleted))];
+            await new RowQuery(owners.Key, []).LoadOwnedAsync(safe, cancellationToken).ConfigureAwait(false);
+        }
     }
+
+    private static HashSet<IEntityType> FindDeletedTypes(DbContext context) => TrackedEntries.WithoutDetection(
+        context,
+        () => context.ChangeTracker.Entries().Where(entry => entry.State == EntityState.Deleted)
+            .Select(entry => entry.Metadata).ToHashSet());
+
+    // In Entity Framework Core 11, a query of the owner marks such a replacement as unchanged, so it is never saved.
+    private static bool HasReplacedPart(EntityEntry owner, HashSet<IEntityType> deleted) => OwnedBy(owner.Metadata)
+        .SelectMany(part => owner.Navigation(part) is CollectionEntry items
+            ? items.CurrentValue?.Cast<object>().Select(items.FindEntry) ?? []
+            : [owner.Reference(part).TargetEntry])
+        .OfType<EntityEntry>()
+        .Any(part => (part.State == EntityState.Added && deleted.Contains(part.Metadata))
+            || HasReplacedPart(part, deleted));
 
     // A query of the outermost owner loads all that it owns. It would mix old and new items of a JSON column.
     private static bool CanGetOwned(IEntityType type) =>
