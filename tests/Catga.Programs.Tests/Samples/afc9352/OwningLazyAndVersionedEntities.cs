@@ -5,7 +5,10 @@ using Catga.Service;
 
 string database = await NewPostgresAsync();
 WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
-builder.Services.AddDbContext<Store>(options => options.UseLazyLoadingProxies().UseNpgsql(database, server => server.EnableRetryOnFailure()))
+
+// This assembly is loaded twice in one process. A cached generator of proxies would confuse the types of the two.
+builder.Services.AddDbContext<Store>(options => options.UseLazyLoadingProxies().EnableServiceProviderCaching(false)
+        .UseNpgsql(database, server => server.EnableRetryOnFailure()))
     .AddCatga().UseDatabase<Store>();
 WebApplication app = await StartAsync<Store>(builder.Build());
 await InScopeAsync(app, (Store other) => other.Add(new Basket { Lines = [new(), new()] }).Context.SaveChangesAsync());
