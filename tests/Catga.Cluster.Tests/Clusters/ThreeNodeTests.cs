@@ -38,7 +38,7 @@ public sealed class ThreeNodeTests
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task Any_node_gets_a_lock_which_ends_with_the_leader_that_granted_it()
+    public async Task Any_node_gets_a_lock_which_outlives_the_leader_that_granted_it()
     {
         await using RealCluster cluster = await RealCluster.StartAsync(3);
         WebApplication leader = await cluster.LeaderAsync();
@@ -50,10 +50,17 @@ public sealed class ThreeNodeTests
         Assert.True(first!.IsValid);
         Assert.Null(await DistributedLock.TryAcquireAsync(followers[1], "door", TimeSpan.Zero));
         await cluster.StopAsync(leader);
+
+        // The new leader grants another lock only after its grace period, which the first lock has then outlasted.
+        await using DistributedLock? other =
+            await DistributedLock.TryAcquireAsync(followers[1], "window", Eventually.Patience);
+        Assert.True(other!.IsValid);
+        Assert.True(first.IsValid);
+        Assert.Null(await DistributedLock.TryAcquireAsync(followers[1], "door", TimeSpan.Zero));
+
+        await first.DisposeAsync();
         await using DistributedLock? second =
             await DistributedLock.TryAcquireAsync(followers[1], "door", Eventually.Patience);
-
-        Assert.False(first.IsValid);
         Assert.True(second!.FencingToken > first.FencingToken);
     }
 
