@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Catga.Outbox.Load;
 using Catga.RabbitMQ.Load;
 using Catga.RabbitMQ.Load.Reporting;
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
 
 // "library <name> <database> <broker>" runs a load for each line that it reads, and answers with JSON. Otherwise,
 // the program starts both servers, runs itself for each library, and writes the table.

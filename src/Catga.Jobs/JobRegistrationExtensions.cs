@@ -69,8 +69,8 @@ public static class JobRegistrationExtensions
             .AddRequest<SearchRuns, IReadOnlyList<JobRun>, RunReader>()
             .AddRequest<ReadQueues, IReadOnlyList<QueueStatus>, RunReader>()
             .AddRequest<ExchangeHandlers, IReadOnlyList<string>, HandlerDirectory>()
-            .AddRequest<ExchangeRuns, ExchangedRuns, QueueDesk>()
-            .AddRequest<Beat, IReadOnlyList<RunClaim>, QueueDesk>();
+            .AddRequest<ExchangeRuns, ExchangedRuns, QueueCoordinator>()
+            .AddRequest<Beat, IReadOnlyList<RunClaim>, QueueCoordinator>();
     }
 
     /// <summary>Sends a command at certain times. Also calls <see cref="AddJobs"/>.</summary>
@@ -118,7 +118,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<Scheduler>()
         .AddSingleton<StoreAccess>()
         .AddSingleton<QueueKeys>()
-        .AddSingleton<QueueDesk>()
+        .AddSingleton<QueueCoordinator>()
         .AddSingleton<Heartbeat>()
         .AddSingleton<RunRescue>()
         .AddSingleton<QueueSurvey>()

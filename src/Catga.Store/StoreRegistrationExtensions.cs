@@ -1,6 +1,6 @@
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.Cluster.DependencyInjection;
+using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Outbox;

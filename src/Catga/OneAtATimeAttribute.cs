@@ -1,5 +1,5 @@
 using Catga.Dispatch;
-using Catga.Turns;
+using Catga.KeyedLocks;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga;
@@ -30,8 +30,9 @@ public sealed class OneAtATimeAttribute(string member) : Attribute
 public sealed class OneAtATimeBehavior<TRequest, TResponse>(IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    private readonly KeyTurns _turns = KeyTurns.Of(services);
-    private readonly TurnKey _key = TurnKey.OfRequest(services.GetRequiredService<RouteCatalog>(), typeof(TRequest));
+    private readonly KeyedLockTable _turns = KeyedLockTable.Of(services);
+    private readonly LockKeyReader _key =
+        LockKeyReader.OfRequest(services.GetRequiredService<RouteCatalog>(), typeof(TRequest));
 
     /// <inheritdoc/>
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(

@@ -1,4 +1,4 @@
-using Catga.Tests;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Polly;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
 using MediatorNode;
 
 namespace Catga.Cluster.Mediator.Tests;

@@ -1,7 +1,7 @@
 using Catga.Cluster;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Jobs.Operating;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

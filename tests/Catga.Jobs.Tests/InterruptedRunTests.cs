@@ -1,6 +1,6 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Catga.Cluster.Tests.Fakes;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Package.Tests;
 

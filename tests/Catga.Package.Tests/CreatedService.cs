@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
 
 namespace Catga.Package.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
 
 namespace Catga.Package.Tests;
 

@@ -1,5 +1,5 @@
 using System.Xml.Linq;
-using Catga.Releases.Tests;
+using Catga.TestKit.Versions;
 
 namespace Catga.Package.Tests;
 

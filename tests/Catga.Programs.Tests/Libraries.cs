@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Xml.Linq;
-using Catga.Releases.Tests;
+using Catga.TestKit.Versions;
 using Microsoft.CodeAnalysis;
 
 namespace Catga.Programs.Tests;
@@ -24,7 +24,8 @@ internal sealed class Libraries(string root, string configuration = "Release")
     internal string Root => root;
 
     internal static bool IsOfCatga(string assembly) =>
-        assembly.StartsWith("Catga", StringComparison.Ordinal) && !assembly.EndsWith(".Tests", StringComparison.Ordinal);
+        assembly.StartsWith("Catga", StringComparison.Ordinal)
+        && !assembly.EndsWith(".Tests", StringComparison.Ordinal) && assembly != "Catga.TestKit";
 
     internal static Task<Libraries> BuildAsync(Release release) => Released.GetOrAdd(
         release, static async each => new(Path.GetFullPath("../../../..", await each.BuildAsync())));

@@ -3,7 +3,7 @@ using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Versions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -23,7 +23,7 @@ public sealed class NextVersionTests
 
         string[] passed = await next.PassAsync(
             ["-method", Program, "-method", $"*.{nameof(Each_member_of_other_libraries_that_Catga_uses_exists)}"],
-            programs: "OwningAGraphOfEntities");
+            programs: "AGraphOfEntities");
 
         Assert.Equal(2, passed.Length);
     }
@@ -35,9 +35,9 @@ public sealed class NextVersionTests
     {
         using NextVersion next = await NextVersion.CreateAsync();
 
-        string[] passed = await next.PassAsync(["-method", Program], programs: "/Owning,/Key,/Entity,/Break,/Health");
+        string[] passed = await next.PassAsync(["-method", Program], programs: "Contexts/,/Break,/Health");
 
-        Assert.Contains(passed, name => name.Contains("OwningEntitiesAfterARollback", StringComparison.Ordinal));
+        Assert.Contains(passed, name => name.Contains("EntitiesAfterARollback", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,26 +1,26 @@
-using Catga.Releases.Tests;
+using Catga.TestKit.Versions;
 
 namespace Catga.Programs.Tests;
 
 /// <summary>
-/// Guards the behaviour of programs. Each file in <c>Samples/{release}</c> is a program with its own assertions, which
-/// was right on that release. CONTRIBUTING.md says how to add one.
+/// Guards the behaviour of programs. Each file in a folder of <c>Samples</c> is a program with its own assertions, which
+/// was right on the release that it names. CONTRIBUTING.md says how to add one.
 /// </summary>
 [Trait("Kind", "Slow")]
 public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
 {
     public static TheoryData<string> All => [.. SampleProgram.FindAll().Select(program => program.Name)];
 
-    public static TheoryData<string> Released =>
-        [.. SampleProgram.FindAll().Where(program => program.Commit is not null).Select(program => program.Name)];
+    public static TheoryData<string, string> Released =>
+        [.. from program in SampleProgram.FindAll() from commit in program.Commits select (program.Name, commit)];
 
     [Theory(SkipTestWithoutData = true)]
     [MemberData(nameof(Released))]
     [Trait("Suite", "Full")]
-    public async Task A_program_that_was_compiled_for_a_release_passes_there_and_today(string name)
+    public async Task A_program_that_was_compiled_for_a_release_passes_there_and_today(string name, string commit)
     {
         SampleProgram program = new(name);
-        Libraries released = await Libraries.BuildAsync(new Release(program.Commit!));
+        Libraries released = await Libraries.BuildAsync(new Release(commit));
         byte[] assembly = program.Compile(released);
 
         await RunAsync(program, assembly, released);
@@ -39,8 +39,8 @@ public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
 
     // These cases also run without --all.
     [Theory]
-    [InlineData("19c72f5/HandlersShareAScopedService")]
-    [InlineData("afc9352/OwningAGraphOfEntities")]
+    [InlineData("Events/HandlersShareAScopedService")]
+    [InlineData("Contexts/AGraphOfEntities")]
     public Task A_typical_program_passes(string name) => A_program_passes_when_it_is_compiled_again(name);
 
     private async Task RunAsync(SampleProgram program, byte[] assembly, Libraries libraries)

@@ -1,5 +1,5 @@
 using System.Text;
-using Catga.Releases.Tests;
+using Catga.TestKit.Versions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
@@ -22,22 +22,26 @@ internal sealed record SampleProgram(string Name)
             .Select(file => MetadataReference.CreateFromFile(file)),
     ];
 
-    /// <summary>The release that the program was written for; null if it needs what is not released yet.</summary>
-    internal string? Commit => Name.Split('/')[0] is not "Unreleased" and var commit ? commit : null;
+    /// <summary>The releases that the program was written for; none if it needs what is not released yet.</summary>
+    internal IEnumerable<string> Commits => Comments("// Release: ");
 
     /// <summary>The only package that the program references; null if it references all of them.</summary>
     internal string? Package => Comments("// Package: ").FirstOrDefault();
 
     /// <summary>Lists the programs. <c>CATGA_PROGRAMS</c> selects some by parts of their names, with commas.</summary>
+    /// <remarks><c>eng/test --all</c> shares them among several processes, with a <c>CATGA_SHARD</c> such as 2/3.</remarks>
     internal static IEnumerable<SampleProgram> FindAll()
     {
         string[] selected = (Environment.GetEnvironmentVariable("CATGA_PROGRAMS") ?? "").Split(',');
-        return
-            from release in Directory.GetDirectories(Folder)
-            from file in Directory.GetFiles(release, "*.cs")
-            let name = $"{Path.GetFileName(release)}/{Path.GetFileNameWithoutExtension(file)}"
+        int[] shard = Array.ConvertAll((Environment.GetEnvironmentVariable("CATGA_SHARD") ?? "1/1").Split('/'), int.Parse);
+        IEnumerable<string> names =
+            from subject in Directory.GetDirectories(Folder)
+            from file in Directory.GetFiles(subject, "*.cs")
+            let name = $"{Path.GetFileName(subject)}/{Path.GetFileNameWithoutExtension(file)}"
             where selected.Any(part => name.Contains(part, StringComparison.Ordinal))
-            select new SampleProgram(name);
+            select name;
+        return names.Order(StringComparer.Ordinal).Where((_, index) => index % shard[1] == shard[0] - 1)
+            .Select(name => new SampleProgram(name));
     }
 
     /// <summary>Compiles the program with the libraries and the source generator of one version.</summary>

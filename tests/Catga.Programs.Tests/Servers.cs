@@ -1,5 +1,5 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Programs.Tests;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.EntityFrameworkCore;

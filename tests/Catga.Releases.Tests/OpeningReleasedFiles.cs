@@ -1,6 +1,8 @@
 using System.Data;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Releases.Tests.Programs;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
 using Microsoft.Data.Sqlite;
 
 namespace Catga.Releases.Tests;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Catga.TestKit.Versions;
 
 namespace Catga.Releases.Tests;
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Catga.TestKit.Versions;
 
 namespace Catga.Releases.Tests;
 

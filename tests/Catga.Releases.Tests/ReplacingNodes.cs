@@ -1,7 +1,8 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Releases.Tests.Programs;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Releases.Tests;
 

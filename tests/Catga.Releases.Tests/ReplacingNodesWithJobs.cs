@@ -1,7 +1,8 @@
 using System.Net.Http.Json;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Releases.Tests.Programs;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Releases.Tests;
 

@@ -1,5 +1,6 @@
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Releases.Tests.Programs;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Releases.Tests;
 

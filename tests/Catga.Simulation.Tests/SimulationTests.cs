@@ -1,7 +1,7 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Simulation.Tests.Real;
 using Catga.Simulation.Tests.Scenarios;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Processes;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Simulation.Tests;

@@ -11,6 +11,7 @@ using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Store.Machine;
 using Catga.Store.State;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -3,6 +3,7 @@ using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

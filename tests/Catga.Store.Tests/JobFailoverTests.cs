@@ -3,6 +3,7 @@ using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Jobs;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -86,7 +87,7 @@ public sealed class JobFailoverTests
         while (!await condition())
         {
             if (Stopwatch.GetElapsedTime(start) >= Eventually.Patience)
-                Assert.Fail($"It never came: {what}.{Waiting.LastSeen.By(condition)}");
+                Assert.Fail($"It never came: {what}.{TestKit.Waiting.LastSeen.By(condition)}");
             await Task.Yield();
         }
     }

@@ -1,5 +1,6 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.Outbox;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Waiting;
 using Catga.Tests.Outbox;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Clusters;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Outbox;
 using Catga.Store.Adapters;
 using Catga.Store.Machine;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

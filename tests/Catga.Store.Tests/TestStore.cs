@@ -1,7 +1,7 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
 using Catga.Store.Machine;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Store.Tests;

@@ -1,5 +1,5 @@
 using Catga.Cluster.Tests.Clusters;
-using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using OrderSystem.Tests.Processes;
+using Catga.TestKit.Processes;
 
 namespace Catga.Testing.Tests;
 

@@ -1,5 +1,5 @@
 using Catga;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using OrderSystem.Orders;
 using OrderSystem.Tests.Shop;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Catga;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using OrderSystem.Orders;
 using OrderSystem.Tests.Shop;

@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
-using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Settings;
 using Catga.Cluster.SingletonTasks;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Settings;
 using Catga.Starting;

@@ -1,11 +1,11 @@
 using System.Net;
-using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Receiving;
+using Catga.Execution;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
 using Microsoft.Extensions.DependencyInjection.Extensions;

@@ -1,5 +1,5 @@
-using Catga.Cluster.Commands;
 using Catga.Cluster.Engines;
+using Catga.Execution;
 
 namespace Catga.Cluster.Leadership;
 

@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Inboxes;
@@ -9,6 +8,7 @@ using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Starting;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
+using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Outbox;

@@ -1,4 +1,4 @@
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Inbox;
 
 namespace Catga.EntityFrameworkCore.Tables;

@@ -1,7 +1,7 @@
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Execution;
 using Catga.Inbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;

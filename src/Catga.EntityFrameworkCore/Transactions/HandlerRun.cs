@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Execution;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Storage;

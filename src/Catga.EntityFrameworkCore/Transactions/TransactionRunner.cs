@@ -1,4 +1,4 @@
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;

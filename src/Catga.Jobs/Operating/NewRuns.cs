@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Catga.Messaging;

@@ -9,7 +9,7 @@ namespace Catga.Jobs.Queues;
 /// </summary>
 internal sealed class Heartbeat(
     IRunStore store,
-    QueueDesk desk,
+    QueueCoordinator coordinator,
     StoreAccess access,
     ActiveRuns process,
     TimeProvider clock,
@@ -70,7 +70,7 @@ internal sealed class Heartbeat(
             progress[each.Run.Id] = each.Progress!;
         Beat beat = new(process.Worker, WorkMarks.Write(progress));
         IReadOnlyList<RunClaim> claims = await (access.IsHere
-            ? desk.BeatAsync(beat, cancellationToken)
+            ? coordinator.BeatAsync(beat, cancellationToken)
             : access.AskLeaderAsync(beat, cancellationToken)).ConfigureAwait(false);
 
         // A request to stop raises the version of a run, as a rescue does.

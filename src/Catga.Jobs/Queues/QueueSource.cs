@@ -11,7 +11,7 @@ namespace Catga.Jobs.Queues;
 internal sealed class QueueSource(
     string queue,
     int places,
-    QueueDesk desk,
+    QueueCoordinator coordinator,
     StoreAccess access,
     RunRules rules,
     ActiveRuns process,
@@ -128,7 +128,7 @@ internal sealed class QueueSource(
     }
 
     private Task<ExchangedRuns> SendAsync(ExchangeRuns request, CancellationToken cancellationToken) => access.IsHere
-        ? desk.ExchangeAsync(request, mustRead: false, cancellationToken)
+        ? coordinator.ExchangeAsync(request, mustRead: false, cancellationToken)
         : access.AskLeaderAsync(
             request with
             {

@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Microsoft.Extensions.Logging;

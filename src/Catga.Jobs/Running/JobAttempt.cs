@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Catga.Background;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs.Planning;
 using Catga.Messaging;

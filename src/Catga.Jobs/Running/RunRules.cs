@@ -1,11 +1,11 @@
 using System.Reflection;
 using Catga.Background;
-using Catga.Cluster.Commands;
 using Catga.Delivering;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Jobs.Planning;
+using Catga.KeyedLocks;
 using Catga.Starting;
-using Catga.Turns;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Running;
@@ -118,8 +118,8 @@ internal sealed class RunRules(
             Member = new(() => target switch
             {
                 _ when !target.HandlerType.IsDefined(typeof(OneAtATimeAttribute)) => null,
-                EventTarget { Subscriptions: [var only] } => TurnKey.Of(only.Handler!, only.NotificationType),
-                _ => TurnKey.OfRequest(catalog, target.Type),
+                EventTarget { Subscriptions: [var only] } => LockKeyReader.Of(only.Handler!, only.NotificationType),
+                _ => LockKeyReader.OfRequest(catalog, target.Type),
             }),
         };
     }
@@ -142,7 +142,7 @@ internal sealed record RunRule(CommandTarget Target, BackgroundAttribute Setting
     internal required bool NeedsLeader { get; init; }
 
     /// <summary>Reads the key of <see cref="OneAtATimeAttribute"/>; the value is null without that attribute.</summary>
-    internal required Lazy<TurnKey?> Member { get; init; }
+    internal required Lazy<LockKeyReader?> Member { get; init; }
 
     /// <summary>Puts a new run into the queue of the command, with its key.</summary>
     /// <param name="run">The run.</param>

@@ -1,6 +1,6 @@
-using Catga.Cluster.Commands;
 using Catga.Delivering;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.Starting;

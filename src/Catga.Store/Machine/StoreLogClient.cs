@@ -1,5 +1,5 @@
 using Catga.Cluster;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Raft;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Format;

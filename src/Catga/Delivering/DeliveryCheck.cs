@@ -1,9 +1,9 @@
 using Catga.Cluster;
 using Catga.Dispatch;
+using Catga.KeyedLocks;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Starting;
-using Catga.Turns;
 
 namespace Catga.Delivering;
 
@@ -56,7 +56,7 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
 
         try
         {
-            if (TurnKey.Of(handler, route.MessageType).HasNoText)
+            if (LockKeyReader.Of(handler, route.MessageType).HasNoText)
             {
                 report.Warn($"The key of [OneAtATime] on {handler.Type.Name} has no ToString() of its own, so all of "
                     + "its messages wait for each other. Make its type a record, or name another property.");

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Telemetry;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using Catga.Background;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Starting;

@@ -1,5 +1,5 @@
-using Catga.Cluster.Commands;
 using Catga.Dispatch;
+using Catga.Execution;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Delivering;

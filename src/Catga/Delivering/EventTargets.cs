@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Starting;

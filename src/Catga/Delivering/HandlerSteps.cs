@@ -1,7 +1,7 @@
 using Catga.Dispatch;
+using Catga.KeyedLocks;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Turns;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Delivering;
@@ -33,8 +33,8 @@ internal sealed class HandlerSteps(IServiceProvider scope) : IHandlerTurns
         CancellationToken cancellationToken)
     {
         return subscription.TakesTurns
-            ? KeyTurns.Of(scope).RunAsync(
-                TurnKey.Of(subscription.Handler!, subscription.NotificationType).Read(message),
+            ? KeyedLockTable.Of(scope).RunAsync(
+                LockKeyReader.Of(subscription.Handler!, subscription.NotificationType).Read(message),
                 message.GetType(),
                 TransactAsync,
                 cancellationToken)

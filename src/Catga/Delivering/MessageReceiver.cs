@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Reflection;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
+using Catga.Execution;
 using Catga.Messaging;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Catga.Cluster.Commands;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;

@@ -1,14 +1,14 @@
 using Catga.Background;
-using Catga.Cluster.Commands;
 using Catga.Cluster.Receiving;
 using Catga.Delivering;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Inbox;
+using Catga.KeyedLocks;
 using Catga.Messaging;
 using Catga.Messaging.Foreign;
 using Catga.Settings;
 using Catga.Starting;
-using Catga.Turns;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -46,7 +46,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddSingleton<HungHandlers>();
         services.TryAddSingleton<Pitfalls>();
         services.TryAddSingleton<LateSuccesses>();
-        services.TryAddSingleton<KeyTurns>();
+        services.TryAddSingleton<KeyedLockTable>();
         services.TryAddSingleton<EventTargets>();
         services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargets>());
         services.TryAddSingleton<EventDeliveries>();

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using FluentValidation;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,7 +1,7 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.Cluster.DotNext.Tests.Contract;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

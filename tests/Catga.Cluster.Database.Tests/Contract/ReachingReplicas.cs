@@ -1,5 +1,5 @@
 using Catga.Cluster.Database.Tests.Notes;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,5 @@
 using Catga.Cluster.Database.Tests.Notes;
-using Catga.Cluster.Database.Tests.Servers;
+using Catga.TestKit.Engines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 

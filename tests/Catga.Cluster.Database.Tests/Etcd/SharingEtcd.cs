@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Catga.Cluster.Database.Etcd;
 using Catga.Cluster.Database.Tests.Leases;
 using Catga.Cluster.Database.Tests.Notes;
-using Catga.Cluster.Database.Tests.Servers;
+using Catga.TestKit.Engines;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Database.Tests.Etcd;

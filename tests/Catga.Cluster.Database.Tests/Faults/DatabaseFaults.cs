@@ -1,6 +1,7 @@
 using Catga.Cluster.Database.Tests.Notes;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Faults;
 

@@ -3,9 +3,9 @@ using Catga.Cluster.Database.Tests.Servers;
 using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

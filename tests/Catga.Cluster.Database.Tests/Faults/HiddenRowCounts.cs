@@ -1,8 +1,8 @@
 using System.Data;
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;

@@ -1,6 +1,6 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Tests.Faults;

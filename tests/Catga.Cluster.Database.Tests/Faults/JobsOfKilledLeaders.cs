@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Catga.Cluster.Database.Tests.Ledgers;
-using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using LedgerNode;
 
 namespace Catga.Cluster.Database.Tests.Faults;

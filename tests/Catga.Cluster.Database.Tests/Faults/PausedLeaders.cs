@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Catga.Cluster.Database.Tests.Ledgers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using LedgerNode;
 using Microsoft.EntityFrameworkCore;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Sales;
 using Catga.Cluster.Database.Tests.Servers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using ReplicaNode;
 

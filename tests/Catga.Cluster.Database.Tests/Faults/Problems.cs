@@ -1,6 +1,6 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -7,8 +7,9 @@ using Catga.Cluster.Database.Tests.Notes;
 using Catga.Cluster.Database.Tests.Servers;
 using Catga.Cluster.Engines;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

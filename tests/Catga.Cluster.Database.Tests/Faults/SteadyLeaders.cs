@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Catga.Cluster.Database.Tests.Sales;
 using Catga.Cluster.Database.Tests.Servers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using ReplicaNode;
 
 namespace Catga.Cluster.Database.Tests.Faults;

@@ -1,7 +1,7 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.Cluster.Kubernetes;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Service;
+using Catga.TestKit.Processes;
 using k8s;
 using Microsoft.Extensions.DependencyInjection;
 

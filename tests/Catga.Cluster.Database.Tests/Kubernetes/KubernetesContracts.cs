@@ -2,10 +2,10 @@ using System.Reflection;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.Database.Tests.Leases;
 using Catga.Cluster.Database.Tests.Notes;
-using Catga.Cluster.Database.Tests.Servers;
 using Catga.Cluster.DotNext.Tests.Contract;
 using Catga.Cluster.Kubernetes;
 using Catga.Cluster.Kubernetes.Leases;
+using Catga.TestKit.Engines;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -3,8 +3,9 @@ using Catga.Cluster.Database.Tests.Faults;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Sales;
 using Catga.Cluster.Database.Tests.Servers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Engines;
+using Catga.TestKit.Waiting;
 using ReplicaNode;
 
 namespace Catga.Cluster.Database.Tests.Kubernetes;

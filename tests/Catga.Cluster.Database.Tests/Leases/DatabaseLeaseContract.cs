@@ -2,7 +2,7 @@ using Catga.Cluster.Database.Databases;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Database.Tests.Leases;

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Net.Sockets;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.Engines;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Cluster.Database.Tests.Leases;
 

@@ -1,4 +1,5 @@
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Ledgers;
 

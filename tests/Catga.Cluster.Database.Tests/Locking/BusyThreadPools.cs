@@ -1,6 +1,6 @@
 using Catga.Cluster.Database.Tests.Ledgers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Locking;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Catga.Cluster.Database.Tests.Ledgers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using LedgerNode;
 
 namespace Catga.Cluster.Database.Tests.Locking;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Catga.Cluster.Database.Tests.Ledgers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
-using Catga.Releases.Tests;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Locking;
 

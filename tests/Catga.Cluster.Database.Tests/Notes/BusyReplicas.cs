@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Tests.Notes;

@@ -1,4 +1,4 @@
-using Catga.Tests;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Cluster.Database.Tests.Notes;
 

@@ -1,8 +1,8 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

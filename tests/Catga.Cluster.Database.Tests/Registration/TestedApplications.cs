@@ -1,8 +1,8 @@
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Testing;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Servers;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using ReplicaNode;
 

@@ -1,3 +1,5 @@
+using Catga.TestKit.Engines;
+
 [assembly: AssemblyFixture(typeof(Catga.Cluster.Database.Tests.Servers.EtcdServer))]
 
 namespace Catga.Cluster.Database.Tests.Servers;

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Servers;
 

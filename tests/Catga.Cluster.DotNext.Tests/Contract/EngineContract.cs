@@ -1,5 +1,5 @@
 using Catga.Cluster.Engines;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Cluster.DotNext.Tests.Contract;

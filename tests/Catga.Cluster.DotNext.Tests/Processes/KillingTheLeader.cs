@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.DotNext.Tests.Processes;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
 
 namespace Catga.Cluster.DotNext.Tests.Processes;
 

@@ -1,8 +1,9 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Raft.Hosting;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Store;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Catga.Cluster.Forwarding;
 using Catga.Raft.Hosting;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Cluster.DotNext.Tests.Security;

@@ -5,6 +5,7 @@ using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Cluster.Yarp;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

@@ -1,6 +1,6 @@
 using System.Net;
 using Catga.Cluster.DependencyInjection;
-using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

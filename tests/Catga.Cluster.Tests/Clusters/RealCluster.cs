@@ -1,6 +1,8 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.Configuration;
@@ -101,7 +103,7 @@ internal sealed class RealCluster : IAsyncDisposable
     {
         // A single node leads however long it stands still.
         if (endpoints.Length > 1 || endpoints[0] != endpoint)
-            Raft.Processes.Tests.Harness.TestKind.Require("Elections");
+            TestKit.Waiting.TestKind.Require("Elections");
 
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(Log);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;

@@ -1,6 +1,6 @@
 using Catga.Cluster.DependencyInjection;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Logs;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

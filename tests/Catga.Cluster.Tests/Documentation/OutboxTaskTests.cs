@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

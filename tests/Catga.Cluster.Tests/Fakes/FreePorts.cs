@@ -7,5 +7,5 @@ namespace Catga.Cluster.Tests.Fakes;
 internal static class FreePorts
 {
     internal static string[] Endpoints(int count) =>
-        [.. Raft.Processes.Tests.Harness.FreePorts.Choose(count).Select(port => $"http://127.0.0.1:{port}")];
+        [.. TestKit.Network.FreePorts.Choose(count).Select(port => $"http://127.0.0.1:{port}")];
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Tests.Fakes;
 

@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Forwarding;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Logs;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;

@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Raft.Hosting;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Logs;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

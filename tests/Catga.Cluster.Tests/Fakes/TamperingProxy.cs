@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Tests.Fakes;
 

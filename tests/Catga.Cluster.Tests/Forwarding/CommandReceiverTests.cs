@@ -1,4 +1,5 @@
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Forwarding;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Tests.Forwarding;
 

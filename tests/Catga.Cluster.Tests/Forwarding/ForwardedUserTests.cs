@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Features.Authentication;

@@ -1,6 +1,7 @@
-using Catga.Cluster.Commands;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
+using Catga.Execution;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Forwarding;

@@ -1,6 +1,6 @@
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Cluster.Tests.Forwarding;
 

@@ -4,6 +4,7 @@ using System.Net;
 using Catga.Cluster.Telemetry;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Telemetry;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -2,6 +2,7 @@ using System.Net;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -3,6 +3,7 @@ using Catga.Cluster.Tests.Fakes;
 using Catga.Raft;
 using Catga.Raft.Hosting;
 using Catga.Raft.Identity;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Tests.Leadership;
 

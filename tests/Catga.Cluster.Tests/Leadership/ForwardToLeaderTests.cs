@@ -1,7 +1,8 @@
-using Catga.Cluster.Commands;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Tests.Fakes;
+using Catga.Execution;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Leadership;

@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Tests.Leadership;
 

@@ -3,6 +3,7 @@ using Catga.Cluster.SingletonTasks;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;

@@ -2,6 +2,7 @@ using Catga.Cluster.SingletonTasks;
 using Catga.Cluster.Telemetry;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Cluster.Tests.Telemetry;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

@@ -3,6 +3,7 @@ using Catga.Cluster.Locks;
 using Catga.Cluster.Operations;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Locks;

@@ -1,5 +1,5 @@
 using Catga.Cluster.Locks;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Cluster.Tests.Locks;
 

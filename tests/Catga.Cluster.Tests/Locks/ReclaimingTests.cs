@@ -1,5 +1,6 @@
 using Catga.Cluster.Locks;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Locks;

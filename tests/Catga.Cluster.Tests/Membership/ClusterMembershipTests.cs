@@ -1,6 +1,7 @@
 using System.Net;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

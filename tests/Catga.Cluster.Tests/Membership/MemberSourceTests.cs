@@ -1,5 +1,5 @@
 using Catga.Cluster.Membership;
-using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Network;
 using DnsClient;
 
 namespace Catga.Cluster.Tests.Membership;

@@ -1,5 +1,7 @@
 using Catga.Cluster.Membership;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using DnsClient;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,7 @@
 using Catga.Cluster.Engines;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Membership;

@@ -1,6 +1,7 @@
 using System.Text;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Receiving;

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 

@@ -2,6 +2,7 @@ using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Telemetry;
 using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Tests.Telemetry;
 

@@ -4,7 +4,8 @@ using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Runtime;
 using Catga.Raft.Identity;
 using Catga.Raft.Messages;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Cluster.Tests.Telemetry;

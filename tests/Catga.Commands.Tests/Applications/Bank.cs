@@ -1,9 +1,9 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Inbox;
 using Catga.Store;
 using Catga.Testing;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;

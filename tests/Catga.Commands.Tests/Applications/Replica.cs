@@ -1,7 +1,8 @@
 using Catga.Cluster;
-using Catga.Cluster.Tests.Fakes;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,8 +1,8 @@
 using Catga.Cluster;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Commands.Tests.Applications;
 using Catga.Jobs;
 using Catga.Jobs.Operating;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Commands.Tests.Origins;

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Catga.Cluster;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Commands.Tests.Applications;
 using Catga.Jobs;
 using Catga.Messaging;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Commands.Tests.Origins;

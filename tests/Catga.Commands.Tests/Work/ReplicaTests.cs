@@ -1,6 +1,6 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.Commands.Tests.Applications;
 using Catga.Jobs;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Commands.Tests.Applications;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Testing;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

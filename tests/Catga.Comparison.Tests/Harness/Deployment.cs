@@ -1,9 +1,10 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Comparison.Tests.Hosts;
 using Catga.Comparison.Tests.Shops;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

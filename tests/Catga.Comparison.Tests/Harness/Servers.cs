@@ -1,12 +1,12 @@
 using Catga.Cluster.Database;
-using Catga.Cluster.Database.Tests.Servers;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.DotNext;
 using Catga.Cluster.Kubernetes;
 using Catga.Comparison.Tests.Harness;
 using Catga.Comparison.Tests.Shops;
-using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Service;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Engines;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Catga.Cluster;
 using Catga.Comparison.Tests.Harness;
 using Catga.Comparison.Tests.Shops;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

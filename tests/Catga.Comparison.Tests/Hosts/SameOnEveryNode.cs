@@ -1,6 +1,6 @@
 using Catga.Comparison.Tests.Harness;
 using Catga.Comparison.Tests.Shops;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

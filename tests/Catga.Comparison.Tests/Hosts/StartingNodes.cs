@@ -1,7 +1,7 @@
 using Catga.Cluster;
 using Catga.Comparison.Tests.Harness;
 using Catga.Comparison.Tests.Shops;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

@@ -1,6 +1,6 @@
 using Catga.Cluster.Database;
 using Catga.Comparison.Tests.Harness;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

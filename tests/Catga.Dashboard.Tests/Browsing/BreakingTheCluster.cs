@@ -1,5 +1,6 @@
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Browsers;
+using Catga.TestKit.Processes;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

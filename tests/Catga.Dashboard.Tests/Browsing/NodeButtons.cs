@@ -1,4 +1,5 @@
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Browsers;
+using Catga.TestKit.Waiting;
 using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;

@@ -2,7 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Dashboard.Tests.Browsing;
 

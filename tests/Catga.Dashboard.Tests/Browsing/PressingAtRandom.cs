@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Browsers;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using Microsoft.Playwright;
-using OrderSystem.Tests.Clusters;
 using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Messaging;
 using Catga.RabbitMQ;
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
 using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 

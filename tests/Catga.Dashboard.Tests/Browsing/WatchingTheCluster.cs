@@ -1,4 +1,5 @@
 using System.Net;
+using Catga.TestKit.Browsers;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Dashboard.Tests.Endpoints;
+using Catga.TestKit.Browsers;
 using Microsoft.Extensions.Logging;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,7 +1,8 @@
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Browsers;
+using Catga.TestKit.Network;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Catga.Dashboard.Tests.Browsing;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Logs;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;

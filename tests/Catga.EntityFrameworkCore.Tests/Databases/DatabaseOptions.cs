@@ -1,3 +1,4 @@
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 

@@ -1,5 +1,6 @@
 using Catga.Cluster;
-using Catga.Cluster.Commands;
+using Catga.Execution;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using OutboxShop;
 

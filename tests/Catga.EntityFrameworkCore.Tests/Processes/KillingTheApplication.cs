@@ -3,7 +3,8 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using OutboxShop;
 

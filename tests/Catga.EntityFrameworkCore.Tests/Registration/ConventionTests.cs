@@ -2,6 +2,7 @@ using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.EntityFrameworkCore.Tests.Transactions;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;

@@ -1,6 +1,7 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
 using Catga.Store;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

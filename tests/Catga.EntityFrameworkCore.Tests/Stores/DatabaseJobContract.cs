@@ -1,6 +1,7 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
 using Catga.Jobs.Tests;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;

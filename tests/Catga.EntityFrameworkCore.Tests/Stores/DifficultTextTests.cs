@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Catga.Tests.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;

@@ -4,6 +4,7 @@ using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

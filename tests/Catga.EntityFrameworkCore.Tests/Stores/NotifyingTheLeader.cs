@@ -1,8 +1,9 @@
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
-using Catga.Tests;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NSubstitute;

@@ -2,6 +2,7 @@ using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;

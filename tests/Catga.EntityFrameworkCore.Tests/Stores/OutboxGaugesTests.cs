@@ -3,7 +3,8 @@ using Catga.Cluster.Telemetry;
 using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Catga.Tests.Outbox;
 using Microsoft.Extensions.Hosting;
 

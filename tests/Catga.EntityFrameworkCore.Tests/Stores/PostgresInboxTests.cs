@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Inbox;
+using Catga.TestKit.Databases;
 using Catga.Tests.Inbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;

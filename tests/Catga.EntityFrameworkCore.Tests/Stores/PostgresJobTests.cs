@@ -1,4 +1,4 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 

@@ -4,6 +4,7 @@ using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 

@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Catga.Tests.Outbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Data.Common;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,6 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using OutboxShop;

@@ -1,7 +1,8 @@
 using Catga.Behaviors;
 using Catga.Cluster;
-using Catga.Cluster.Commands;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.Execution;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;

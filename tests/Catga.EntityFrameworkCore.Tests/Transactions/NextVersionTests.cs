@@ -1,4 +1,4 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Versions;
 
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 

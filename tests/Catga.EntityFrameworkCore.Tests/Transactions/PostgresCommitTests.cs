@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Outbox;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;

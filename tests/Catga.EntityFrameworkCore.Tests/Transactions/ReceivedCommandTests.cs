@@ -2,6 +2,7 @@ using System.Text;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Messaging;
+using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using OutboxShop;

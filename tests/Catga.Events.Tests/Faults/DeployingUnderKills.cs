@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Catga.Jobs;
-using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Events.Tests.Faults;
 

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using RabbitMQ.Client;
 
 namespace Catga.Events.Tests.Faults;

@@ -1,5 +1,5 @@
 using Catga.Jobs;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Rollout;
 
 namespace Catga.Events.Tests.Faults;

@@ -1,5 +1,5 @@
 using System.Net.Http.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Signups;
 
 namespace Catga.Events.Tests.Faults;

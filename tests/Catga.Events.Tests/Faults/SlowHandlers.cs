@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Catga.Jobs;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Events.Tests.Faults;
 

@@ -3,9 +3,9 @@ using System.Diagnostics.Metrics;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Messaging;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Service;
 using Catga.Telemetry;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Events.Tests.Handlers;
 

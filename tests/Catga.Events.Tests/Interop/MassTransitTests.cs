@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
 using MassTransit;
 
 namespace Catga.Events.Tests.Interop;

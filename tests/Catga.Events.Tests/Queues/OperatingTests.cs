@@ -1,5 +1,5 @@
 using Catga.Messaging;
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
 using RabbitMQ.Client;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Events.Tests.Queues;

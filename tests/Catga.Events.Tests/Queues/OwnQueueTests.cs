@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Catga.Messaging;
-using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Network;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Events.Tests.Queues;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Messaging;
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
 using RabbitMQ.Client;
 
 namespace Catga.Events.Tests.Queues;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;

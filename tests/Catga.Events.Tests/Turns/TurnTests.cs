@@ -1,7 +1,7 @@
 using Catga.Cluster;
-using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Service;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Events.Tests.Turns;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Jobs;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Testing;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Hangfire;
 using Hangfire.Storage;
 using Microsoft.EntityFrameworkCore;

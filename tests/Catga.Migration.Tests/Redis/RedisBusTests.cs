@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RedisShop;

@@ -13,6 +13,7 @@ global using Catga;
 global using Catga.Inbox;
 global using Catga.Messaging;
 global using Catga.Outbox;
+global using Catga.TestKit.Network;
 global using Microsoft.AspNetCore.Builder;
 global using Microsoft.AspNetCore.Http;
 global using Microsoft.EntityFrameworkCore;

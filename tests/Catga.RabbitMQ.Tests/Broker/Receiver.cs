@@ -1,4 +1,5 @@
-using Catga.Cluster.Tests.Fakes;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RabbitMQ.Client;
 

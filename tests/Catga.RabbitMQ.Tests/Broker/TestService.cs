@@ -1,8 +1,9 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Tests.Receiving;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

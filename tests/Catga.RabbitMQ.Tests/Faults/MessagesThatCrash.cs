@@ -1,7 +1,7 @@
 using System.Text;
 using Catga.RabbitMQ.Formats;
-using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Faults;

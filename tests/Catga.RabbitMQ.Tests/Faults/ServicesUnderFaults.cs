@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using AccountNode;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Receiving;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.RabbitMQ.Tests.Faults;

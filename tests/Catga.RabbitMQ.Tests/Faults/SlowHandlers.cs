@@ -1,7 +1,8 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Receiving;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.RabbitMQ.Tests.Faults;

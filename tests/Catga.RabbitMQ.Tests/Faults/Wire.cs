@@ -1,4 +1,4 @@
-using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Faults;

@@ -1,5 +1,6 @@
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Interop.Contracts;
+using Catga.TestKit.Brokers;
 using MassTransit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

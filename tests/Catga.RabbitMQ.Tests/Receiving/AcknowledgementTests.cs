@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Sending;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.RabbitMQ.Tests.Receiving;

@@ -1,7 +1,8 @@
 using Catga.RabbitMQ.Formats;
 using Catga.RabbitMQ.Receiving;
 using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RabbitMQ.Client;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Sending;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.RabbitMQ.Tests.Receiving;

@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using System.Text;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Receiving;
 using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RabbitMQ.Client;

@@ -3,9 +3,11 @@ using System.Text;
 using System.Text.Json;
 using Agenda;
 using Catga.RabbitMQ.Tests.Broker;
-using Catga.Raft.Processes.Tests.Harness;
-using Catga.Releases.Tests;
 using Catga.Releases.Tests.Programs;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Network;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Receiving;

@@ -1,5 +1,6 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
-using Catga.Cluster.Tests.Fakes;
 using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RabbitMQ.Client;
 

@@ -1,7 +1,8 @@
-using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.RabbitMQ.Connecting;
 using Catga.RabbitMQ.Tests.Broker;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Sending;

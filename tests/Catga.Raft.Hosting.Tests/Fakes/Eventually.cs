@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Catga.Waiting;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Hosting.Tests.Fakes;
 

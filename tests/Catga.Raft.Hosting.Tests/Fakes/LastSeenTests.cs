@@ -12,7 +12,7 @@ public sealed class LastSeenTests
         count++;
         told.Add("parted");
 
-        Assert.Equal("\n  count = 2\n  told = 2 items [met, parted]", Waiting.LastSeen.By(condition));
+        Assert.Equal("\n  count = 2\n  told = 2 items [met, parted]", TestKit.Waiting.LastSeen.By(condition));
     }
 
     private static Func<bool> Wrap(Func<bool> inner) => () => inner();

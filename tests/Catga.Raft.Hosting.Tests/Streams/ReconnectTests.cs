@@ -1,5 +1,5 @@
 using Catga.Raft.Hosting.Tests.Fakes;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
 
 namespace Catga.Raft.Hosting.Tests.Streams;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Raft.Processes.Tests.Oracle;
 using Catga.Raft.Processes.Tests.Tracing;
+using Catga.TestKit.Processes;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Raft.Processes.Tests.Oracle;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 

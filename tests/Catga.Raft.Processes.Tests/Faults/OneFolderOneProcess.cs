@@ -1,4 +1,5 @@
 using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using Catga.Raft.Processes.Tests.Harness;
-using Catga.Raft.Processes.Tests.Networking;
 using Catga.Raft.Processes.Tests.Oracle;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Faults;
 

@@ -1,4 +1,5 @@
-using Catga.Raft.Processes.Tests.Networking;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Harness;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Networking;
 using Catga.Raft.Processes.Tests.Oracle;
+using Catga.TestKit.Network;
 
 namespace Catga.Raft.Processes.Tests.Harness;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.TestKit.Processes;
 
 namespace Catga.Raft.Processes.Tests.Harness;
 

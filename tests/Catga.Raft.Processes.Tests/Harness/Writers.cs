@@ -1,4 +1,5 @@
 using Catga.Raft.Processes.Tests.Oracle;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Harness;
 

@@ -1,5 +1,6 @@
 using Catga.Raft.Processes.Tests.Harness;
 using Catga.Raft.Processes.Tests.Oracle;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Membership;
 

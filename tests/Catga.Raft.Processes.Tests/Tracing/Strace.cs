@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Processes.Tests.Tracing;
 

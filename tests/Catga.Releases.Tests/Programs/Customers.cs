@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Releases.Tests.Programs;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Catga.Jobs;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Depot;
 
 namespace Catga.Releases.Tests.Programs;

@@ -1,5 +1,5 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
 
 namespace Catga.Releases.Tests.Programs;
 

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Text;
 using Catga.AspNetCore;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.Service.Tests.OneCall;

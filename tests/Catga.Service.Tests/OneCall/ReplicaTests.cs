@@ -1,8 +1,8 @@
 using Catga.Cluster;
 using Catga.EntityFrameworkCore;
 using Catga.Outbox;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Store;
+using Catga.TestKit.Network;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 

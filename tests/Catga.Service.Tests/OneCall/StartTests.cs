@@ -3,7 +3,7 @@ using Catga.AspNetCore;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
 using Catga.RabbitMQ;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Service.Tests.OneCall;

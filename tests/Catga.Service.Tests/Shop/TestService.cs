@@ -1,5 +1,6 @@
-using Catga.Cluster.Tests.Fakes;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

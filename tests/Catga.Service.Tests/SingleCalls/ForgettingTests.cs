@@ -4,7 +4,8 @@ using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Outbox;
 using Catga.RabbitMQ;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Service.Tests.SingleCalls;
 

@@ -6,6 +6,7 @@ using Catga.Raft.Hosting.Recovery;
 using Catga.Store.Machine;
 using Catga.Store.Recovery;
 using Catga.Store.State;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -7,6 +7,7 @@ using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Raft.Hosting.Storage.Files;
 using Catga.Telemetry;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;

@@ -1,5 +1,6 @@
 using Catga.Inbox;
 using Catga.Messaging;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;

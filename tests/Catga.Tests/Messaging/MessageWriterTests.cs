@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Catga.Messaging;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Tests.Messaging;

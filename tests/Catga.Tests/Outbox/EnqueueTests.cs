@@ -1,4 +1,5 @@
 using Catga.Outbox;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
 using static Catga.Tests.Outbox.OutboxShop;
 

@@ -1,4 +1,5 @@
 using Catga.Outbox;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;

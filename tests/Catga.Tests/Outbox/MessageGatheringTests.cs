@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Catga.Outbox;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Tests.Outbox;
 

@@ -1,6 +1,7 @@
 using Catga.Outbox;
-using Catga.Testing;
 using Catga.Telemetry;
+using Catga.Testing;
+using Catga.TestKit.Clocks;
 using Catga.Tests.Telemetry;
 using Microsoft.Extensions.Options;
 

@@ -1,5 +1,6 @@
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Tests.Outbox;
 

@@ -1,5 +1,6 @@
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;

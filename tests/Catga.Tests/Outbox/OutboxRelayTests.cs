@@ -3,6 +3,7 @@ using Catga.Background;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Testing;
+using Catga.TestKit.Clocks;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Tests.Outbox;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Work.Tests.Faults;
 

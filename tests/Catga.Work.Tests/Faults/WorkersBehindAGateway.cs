@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Programs.Tests;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using WorkNode;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.Tests.Fakes;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

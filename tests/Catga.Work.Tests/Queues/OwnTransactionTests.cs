@@ -1,5 +1,5 @@
 using System.Transactions;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Catga.Work.Tests.Harness;
 using Microsoft.EntityFrameworkCore.Storage;
 using WorkNode;

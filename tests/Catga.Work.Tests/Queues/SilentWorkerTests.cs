@@ -1,5 +1,5 @@
 using Catga.EntityFrameworkCore;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using Catga.Work.Tests.Harness;
 using WorkNode;
 

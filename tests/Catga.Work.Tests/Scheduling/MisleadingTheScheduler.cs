@@ -1,8 +1,8 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Store;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
 using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Work.Tests.Scheduling;

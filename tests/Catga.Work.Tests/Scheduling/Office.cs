@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.Tests.Fakes;
 using Catga.EntityFrameworkCore;
 using Catga.Inbox;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Store;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

@@ -1,5 +1,5 @@
 using Catga.Cluster;
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 
 namespace Catga.Work.Tests.Scheduling;
 

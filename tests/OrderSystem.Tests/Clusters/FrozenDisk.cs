@@ -1,4 +1,4 @@
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
 
 namespace OrderSystem.Tests.Clusters;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Clusters;
 

@@ -1,4 +1,4 @@
-using Catga.Raft.Processes.Tests.Networking;
+using Catga.TestKit.Network;
 
 namespace OrderSystem.Tests.Clusters;
 

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
-using Catga.Raft.Processes.Tests.Networking;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;

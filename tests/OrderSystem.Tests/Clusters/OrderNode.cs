@@ -2,7 +2,8 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;

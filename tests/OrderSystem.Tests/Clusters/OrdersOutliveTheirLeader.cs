@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Clusters;
 

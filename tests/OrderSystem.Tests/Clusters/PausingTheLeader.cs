@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;

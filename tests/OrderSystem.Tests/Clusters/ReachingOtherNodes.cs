@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
-using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Clusters;
 

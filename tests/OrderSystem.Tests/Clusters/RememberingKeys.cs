@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Processes;
 using OrderSystem.Tests.Shop;
 

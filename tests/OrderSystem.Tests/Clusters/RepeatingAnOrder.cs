@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters;

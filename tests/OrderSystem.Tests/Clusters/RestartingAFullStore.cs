@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Clusters;
 

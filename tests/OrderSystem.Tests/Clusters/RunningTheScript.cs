@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
 using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Clusters;

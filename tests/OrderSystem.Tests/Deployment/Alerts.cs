@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
-using Catga.Raft.Processes.Tests.Harness;
-using OrderSystem.Tests.Processes;
+using Catga.TestKit.Processes;
 
 namespace OrderSystem.Tests.Deployment;
 

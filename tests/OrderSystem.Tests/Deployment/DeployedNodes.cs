@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using k8s.Models;
 using OrderSystem.Tests.Clusters;
 using OrderSystem.Tests.Processes;

@@ -1,8 +1,8 @@
 using System.Globalization;
+using Catga.TestKit.Processes;
 using k8s;
 using k8s.Models;
 using OrderSystem.Tests.Clusters;
-using OrderSystem.Tests.Processes;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.NamingConventions;
 

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters;
 using OrderSystem.Tests.Shop;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Processes;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
 
 namespace OrderSystem.Tests.Processes;
 

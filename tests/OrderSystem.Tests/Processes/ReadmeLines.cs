@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Catga.TestKit.Processes;
 
 namespace OrderSystem.Tests.Processes;
 

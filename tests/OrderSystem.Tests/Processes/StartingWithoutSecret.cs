@@ -1,3 +1,4 @@
+using Catga.TestKit.Processes;
 using OrderSystem.Tests.Clusters;
 
 namespace OrderSystem.Tests.Processes;

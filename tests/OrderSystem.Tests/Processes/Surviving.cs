@@ -1,5 +1,5 @@
 using System.Net.Http.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Processes;

@@ -1,5 +1,7 @@
 using System.Diagnostics;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Proxies;
 

@@ -1,4 +1,5 @@
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters;
 using OrderSystem.Tests.Processes;
 

@@ -1,5 +1,6 @@
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters;
 using OrderSystem.Tests.Processes;
 

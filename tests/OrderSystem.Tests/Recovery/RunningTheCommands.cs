@@ -1,3 +1,4 @@
+using Catga.TestKit.Processes;
 using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Recovery;

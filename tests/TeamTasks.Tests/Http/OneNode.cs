@@ -1,4 +1,4 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
+using Catga.TestKit.Databases;
 using TeamTasks.Tests.Nodes;
 
 namespace TeamTasks.Tests.Http;

@@ -1,5 +1,4 @@
-using OrderSystem.Tests.Clusters;
-using OrderSystem.Tests.Processes;
+using Catga.TestKit.Processes;
 using TeamTasks.Tests.Nodes;
 
 namespace TeamTasks.Tests.Http;

@@ -1,5 +1,5 @@
-using Catga.Raft.Processes.Tests.Harness;
-using OrderSystem.Tests.Processes;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
 
 namespace TeamTasks.Tests.Nodes;
 

@@ -1,7 +1,8 @@
-using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
-using OrderSystem.Tests.Clusters;
 using TeamTasks.Infrastructure;
 
 namespace TeamTasks.Tests.Nodes;

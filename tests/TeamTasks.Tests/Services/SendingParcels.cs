@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
-using Catga.Dashboard.Tests.Browsing;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Browsers;
+using Catga.TestKit.Waiting;
 using TeamTasks.Tests.Http;
 
 namespace TeamTasks.Tests.Services;

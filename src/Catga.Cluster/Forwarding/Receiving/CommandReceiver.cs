@@ -1,5 +1,5 @@
-using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding.Sending;
+using Catga.Execution;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 

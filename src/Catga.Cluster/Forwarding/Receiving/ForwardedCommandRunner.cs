@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Catga.Cluster.Commands;
 using Catga.Cluster.Forwarding.Values;
+using Catga.Execution;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Receiving;

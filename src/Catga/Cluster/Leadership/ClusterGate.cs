@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Leadership;

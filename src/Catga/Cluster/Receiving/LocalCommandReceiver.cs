@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using Catga.Cluster.Commands;
+using Catga.Execution;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Clusters.Chaos;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Clusters.Chaos;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Catga.Raft.Processes.Tests.Harness;
 using Catga.Raft.Tests.Simulation;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
 using OrderSystem.Tests.Shop;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
-using Catga.Cluster.Tests.Fakes;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Clusters.Members;

@@ -1,4 +1,4 @@
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters.Chaos;
 
 namespace OrderSystem.Tests.Clusters.Members;

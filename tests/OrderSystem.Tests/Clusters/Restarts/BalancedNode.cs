@@ -1,5 +1,5 @@
 using System.Globalization;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Probing;
 
 namespace OrderSystem.Tests.Clusters.Restarts;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using Catga.Raft.Processes.Tests.Harness;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters.Chaos;
 
 namespace OrderSystem.Tests.Clusters.Restarts;

@@ -1,5 +1,5 @@
-using Catga.Raft.Processes.Tests.Harness;
-using Catga.Raft.Processes.Tests.Networking;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters.Chaos;
 using OrderSystem.Tests.Shop;
 

@@ -1,0 +1,145 @@
+using Catga.Background;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Answers workers: with a database those of this process, and otherwise those of all nodes.</summary>
+internal sealed class QueueCoordinator(
+    IRunStore store,
+    RunEnds ends,
+    JobWriter writer,
+    QueueKeys keys,
+    JobOverlap overlap,
+    IOptions<JobOptions> options,
+    TimeProvider clock)
+    : IRequestHandler<ExchangeRuns, ExchangedRuns>, IRequestHandler<Beat, IReadOnlyList<RunClaim>>
+{
+    public async ValueTask<CatgaResult<ExchangedRuns>> HandleAsync(
+        ExchangeRuns request, CancellationToken cancellationToken) =>
+        await ExchangeAsync(request, mustRead: true, cancellationToken).ConfigureAwait(false);
+
+    public async ValueTask<CatgaResult<IReadOnlyList<RunClaim>>> HandleAsync(
+        Beat request, CancellationToken cancellationToken) =>
+        CatgaResult.Success(await BeatAsync(request, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Stores the heartbeat of a worker, and returns its runs.</summary>
+    internal async Task<IReadOnlyList<RunClaim>> BeatAsync(Beat beat, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<RunClaim> claims = await (store.Queues.Heartbeats is { } heartbeats
+            ? heartbeats.BeatAsync(beat.Worker, beat.Progress, cancellationToken)
+            : SaveBeatAsync(beat, cancellationToken)).ConfigureAwait(false);
+        return [.. claims.Where(claim => claim.Worker == beat.Worker)];
+    }
+
+    /// <summary>Stores the ends of a worker, and takes runs for it.</summary>
+    /// <param name="request">What the worker reports and wants.</param>
+    /// <param name="mustRead">Whether the runs of the ends have come without their content.</param>
+    /// <param name="cancellationToken">Cancelled when the worker stops waiting.</param>
+    internal async Task<ExchangedRuns> ExchangeAsync(
+        ExchangeRuns request, bool mustRead, CancellationToken cancellationToken)
+    {
+        await ends.SaveAsync(request.Ended, mustRead, cancellationToken).ConfigureAwait(false);
+        if (request.Known is not null)
+            await ReturnLostAsync(request, cancellationToken).ConfigureAwait(false);
+        if (request.Free <= 0)
+            return new([], Pause: null);
+
+        DateTimeOffset now = clock.GetUtcNow();
+        bool hasKeys = false;
+        if (!request.IsSure)
+        {
+            IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)> first = await store.Queues
+                .PeekAsync(request.Queue, request.Except ?? [], cancellationToken).ConfigureAwait(false);
+            RunStage[] due =
+            [
+                .. first.Where(each => each.StartAt <= now || each.Stage == RunStage.ReturnsKey)
+                    .Select(each => each.Stage),
+            ];
+            if (due.Length == 0)
+                return new([], first.Count == 0 ? null : first.Min(each => each.StartAt) - now);
+
+            hasKeys = due is not [RunStage.Ready];
+            if (due.Contains(RunStage.ReturnsKey))
+                await keys.PassOnAsync(request.Queue, cancellationToken).ConfigureAwait(false);
+            if (due.Contains(RunStage.AsksForKey))
+                await keys.AnswerAsync(request.Queue, now, cancellationToken).ConfigureAwait(false);
+        }
+
+        (IReadOnlyList<JobRun> runs, bool isOvertaken) =
+            await TakeAsync(request, now, cancellationToken).ConfigureAwait(false);
+        bool mayHaveMore = isOvertaken || runs.Count > 0;
+        var last = runs as LastDueRuns;
+        runs = await overlap.KeepAsync(runs, cancellationToken).ConfigureAwait(false);
+        if (last?.Count == runs.Count && !hasKeys && !(last.Next <= now))
+            return new(runs, last.Next - now);
+
+        return new(runs, mayHaveMore || hasKeys || request.IsSure ? TimeSpan.Zero : null, hasKeys);
+    }
+
+    private async Task<IReadOnlyList<RunClaim>> SaveBeatAsync(Beat beat, CancellationToken cancellationToken)
+    {
+        for (bool isSaved = false; !isSaved;)
+        {
+            WorkMark mark = await store.Queues.FindMarkAsync(beat.Worker, cancellationToken).ConfigureAwait(false);
+            mark = mark with { Progress = beat.Progress, SilentMilliseconds = 0 };
+            isSaved = await store.SaveAsync(new() { Mark = mark }, cancellationToken).ConfigureAwait(false);
+        }
+
+        return await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<(IReadOnlyList<JobRun> Runs, bool IsOvertaken)> TakeAsync(
+        ExchangeRuns request, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (store.Queues.Heartbeats is { } heartbeats)
+            await heartbeats.PrepareAsync(cancellationToken).ConfigureAwait(false);
+
+        RunLine line = new(request.Queue, RunStage.Ready, request.Free) { Until = now, Except = request.Except ?? [] };
+        WorkMark? turn = null;
+        if (options.Value.TotalQueueLimits.TryGetValue(request.Queue, out int total))
+        {
+            // Only a change that includes the turn raises the number of running runs. So the number cannot be too low.
+            turn = await store.Queues.FindTurnAsync(request.Queue, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<RunClaim> claims =
+                await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+            line = line with { Max = int.Min(line.Max, total - claims.Count(claim => claim.Queue == request.Queue)) };
+            if (line.Max <= 0)
+                return ([], false);
+        }
+        else if (await store.Queues.TryClaimAsync(line, request.Worker, request.Node, cancellationToken)
+            .ConfigureAwait(false) is { } claimed)
+        {
+            return (claimed, false);
+        }
+
+        IReadOnlyList<JobRun> ready = await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<JobRun> saved = await writer.SaveFirstAsync(
+            [.. ready.Select(run => (JobRun[])[JobPlanner.Claim(run, request.Worker, request.Node, now)])],
+            turn,
+            cancellationToken).ConfigureAwait(false);
+        return (saved, saved.Count < ready.Count);
+    }
+
+    // The worker sends one request after the other for a queue, so no answer to it is on its way.
+    private async Task ReturnLostAsync(ExchangeRuns request, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<RunClaim> claims = await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
+        Guid[] lost =
+        [
+            .. claims.Where(claim => claim.Worker == request.Worker && claim.Queue == request.Queue)
+                .Select(claim => claim.Id).Except(request.Known!),
+        ];
+        if (lost.Length == 0)
+            return;
+
+        IReadOnlyList<JobRun> runs = await store.FindRunsAsync(lost, cancellationToken).ConfigureAwait(false);
+        AttemptOutcome[] returned =
+        [
+            .. runs.Where(run => run.State == JobRunState.Running && run.Worker == request.Worker)
+                .Select(run => new AttemptOutcome(run, AttemptEnd.Interrupted)),
+        ];
+        await ends.SaveAsync(returned, mustRead: false, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,7 +1,0 @@
-namespace Catga.Cluster.Commands;
-
-/// <summary>Finds the handler of an event that another node names.</summary>
-internal interface IEventTargets
-{
-    CommandTarget? Find(string name);
-}

@@ -1,0 +1,157 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Execution;
+
+/// <summary>Runs commands in this process, whatever their origin, and decides what has become of them.</summary>
+internal sealed class CommandExecutor(
+    CommandScope commands,
+    IServiceScopeFactory scopes,
+    TimeProvider clock,
+    HungHandlers? hung = null,
+    LateSuccesses? late = null,
+    ChosenDefaults? defaults = null)
+{
+    /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
+    /// <param name="received">The command.</param>
+    /// <param name="send">Sends the command with the services of the scope.</param>
+    /// <param name="cancellationToken">Cancelled when the origin stops. Only then does the method throw.</param>
+    internal async ValueTask<CommandOutcome<T>> ExecuteAsync<T>(
+        ReceivedCommand received,
+        Func<IServiceProvider, CancellationToken, ValueTask<CatgaResult<T>>> send,
+        CancellationToken cancellationToken)
+    {
+        CommandContext context = received.Context;
+        CommandRecording? recording = received.RecordedSince is { } since
+            ? new(received.Key, since, received.MayHaveRun, context.IsFirst) { IsOfEvent = received.Target.IsEvent }
+            : null;
+        RunningCommand command = new(context, received.Target.Type, received.Leadership, recording)
+        {
+            EndRun = received.EndRun, KeepsReply = received.KeepsReply,
+        };
+
+        // The command does not belong to the transaction of the code that has handed it in.
+        commands.Context = new()
+        {
+            Headers = context.Headers ?? commands.Context.Headers,
+            IsDelivery = context.Envelope is not null || received.Run is not null,
+            Run = received.Run,
+            ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
+        };
+        using TimeLimit limit =
+            new(received.HasOwnLimit ? context.Timeout : Timeout.InfiniteTimeSpan, clock, cancellationToken);
+        using IDisposable? watch = received is { HasOwnLimit: true, Run: null, Context.Envelope: not null }
+            ? hung?.Watch(received.Target.HandlerType, context.CommandId, whenHung: null, limit.Token)
+            : null;
+        if (late is not null && received is { Run: null, Context.Envelope: not null })
+            command.CheckSuccess = () => late.Check(received.Target, command.SenderLeft);
+        try
+        {
+            AsyncServiceScope scope = scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                IServiceProvider services = scope.ServiceProvider;
+                if (context.Envelope is { } envelope)
+                    services.GetRequiredService<ReceivedMessage>().Set(envelope, context.Attempt);
+
+                if (!received.Target.IsInternal)
+                    commands.Headers = ContextHeaders.Restore(services, commands.Headers, context.Envelope);
+
+                return await RunAsync(command, send, services, limit.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (limit.HasPassed)
+        {
+            return new(CommandEnd.TimedOut, limit.Error, command.HasCertainAnswer);
+        }
+        catch (Exception failure)
+            when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            return new(CommandEnd.Threw, Describe(failure, context), command.HasCertainAnswer, failure);
+        }
+    }
+
+    /// <summary>
+    /// Runs a command whose sender has a scope already, and gets the exceptions of the handler. The handler is
+    /// cancelled if this node stops leading, and handing leadership over waits for it.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="handler">Calls the handler.</param>
+    /// <param name="state">The first argument of <paramref name="handler"/>.</param>
+    /// <param name="cancellationToken">Cancelled when the sender no longer waits.</param>
+    internal async ValueTask<CommandOutcome<T>> RunAsync<TState, T>(
+        RunningCommand command,
+        Func<TState, CancellationToken, ValueTask<CatgaResult<T>>> handler,
+        TState state,
+        CancellationToken cancellationToken)
+    {
+        LeadershipTerm? leadership = command.Leadership;
+        using IDisposable? stay = leadership is null ? null : Admit(leadership);
+        if (leadership is not null && stay is null)
+            return new(CommandEnd.NothingDone, RunningCommand.LeaderChanged);
+
+        CancellationToken lost = leadership?.Lost ?? CancellationToken.None;
+        using CancellationTokenSource? either = cancellationToken.CanBeCanceled && lost.CanBeCanceled
+            ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lost)
+            : null;
+        command.SenderLeft = cancellationToken;
+        command.Cancelled = either?.Token ?? (lost.CanBeCanceled ? lost : cancellationToken);
+
+        // The value flows into the calls below, and is gone when this method returns.
+        if (command.MessageType is not null)
+            commands.Running = command;
+        try
+        {
+            CatgaResult<T> result = await handler(state, command.Cancelled).ConfigureAwait(false);
+            if (result.IsSuccess && !command.HasCertainAnswer)
+                command.CheckSuccess?.Invoke();
+
+            // Not even a success is certain: the next leader may not have what the handler has read or written. Only a
+            // transaction knows better.
+            bool isValid = command.HasCertainAnswer
+                || (!command.IsWithdrawn
+                    && (leadership is null || await leadership.IsHeldAsync().ConfigureAwait(false)));
+            CommandEnd end =
+                result.Error?.Code == ClusterErrorCodes.OutcomeUnknown ? CommandEnd.Unknown : CommandEnd.Answered;
+            return isValid ? new(end, result, command.HasCertainAnswer) : LeadershipLost<T>(command);
+        }
+        catch (OperationCanceledException)
+            when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            return LeadershipLost<T>(command);
+        }
+        finally
+        {
+            command.End();
+        }
+    }
+
+    // The bus that has delivered the message can be on another node, and learns of the exception only by this error.
+    private CatgaError Describe(Exception failure, CommandContext context)
+    {
+        if (context.Envelope is null)
+            return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure));
+        if (failure is CatgaException { Error.Code: CatgaErrorCodes.Permanent } permanent)
+            return permanent.Error;
+
+        Dictionary<string, IReadOnlyList<string>> details =
+            new(StringComparer.Ordinal) { [Failures.ExceptionType] = [$"{failure.GetType()}"] };
+        if (defaults is { AreNew: true })
+            details[FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)];
+        return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure)) { Details = details };
+    }
+
+    // While leadership is handed over, no new command is admitted. But a command that a running handler sends belongs
+    // to that handler, which has to finish.
+    private IDisposable? Admit(LeadershipTerm leadership) =>
+        ReferenceEquals(leadership, commands.Leadership) ? leadership.DelayHandOver() : leadership.Work.TryEnter();
+
+    private static CommandOutcome<T> LeadershipLost<T>(RunningCommand command) =>
+        command.Progress == CommandProgress.InTransaction
+            ? new(CommandEnd.NothingDone, RunningCommand.LeaderChanged)
+            : new(CommandEnd.Unknown, ClusterErrors.OutcomeUnknown(
+                command.Context.CommandId, "This node lost leadership while the handler ran."));
+}

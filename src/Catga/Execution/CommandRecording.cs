@@ -1,0 +1,29 @@
+using Catga.Inbox;
+
+namespace Catga.Execution;
+
+/// <summary>
+/// Demands that a command changes data only together with the record of its answer. After a failure, the next leader
+/// finds the record and knows that the command has run.
+/// </summary>
+/// <param name="Key">The id of the command, its message and its caller, and a digest of its content.</param>
+/// <param name="Since">
+/// The commit index that the sender knew before its first attempt. Every record of the command has a higher index.
+/// </param>
+/// <param name="MayHaveRun">Whether an earlier attempt may have run, on this leader or on another one.</param>
+/// <param name="IsFirst">
+/// Whether no command before had this id. The record can then be written together with the changes.
+/// </param>
+internal sealed record CommandRecording(InboxKey Key, long Since, bool MayHaveRun, bool IsFirst = false)
+{
+    /// <summary>Whether an event is handled. Its success is recorded even if it has changed nothing.</summary>
+    internal bool IsOfEvent { get; init; }
+}
+
+/// <summary>
+/// A service with this interface means that <c>[Transactional]</c> handlers follow a <see cref="CommandRecording"/>.
+/// </summary>
+internal interface IRecordsAnswers;
+
+/// <summary>Is registered if only the leader can commit a transaction.</summary>
+internal sealed class OnlyLeaderWrites;

@@ -1,0 +1,17 @@
+using Catga.Cluster;
+using Catga.Messaging;
+
+namespace Catga.Execution;
+
+/// <summary>Asks the hooks of the sender's scope for their headers, which the forwarder cannot reach itself.</summary>
+internal sealed class ContextBehavior<TRequest, TResponse>(CommandScope commands, IServiceProvider scope)
+    : IPipelineBehavior<TRequest, TResponse>
+{
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        commands.Headers = ContextHeaders.Collect(commands.Headers, scope);
+        return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,42 @@
+using Catga.Cluster;
+
+namespace Catga.Execution;
+
+/// <summary>Everything that surrounds a handler. <see cref="CommandScope"/> lets it follow the flow of calls.</summary>
+internal sealed record HandlerContext
+{
+    internal static HandlerContext Empty { get; } = new();
+
+    /// <summary>The command from which the work comes, even if it has ended.</summary>
+    internal RunningCommand? Command { get; init; }
+
+    /// <summary>The leadership of a singleton task. A command has its own.</summary>
+    internal LeadershipTerm? Leadership { get; init; }
+
+    /// <summary>The transaction, or the state that a query reads. Its type belongs to the store.</summary>
+    internal object? Transaction { get; init; }
+
+    /// <summary>Collects the messages of the handler. Its type belongs to the outbox.</summary>
+    internal object? OutboxSession { get; init; }
+
+    /// <summary>Whether a message of the outbox has caused the work in this process.</summary>
+    internal bool ServesOutbox { get; init; }
+
+    /// <summary>Whether the outbox, a bus or the scheduler repeats the work after a failure.</summary>
+    internal bool IsDelivery { get; init; }
+
+    /// <summary>The headers that travel on; null if there are none.</summary>
+    internal IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>Knows who has sent the idempotency key of the HTTP request.</summary>
+    internal Inbox.KeyOwner? KeyOwner { get; init; }
+
+    /// <summary>The key that the handler has for itself, even if it has ended.</summary>
+    internal HeldKey? Turn { get; init; }
+
+    /// <summary>The attempt of a stored run. Its type belongs to the jobs.</summary>
+    internal object? Run { get; init; }
+
+    /// <summary>Learns which node handles a request.</summary>
+    internal HandlingTrace? Trace { get; init; }
+}

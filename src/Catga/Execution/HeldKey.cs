@@ -1,0 +1,16 @@
+namespace Catga.Execution;
+
+/// <summary>The key that a running handler has for itself.</summary>
+/// <param name="key">The key.</param>
+/// <param name="messageType">The type of the handler's message.</param>
+/// <param name="outer">The turn of the handler that has sent the message; null if there is none.</param>
+internal sealed class HeldKey(string key, Type messageType, HeldKey? outer)
+{
+    internal bool HasEnded { get; set; }
+
+    /// <summary>Returns the key that the transaction of a message must lock; null if there is none.</summary>
+    internal string? KeyToLock(Type message) =>
+        !HasEnded && message == messageType && outer?.Holds(key) != true ? key : null;
+
+    private bool Holds(string other) => !HasEnded && (other == key || outer?.Holds(other) == true);
+}

@@ -1,0 +1,40 @@
+using System.Security.Cryptography;
+using Catga.Cluster;
+using Catga.Inbox;
+
+namespace Catga.Execution;
+
+/// <summary>A command as its origin describes it: another node, a bus or a job.</summary>
+/// <param name="target">The type of the command.</param>
+/// <param name="context">The id, the time limit, the caller and the origin.</param>
+/// <param name="content">The command as it was received. A repeat with other content is refused.</param>
+internal sealed class ReceivedCommand(CommandTarget target, CommandContext context, ReadOnlySpan<byte> content)
+{
+    internal CommandTarget Target => target;
+
+    internal CommandContext Context => context;
+
+    internal InboxKey Key { get; } =
+        new(target.RecordedName, context.CommandId) { Caller = context.Caller, Digest = SHA256.HashData(content) };
+
+    /// <summary>The leadership under which the command has to run; null if it needs none.</summary>
+    internal LeadershipTerm? Leadership { get; init; }
+
+    /// <summary>The value of <see cref="CommandRecording.Since"/>; null if the answer need not be recorded.</summary>
+    internal long? RecordedSince { get; init; }
+
+    /// <summary>Whether the executor watches the time. Otherwise, the origin cancels the command in time.</summary>
+    internal bool HasOwnLimit { get; init; } = true;
+
+    /// <summary>Whether an earlier attempt may have run, here or on another node.</summary>
+    internal bool MayHaveRun { get; init; }
+
+    /// <inheritdoc cref="HandlerContext.Run"/>
+    internal object? Run { get; init; }
+
+    /// <inheritdoc cref="RunningCommand.EndRun"/>
+    internal Func<ValueTask<bool>>? EndRun { get; init; }
+
+    /// <inheritdoc cref="RunningCommand.KeepsReply"/>
+    internal bool KeepsReply { get; init; }
+}

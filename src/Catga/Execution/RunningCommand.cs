@@ -1,0 +1,98 @@
+using Catga.Cluster;
+
+namespace Catga.Execution;
+
+/// <summary>A command that this process handles. Everything that its handler calls belongs to it.</summary>
+/// <param name="context">The id, the deadline and the caller.</param>
+/// <param name="messageType">
+/// The type of the message, whose transaction records the answer; null for work of the leader that is no command.
+/// </param>
+/// <param name="leadership">The leadership under which the command runs; null when every node can handle it.</param>
+/// <param name="recording">What the transaction has to record; null when nobody will ask for the answer again.</param>
+internal sealed class RunningCommand(
+    CommandContext context, Type? messageType, LeadershipTerm? leadership, CommandRecording? recording = null)
+{
+    private int _progress;
+    private volatile bool _hasEnded;
+
+    /// <summary>The error of a transaction that has changed nothing, because this node has stopped leading.</summary>
+    public static CatgaError LeaderChanged { get; } = ClusterErrors.NoLeader("Leadership has just changed.");
+
+    public CommandContext Context => context;
+
+    public Type? MessageType => messageType;
+
+    public LeadershipTerm? Leadership => leadership;
+
+    public CommandRecording? Recording => recording;
+
+    /// <summary>
+    /// Ends the command's run in the transaction of its handler, which then needs no record of the answer. It returns
+    /// false if the run was stopped or given to another process. Null if the command has no such run.
+    /// </summary>
+    public Func<ValueTask<bool>>? EndRun { get; init; }
+
+    /// <summary>Throws if the success of the handler must not be committed; null if each success counts.</summary>
+    public Action? CheckSuccess { get; set; }
+
+    /// <summary>Whether the answer is recorded all the same, for processes that do not look at the run.</summary>
+    public bool KeepsReply { get; init; }
+
+    /// <summary>Whether the transaction has found that the next leader must run the command.</summary>
+    public bool IsWithdrawn { get; private set; }
+
+    /// <summary>Cancelled when the sender no longer waits.</summary>
+    public CancellationToken SenderLeft { get; set; }
+
+    /// <summary>Cancelled when the sender no longer waits, or when this node stops leading.</summary>
+    public CancellationToken Cancelled { get; set; }
+
+    /// <summary>
+    /// Whether the sender has its answer. What the handler has left running no longer belongs to the command.
+    /// </summary>
+    public bool HasEnded => _hasEnded;
+
+    /// <summary>How far the command is. It never goes back.</summary>
+    public CommandProgress Progress => (CommandProgress)Volatile.Read(ref _progress);
+
+    /// <summary>Whether the answer is recorded, or certain for another reason.</summary>
+    public bool HasCertainAnswer => Progress == CommandProgress.Answered;
+
+    public void Reach(CommandProgress progress)
+    {
+        int known = Volatile.Read(ref _progress);
+        while (known < (int)progress)
+        {
+            int before = Interlocked.CompareExchange(ref _progress, (int)progress, known);
+            if (before == known)
+                return;
+            known = before;
+        }
+    }
+
+    /// <summary>Leaves the command to the next leader.</summary>
+    /// <returns>The error that the transaction returns.</returns>
+    public CatgaError Withdraw()
+    {
+        IsWithdrawn = true;
+        return LeaderChanged;
+    }
+
+    public void End() => _hasEnded = true;
+}
+
+/// <summary>How far a command is. This decides what its sender learns if the node stops leading.</summary>
+internal enum CommandProgress
+{
+    /// <summary>The command was admitted. Without a transaction, its handler can have changed anything.</summary>
+    Admitted,
+
+    /// <summary>A transaction holds the changes of the handler back, so the command can run again.</summary>
+    InTransaction,
+
+    /// <summary>Something was committed, or it is not known whether it was.</summary>
+    MayHaveChangedData,
+
+    /// <summary>The answer is certain, whoever leads.</summary>
+    Answered,
+}

@@ -1,0 +1,39 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Catga.Execution;
+
+/// <summary>Finds out whether a handler can have noticed its cancellation. In each case of doubt, it can.</summary>
+/// <remarks>
+/// A handler that has left its loop returns the same success as one that has finished. But one that never reads its
+/// token has always finished.
+/// </remarks>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = InDoubt)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = InDoubt)]
+internal static class TokenUse
+{
+    private const string InDoubt = "Trimming removes no code that runs. Without the code, the answer is yes.";
+    private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    internal static bool MayRead(CommandTarget target)
+    {
+        MethodInfo[] methods = Array.FindAll(target.HandlerType.GetMethods(Members), method =>
+            method.Name.EndsWith("HandleAsync", StringComparison.Ordinal)
+            && method.GetParameters() is [var message, _] && message.ParameterType.IsAssignableFrom(target.Type));
+        return !RuntimeFeature.IsDynamicCodeSupported || methods.Length == 0 || Array.Exists(methods, MayRead);
+    }
+
+    // The state machine has a field for each parameter that it uses. In a debug build, it has the others too.
+    private static bool MayRead(MethodInfo method)
+    {
+        if (method.GetCustomAttribute<AsyncStateMachineAttribute>()?.StateMachineType is not { } machine)
+            return true;
+
+        byte[]? code = machine.IsGenericType
+            ? null
+            : machine.GetMethod(nameof(IAsyncStateMachine.MoveNext), Members)?.GetMethodBody()?.GetILAsByteArray();
+        return Array.Exists(machine.GetFields(Members), member => member.FieldType == typeof(CancellationToken)
+            && (code is null || code.AsSpan().IndexOf(BitConverter.GetBytes(member.MetadataToken)) >= 0));
+    }
+}

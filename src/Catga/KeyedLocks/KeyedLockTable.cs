@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Catga.Cluster;
+using Catga.Dispatch;
+using Catga.Execution;
+using Catga.Starting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.KeyedLocks;
+
+/// <summary>Lets the handlers of this process take turns for a key.</summary>
+/// <remarks>
+/// That is enough for the replicated store, in which only the leader writes. A transaction in a database finds the
+/// <see cref="HeldKey"/> in its context, and locks a row for the other replicas. To wait here first saves connections.
+/// </remarks>
+internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
+{
+    private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
+
+    internal static KeyedLockTable Of(IServiceProvider services) =>
+        services.GetService<KeyedLockTable>() ?? throw new InvalidOperationException(
+            $"A handler has [OneAtATime], which needs transactions. Call {NeedsCallAttribute.AnyStore}.");
+
+    /// <summary>Does work when no other work has the key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="messageType">The type of the message, whose transaction has to lock the key.</param>
+    /// <param name="work">Runs the transaction.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    internal async ValueTask<CatgaResult<T>> RunAsync<T>(
+        string key,
+        Type messageType,
+        Func<CancellationToken, ValueTask<CatgaResult<T>>> work,
+        CancellationToken cancellationToken)
+    {
+        if (key.Length == 0)
+            pitfalls.Warn($"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
+
+        HandlerContext around = commands.Context;
+        HeldKey? outer = around.Turn is { HasEnded: false } running ? running : null;
+
+        // Two handlers that hold something could wait for each other for ever. A database notices that, and the
+        // replicated store repeats one of their transactions.
+        TaskCompletionSource? own = outer is null && around.Transaction is null
+            ? new(TaskCreationOptions.RunContinuationsAsynchronously)
+            : null;
+
+        // Nothing has happened yet, so the next leader can run the command if this one stops leading meanwhile.
+        if (own is not null)
+            commands.FindOwn(messageType, isNested: false)?.Reach(CommandProgress.InTransaction);
+
+        while (own is not null && _running.GetOrAdd(key, own.Task) is var other && other != own.Task)
+            await other.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        HeldKey turn = new(key, messageType, outer);
+        commands.Context = around with { Turn = turn };
+        try
+        {
+            return await work(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.HasEnded = true;
+            if (own is not null && _running.TryRemove(key, out _))
+                own.SetResult();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Reflection;
+using Catga.Dispatch;
+
+namespace Catga.KeyedLocks;
+
+/// <summary>Reads the key that <see cref="OneAtATimeAttribute"/> names.</summary>
+internal sealed class LockKeyReader(PropertyInfo member)
+{
+    /// <summary>Whether all values of the key have the same text, which is the name of their type.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Trimming keeps the overrides of ToString.")]
+    internal bool HasNoText =>
+        (Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType) is { IsAbstract: false } type
+        && type != typeof(object) && !type.IsAssignableTo(typeof(IFormattable))
+        && type.GetMethod(nameof(ToString), [])?.DeclaringType is { } owner
+        && (owner == typeof(object) || owner == typeof(ValueType));
+
+    internal static LockKeyReader OfRequest(RouteCatalog catalog, Type request) =>
+        Of(catalog.HandlersOf(catalog.Find(request)!).First(), request);
+
+    /// <summary>Finds the key of a handler for one of its messages.</summary>
+    /// <exception cref="InvalidOperationException">The handler names no key, or the message lacks it.</exception>
+    [UnconditionalSuppressMessage("Trimming", "IL2065", Justification = "A missing property stops the start.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A missing property stops the start.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A missing property stops the start.")]
+    internal static LockKeyReader Of(ChainPart handler, Type message)
+    {
+        string name = handler.Find<OneAtATimeAttribute>()?.Member ?? throw new InvalidOperationException(
+            $"{handler.Type.Name} names no key. Put [OneAtATime] on it.");
+        foreach (Type type in (Type[])[message, .. message.GetInterfaces()])
+        {
+            if (Array.Find(type.GetProperties(), each => each.Name == name && each.CanRead) is { } found)
+                return new(found);
+        }
+
+        throw new InvalidOperationException(
+            $"{handler.Type.Name} has [OneAtATime(\"{name}\")], but its message {message.Name} has no public property "
+            + "with this name.");
+    }
+
+    // Many databases ignore case in their keys. To let too many handlers wait is harmless, unlike the opposite.
+    internal string Read(object message) => member.GetValue(message) switch
+    {
+        decimal number => number.ToString("0.############################", CultureInfo.InvariantCulture),
+        DateTimeOffset time => time.UtcDateTime.ToString(CultureInfo.InvariantCulture),
+        var value => Convert.ToString(value, CultureInfo.InvariantCulture)?.ToUpperInvariant() ?? "",
+    };
+}

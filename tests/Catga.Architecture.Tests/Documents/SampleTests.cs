@@ -1,0 +1,26 @@
+using Catga.Architecture.Tests.Reading;
+
+namespace Catga.Architecture.Tests.Documents;
+
+public sealed class SampleTests
+{
+    private const string File = "class Shop\n{\n    int Open()\n    {\n        Wait();\n        return 8;\n    }\n}";
+
+    [Fact]
+    public void Samples_that_name_a_file_are_its_code() =>
+        Rule.Holds(SampleRule.Check(Repository.Files(".md"), path => Repository.Exists(path) ? Repository.Read(path) : null));
+
+    [Theory]
+    [InlineData("int Open()\n{\n    Wait();")]
+    [InlineData("class Shop\n{\n    // …\n        return 8;\n    }")]
+    public void A_sample_can_leave_lines_out(string code) => Rule.Holds(Check(code));
+
+    [Theory]
+    [InlineData("int Open()\n{\n    return 8;")]
+    [InlineData("return 8;\n// …\nWait();")]
+    [InlineData("int Close()")]
+    public void A_sample_with_other_code_is_found(string code) => Rule.IsBrokenAt(Check(code), "docs/page.md:2");
+
+    private static IEnumerable<Violation> Check(string code) =>
+        SampleRule.Check([new("docs/page.md", $"<!-- from: shop.cs -->\n```cs\n{code}\n```")], _ => File);
+}

@@ -1,0 +1,33 @@
+using Catga.Architecture.Tests.Reading;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Catga.Architecture.Tests.Naming;
+
+/// <summary>Checks that the namespace of a file is the name of its project and its folders.</summary>
+internal static class NamespaceRule
+{
+    internal static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
+        from file in files
+        from declaration in file.Root.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>()
+        let name = declaration.Name.ToString()
+        where name != Expected(file)
+        where !IsRegistration(file, name) && !IsForTheCompiler(name) && !IsUnderTest(file, declaration)
+        select file.Wrong(declaration, $"namespace {name}", $"The project and the folder need {Expected(file)}");
+
+    // The types in a project of abstractions have the namespaces of the project that implements them.
+    private static string Expected(SourceFile file) =>
+        string.Join('.', [file.Project.Replace(".Abstractions", "", StringComparison.Ordinal), .. file.Folders]);
+
+    // Registration methods are in namespaces that the user has already imported.
+    private static bool IsRegistration(SourceFile file, string name) =>
+        (file.TopFolder == "DependencyInjection" && name == file.Project)
+        || (file.Name == "MessageReceiverRegistrationExtensions" && name == "Catga.Cluster") // As it was released.
+        || (file.Project == "Catga.OpenTelemetry" && name is "OpenTelemetry.Trace" or "OpenTelemetry.Metrics");
+
+    // The compiler looks for these types by their full names, and older frameworks do not have them.
+    private static bool IsForTheCompiler(string name) => name == "System.Runtime.CompilerServices";
+
+    // In a test, a namespace with braces is part of the tested code.
+    private static bool IsUnderTest(SourceFile file, BaseNamespaceDeclarationSyntax declaration) =>
+        file.IsIn("tests") && declaration is NamespaceDeclarationSyntax;
+}

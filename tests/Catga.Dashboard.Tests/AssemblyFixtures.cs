@@ -1,0 +1,3 @@
+using Catga.TestKit.Browsers;
+
+[assembly: AssemblyFixture(typeof(Browser))]

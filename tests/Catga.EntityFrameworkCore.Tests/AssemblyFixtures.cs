@@ -1,0 +1,4 @@
+using Catga.TestKit.Databases;
+
+[assembly: AssemblyFixture(typeof(SqlServerStandIn.FinalCheck))]
+[assembly: AssemblyFixture(typeof(TestServers))]

@@ -1,5 +1,0 @@
-// The program gets AddMessageReceiver from a dependency of the only package that it references.
-// Package: Catga.RabbitMQ
-using Catga.Cluster;
-
-Assert.Contains(new ServiceCollection().AddMessageReceiver(), service => service.ServiceType == typeof(IMessageReceiver));

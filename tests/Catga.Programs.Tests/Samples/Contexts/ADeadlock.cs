@@ -1,0 +1,37 @@
+// MariaDB rolls a transfer back for a deadlock: in SendAtAsync with a known id, or where the handler ignores it.
+// Release: afc9352
+// Uses: Ledger
+// Uses: Rival
+using Dapper;
+
+foreach ((string place, int defaults) in ((string, int)[])[("SendAtAsync", 1), ("SaveChanges", 1), ("Dapper", 2)])
+{
+    WebApplication app = await Ledger.StartAsync(await NewMariaDbAsync(), defaults, accounts: 100);
+    await using Request request = new(app);
+    Ledger ledger = request.Ledger;
+    DateTimeOffset due = DateTimeOffset.UtcNow.AddDays(1);
+    Guid known = (await request.Jobs.SendAtAsync(new Remind(""), due)).Value;
+    Task? rival = null;
+
+    Exception? failure = await Record.ExceptionAsync(() => request.SendAsync(async () =>
+    {
+        await ledger.Database.ExecuteSqlRawAsync("UPDATE Accounts SET Total = Total - 10 WHERE Id = 1");
+        rival ??= await Rival.BeginAsync(
+            app,
+            other => other.Database.ExecuteSqlRawAsync("UPDATE Accounts SET Total = 1 WHERE Id > 1"),
+            other => other.Database.ExecuteSqlRawAsync("UPDATE Accounts SET Total = 1 WHERE Id = 1"));
+        (await ledger.Accounts.SingleAsync(account => account.Id == 2)).Total += 10;
+        await (place switch
+        {
+            "SendAtAsync" => request.Jobs.SendAtAsync(new Remind(""), due, known).AsTask(),
+            "SaveChanges" => Record.ExceptionAsync(() => ledger.SaveChangesAsync()).AsTask(),
+            _ => (Task)Record.ExceptionAsync(() => ledger.Database.GetDbConnection().ExecuteAsync(
+                "UPDATE Accounts SET IsMarked = 1 WHERE Id = 2", transaction: ledger.Database.CurrentTransaction!.GetDbTransaction())).AsTask(),
+        });
+    }));
+
+    await rival!;
+    Assert.Equal(place == "Dapper" ? [0, 0] : [-10, 10], await ledger.Accounts.OrderBy(each => each.Id).Take(2).Select(each => each.Total).ToListAsync());
+    Assert.Equal(place == "Dapper", failure is InvalidOperationException);
+    await app.StopAsync();
+}

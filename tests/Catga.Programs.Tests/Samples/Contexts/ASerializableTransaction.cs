@@ -1,0 +1,37 @@
+// In a serializable transaction, the search for an id conflicts with other ids. The log names that once.
+// Release: afc9352
+// Uses: Works
+using System.Transactions;
+
+string database = await NewPostgresAsync();
+Func<IServiceProvider, Task>[] calls =
+[
+    services => services.GetRequiredService<ISender>().SendAsync(new Pay(Guid.NewGuid())).OkAsync(),
+    services => services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Pay(Guid.NewGuid()), Guid.NewGuid()).OkAsync(),
+];
+foreach ((int before, Func<IServiceProvider, Task> call) in calls.Index())
+{
+    WebApplication app = await LaunchAsync(database, "Catga:Defaults=2");
+    foreach (IsolationLevel level in new[] { IsolationLevel.ReadCommitted, IsolationLevel.Serializable, IsolationLevel.Serializable })
+    {
+        await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+        using TransactionScope transaction = new(
+            TransactionScopeOption.Required, new TransactionOptions { IsolationLevel = level }, TransactionScopeAsyncFlowOption.Enabled);
+        await scope.ServiceProvider.GetRequiredService<Desk>().Set<Row>().CountAsync();
+        await call(scope.ServiceProvider);
+        transaction.Complete();
+
+        Assert.Equal(before + (level == IsolationLevel.Serializable ? 1 : 0), Logged("Pay in a Serializable transaction"));
+    }
+}
+
+record Pay(Guid MessageId) : ICommand, IIdentified;
+
+class PayHandler(Desk desk) : IRequestHandler<Pay>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Pay request, CancellationToken cancellationToken)
+    {
+        desk.Write("paid");
+        return Unit.Value;
+    }
+}

@@ -1,0 +1,85 @@
+// The same requests go to one application with AddCatga() alone, and with UseDatabase. Their answers and their changes
+// of rows are equal, except for the differences that docs/guides/existing-application.md lists.
+// Release: afc9352
+// Uses: Office
+using Catga.Service;
+using Microsoft.AspNetCore.Identity;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+string[] alike =
+[
+    "charge-all", "charge-all", "charge-both/1/2", "charge-both/1/3", "overview", "import", "refund", "mine", "healthz",
+    "login/Secret-4-all", "login/wrong", "login/wrong", "login/Secret-4-all",
+];
+string[] different = ["forget-to-save", "save-and-refuse", "own-transaction", "plain-login/wrong"];
+
+// With the old defaults, a handler also fails if it goes on after a command that it has sent was refused.
+string[] paths = [.. alike, .. different, "collect"];
+List<string> before = await RunAsync(usesDatabase: false);
+Assert.Contains("LockedOut", before[alike.Length - 1]);
+Assert.StartsWith("OK 5", before[Array.IndexOf(paths, "mine")]);
+AssertDifferences([.. different, "collect"], await RunAsync(usesDatabase: true));
+AssertDifferences(different, await RunAsync(usesDatabase: true, "Catga:Defaults=2"));
+
+Assert.Equal(2, Logged("Warning", "nobody is locked out: PlainLogInHandler.", "[NotTransactional]"));
+Assert.Equal(2, Logged("Warning", "has begun: OwnTransactionHandler.", "[NotTransactional]"));
+Assert.Equal(2, Logged("Warning", "what they write: Archive."));
+Assert.Equal(2, Logged("Warning", "TenantView is not part", "CountMineHandler"));
+
+void AssertDifferences(string[] expected, List<string> after)
+{
+    int[] places = [.. Enumerable.Range(0, paths.Length).Where(place => before[place] != after[place])];
+    Assert.True(
+        places.Select(place => paths[place]).SequenceEqual(expected),
+        string.Join('\n', places.Select(place => $"{paths[place]}: {before[place]} has become {after[place]}")));
+}
+
+async Task<List<string>> RunAsync(bool usesDatabase, params string[] settings)
+{
+    string database = await NewPostgresAsync();
+    WebApplicationBuilder builder = CreateBuilder(settings);
+    void Connect(DbContextOptionsBuilder options) => options.UseNpgsql(database, server => server.EnableRetryOnFailure());
+    builder.Services.AddDbContextPool<Office>(options => Connect(options.AddInterceptors(new Auditor())))
+        .AddPooledDbContextFactory<Office>(_ => { })
+        .AddDbContext<TenantView>(options => Connect(options.AddInterceptors(new TenantRole())))
+        .AddScoped<UnitOfWork>();
+    builder.Services.AddIdentity<IdentityUser, IdentityRole>(identity => identity.Lockout.MaxFailedAccessAttempts = 2)
+        .AddEntityFrameworkStores<Office>();
+    builder.Services.AddControllers().AddApplicationPart(typeof(Office).Assembly);
+    builder.Services.AddHealthChecks().AddCheck("printer", () => HealthCheckResult.Degraded());
+    builder.Services.AddCatga();
+    if (usesDatabase)
+        builder.Services.UseDatabase<Office>();
+
+    WebApplication app = builder.Build();
+    app.MapControllers();
+    app.MapHealthChecks("/healthz");
+    await StartAsync<Office>(app);
+    await InScopeAsync(app, (UserManager<IdentityUser> users) => users.CreateAsync(new("ann"), "Secret-4-all"));
+    await ExecuteAsync("""
+        INSERT INTO "Invoices" SELECT generate_series(1, 5), 'north', 0, false;
+        ALTER TABLE "Invoices" ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY tenant ON "Invoices" USING ("Tenant" = 'north');
+        """);
+
+    using HttpClient client = ClientOf(app);
+    List<string> effects = [];
+    foreach (string path in paths)
+    {
+        await ExecuteAsync("""DELETE FROM "Audit";""" + (path.StartsWith("plain") ? """UPDATE "AspNetUsers" SET "LockoutEnd" = NULL""" : ""));
+        List<string> rows = await ReadAsync();
+        using HttpResponseMessage answer = await client.PostAsync(path, content: null);
+        effects.Add($"{answer.StatusCode} {await answer.Content.ReadAsStringAsync()} "
+            + $"[{string.Join(", ", (await ReadAsync()).Where(row => !rows.Contains(row)).Order())}]");
+    }
+
+    await app.StopAsync();
+    return effects;
+
+    Task ExecuteAsync(string statements) => InScopeAsync(app, (Office office) => office.Database.ExecuteSqlRawAsync(statements));
+
+    Task<List<string>> ReadAsync() => InScopeAsync(app, (Office office) => office.Database.SqlQueryRaw<string>("""
+        SELECT "Invoices"::text FROM "Invoices" UNION ALL SELECT "Text" FROM "Audit"
+        UNION ALL SELECT ("AccessFailedCount", "LockoutEnd" IS NULL)::text FROM "AspNetUsers"
+        """).ToListAsync());
+}

@@ -1,0 +1,55 @@
+// Only the tables of Catga are in another schema. A queued command and its event pass through them.
+// Release: afc9352
+using Catga.EntityFrameworkCore;
+using Catga.Jobs;
+using Catga.Service;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+string database = await NewPostgresAsync();
+WebApplicationBuilder builder = CreateBuilder();
+builder.Services.AddDbContext<Store>(options => options.UseNpgsql(database));
+builder.Services.AddCatga().UseDefaults(2).UseDatabase<Store>();
+WebApplication app = await StartAsync<Store>(builder.Build());
+
+(await app.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Order())).GetValueOrThrow();
+
+await UntilAsync("the parcel", () => InScopeAsync(app, (Store store) => store.Set<Parcel>().AnyAsync()));
+Assert.Equal(["Parcel"], await InScopeAsync(app, (Store store) => store.Database
+    .SqlQuery<string>($"SELECT tablename::text FROM pg_tables WHERE schemaname = 'public'").ToListAsync()));
+
+record Order : ICommand;
+
+record Ordered : INotification;
+
+class Parcel
+{
+    public int Id { get; set; }
+}
+
+class Store(DbContextOptions<Store> options) : DbContext(options)
+{
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.Entity<Parcel>();
+        modelBuilder.AddCatgaModel(version: 2);
+        foreach (IMutableEntityType table in modelBuilder.Model.GetEntityTypes())
+        {
+            if (table.GetTableName()?.StartsWith("Catga", StringComparison.Ordinal) == true)
+                table.SetSchema("messaging");
+        }
+    }
+}
+
+class Ordering(IOutbox outbox) : IRequestHandler<Order>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Order order, CancellationToken cancellationToken)
+    {
+        outbox.Enqueue(new Ordered(), key: "orders");
+        return Unit.Value;
+    }
+}
+
+class Packing(Store store) : INotificationHandler<Ordered>
+{
+    public async ValueTask HandleAsync(Ordered ordered, CancellationToken cancellationToken) => store.Add(new Parcel());
+}

@@ -1,0 +1,34 @@
+// A test replaces the database after the registrations, as WebApplicationFactory does. That works, or names the remedy.
+// Release: afc9352
+// Uses: Ledger
+using Microsoft.Data.Sqlite;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+const string Remedy = "a SQLite file of its own";
+string file = NewSqlite();
+using SqliteConnection open = new(NewSqlite());
+open.Open();
+
+await using Request request = new(await StartWithAsync(options => options.UseSqlite(file)));
+Assert.True(await request.SendAsync(async () => request.Enqueue("event")));
+Assert.Equal(["event"], await request.ReadHeardAsync());
+Assert.Equal(0, Logged("by hand"));
+
+Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseInMemoryDatabase("test"))))?.Message);
+Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseSqlite(open), "Catga:Defaults=2")))?.Message);
+
+// Without a host, the first command names it.
+await using ServiceProvider alone = new ServiceCollection().AddLogging()
+    .AddDbContext<Ledger>(options => options.UseInMemoryDatabase("test")).AddCatga().UseDatabase<Ledger>().BuildServiceProvider();
+Do command = new(() => Task.CompletedTask, Refuses: false);
+Assert.Contains(Remedy, (await Record.ExceptionAsync(() => alone.GetRequiredService<ISender>().SendAsync(command).AsTask()))?.Message);
+
+static Task<WebApplication> StartWithAsync(Action<DbContextOptionsBuilder> replacement, params string[] settings)
+{
+    WebApplicationBuilder builder = CreateBuilder(settings);
+    builder.Services.AddSingleton<Heard>().AddDbContext<Ledger>(options => options.UseNpgsql()).AddCatga().UseDatabase<Ledger>();
+    builder.Services.RemoveAll<IDbContextOptionsConfiguration<Ledger>>().RemoveAll<DbContextOptions<Ledger>>();
+    builder.Services.AddDbContext<Ledger>(replacement);
+    return StartAsync<Ledger>(builder.Build());
+}

@@ -1,0 +1,48 @@
+// Waiting events reach a handler under its new name. Those of a removed one wait until an operator retires it.
+// Release: afc9352
+// Uses: Works
+using Catga.Testing;
+
+string database = NewSqlite();
+WebApplication old = await LaunchAsync(
+    database, "Web", services => services.AddNotificationHandler<Placed, Mail>().AddNotificationHandler<Placed, Audit>(),
+    "Catga:Defaults=2", "Catga:Jobs:QueueLimits:default=0");
+await old.PlaceAsync(1);
+await old.RelayedAsync();
+await old.StopAsync();
+WebApplication updated = await LaunchAsync(database, "Web", services => services.AddNotificationHandler<Placed, Mailer>(), "Catga:Defaults=2");
+await updated.PlaceAsync(1, first: 1);
+await updated.RelayedAsync();
+
+Assert.Equal(1, Logged("Warning", "Placed#Audit", "retire"));
+Assert.Equal(CatgaErrorCodes.Conflict, (await updated.Jobs().RetireHandlerAsync("Placed#Mail")).Error?.Code);
+Assert.Equal(1, await updated.Jobs().RetireHandlerAsync("Placed#Audit").OkAsync());
+await updated.PlaceAsync(1, first: 2);
+Assert.Empty(await updated.Services.RunUntilIdleAsync());
+Assert.Equal(["Audit 0", "Mailer 0", "Mailer 1", "Mailer 2"], (await updated.RowsAsync()).Order());
+
+[Background]
+class Mail(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken)
+    {
+        desk.Write($"Mail {placed.Order}");
+    }
+}
+
+[HandlerName("mailer", FormerNames = ["Mail"])]
+class Mailer(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken)
+    {
+        desk.Write($"Mailer {placed.Order}");
+    }
+}
+
+class Audit(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken)
+    {
+        desk.Write($"Audit {placed.Order}");
+    }
+}

@@ -1,0 +1,59 @@
+// An event of the outbox, an enqueued and a delayed command, and a recorded reply outlive the renaming of their types.
+// Release: afc9352
+// Uses: Bus
+using Catga.Jobs;
+
+string database = NewSqlite();
+ConcurrentQueue<string> seen = new();
+Guid repeated = Guid.NewGuid();
+await using (WebApplication old = Build(services => services.AddMessage<Placed>().AddRequestHandler<Bill, Unit, Handler<Bill>>()))
+{
+    await InScopeAsync(old, (Books books) => books.Database.EnsureCreatedAsync());
+    (await old.Services.GetRequiredService<ISender>().SendAsync(new Bill(repeated))).GetValueOrThrow();
+}
+
+WebApplication app = await StartAsync(Build(services =>
+    services.AddNotificationHandler<Ordered, Listener>().AddRequestHandler<Charge, Unit, Handler<Charge>>()));
+await UntilAsync("the waiting work", () => seen.Count == 4);
+(await app.Services.GetRequiredService<ISender>().SendAsync(new Charge(repeated))).GetValueOrThrow();
+
+Assert.Equal(["Bill", "Charge", "Charge", "Ordered"], seen.Order());
+
+WebApplication Build(Func<IServiceCollection, IServiceCollection> register)
+{
+    WebApplicationBuilder builder = CreateBuilder();
+    register(builder.Services.AddSingleton(seen).AddDbContext<Books>(options => options.UseSqlite(database))).UseDatabase<Books>();
+    return builder.Build();
+}
+
+record Placed : INotification;
+
+[MessageName("ordered", FormerNames = ["Placed"])]
+record Ordered : INotification;
+
+record Bill(Guid MessageId) : ICommand, IIdentified;
+
+[MessageName("charge", FormerNames = ["Bill"])]
+record Charge(Guid MessageId) : ICommand, IIdentified;
+
+class Listener(ConcurrentQueue<string> seen) : INotificationHandler<Ordered>
+{
+    public async ValueTask HandleAsync(Ordered message, CancellationToken cancellationToken) => seen.Enqueue("Ordered");
+}
+
+class Handler<T>(ConcurrentQueue<string> seen, IOutbox outbox, IJobScheduler jobs) : IRequestHandler<T, Unit>
+    where T : ICommand
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(T message, CancellationToken cancellationToken)
+    {
+        seen.Enqueue($"{typeof(T)}");
+        if (message is Bill)
+        {
+            outbox.Enqueue(new Placed());
+            (await jobs.EnqueueAsync(new Bill(Guid.NewGuid()))).GetValueOrThrow();
+            (await jobs.SendAtAsync(new Bill(Guid.NewGuid()), DateTimeOffset.UtcNow)).GetValueOrThrow();
+        }
+
+        return Unit.Value;
+    }
+}

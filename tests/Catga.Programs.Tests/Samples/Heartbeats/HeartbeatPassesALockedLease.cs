@@ -1,0 +1,35 @@
+// A transaction keeps the row of the relay's lease. Its process cannot renew that, and still does not look frozen.
+// Release: afc9352
+// Uses: Ledger
+// Uses: OpenTransaction
+string database = await NewPostgresAsync();
+WebApplication app = await Ledger.StartAsync(database);
+await app.PassBeatsAsync();
+await app.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Wait());
+CancellationToken run = await WaitHandler.Begun.Task;
+WebApplication other = await Ledger.StartAsync(database, accounts: 0);
+OpenTransaction sound = await OpenTransaction.BeginAsync(app, account: 1);
+await using Npgsql.NpgsqlConnection holder = new(database);
+await holder.OpenAsync();
+
+await Dapper.SqlMapper.ExecuteAsync(holder, """BEGIN; SELECT FROM "CatgaFences" WHERE "Resource" = 'outbox' FOR UPDATE""");
+await other.PassBeatsAsync(beats: 11, processes: 2);
+
+Assert.Equal(1, await sound.CommitAsync());
+Assert.False(run.IsCancellationRequested);
+WaitHandler.Ended.SetResult();
+
+record Wait : ICommand;
+
+class WaitHandler : IRequestHandler<Wait>
+{
+    public static readonly TaskCompletionSource<CancellationToken> Begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public static readonly TaskCompletionSource Ended = new();
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Wait command, CancellationToken cancellationToken)
+    {
+        Begun.TrySetResult(cancellationToken);
+        await Ended.Task.WaitAsync(cancellationToken);
+        return Unit.Value;
+    }
+}

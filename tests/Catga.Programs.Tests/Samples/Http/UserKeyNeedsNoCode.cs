@@ -1,0 +1,74 @@
+// With the new defaults, a mapped command gets its id from the header, unless it has one of its own.
+// Release: afc9352
+// Uses: Logins
+using Microsoft.AspNetCore.Mvc.ApiExplorer;
+
+[assembly: HandledOnce]
+
+WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+builder.Services.AddCatga().AddInMemoryInbox().AddEndpointsApiExplorer();
+WebApplication app = builder.BuildWithLogins();
+app.MapPost<Buy>("/buy");
+app.MapPost<Buy>("/seats/{seat}");
+app.MapPost<WithRandomId>("/random");
+app.MapPost<WithRequiredId>("/required");
+app.MapPost<WithDerivedId>("/derived");
+app.MapPost<WithoutId>("/none");
+await StartAsync(app);
+
+foreach (string path in new[] { "/buy", "/seats/A1", "/random", "/required" })
+{
+    Guid first = await app.TicketAsync(path, "ann", path);
+    Assert.Equal(first, await app.TicketAsync(path, "ann", path));
+    Assert.Distinct([first, await app.TicketAsync(path, "bob", path), await app.TicketAsync(path), await app.TicketAsync(path)]);
+    Assert.Equal("400", await app.PostAsync(path, "ann", new string('x', 256)));
+}
+
+var body = new { seat = "A1", messageId = Guid.NewGuid() };
+Assert.Equal(await app.TicketAsync("/buy", "ann", "a", body), await app.TicketAsync("/buy", "ann", "b", body));
+Assert.Equal(await app.TicketAsync("/derived", "ann", "a"), await app.TicketAsync("/derived", "bob", "b"));
+Assert.NotEqual(await app.TicketAsync("/none", "ann", "a"), await app.TicketAsync("/none", "ann", "a"));
+Assert.Equal(1, Logged("Warning", "idempotency key for WithoutId", "IIdentified"));
+
+// The OpenAPI document is written from these descriptions.
+ApiDescription[] endpoints = [.. app.Services.GetRequiredService<IApiDescriptionGroupCollectionProvider>()
+    .ApiDescriptionGroups.Items.SelectMany(group => group.Items)];
+Assert.Equal(6, endpoints.Length);
+Assert.All(endpoints, endpoint => Assert.Equal(
+    endpoint.RelativePath != "none",
+    endpoint.ParameterDescriptions.Any(each => each is { Name: "Idempotency-Key", Source.Id: "Header", IsRequired: false })));
+
+WebApplication old = CreateBuilder().WithDatabase().Build();
+old.MapPost<Buy>("/buy");
+Assert.Equal("400", await (await StartAsync<Office>(old)).PostAsync("/buy", key: "a"));
+
+record Buy(Guid MessageId, string Seat) : ICommand<Guid>, IIdentified;
+
+record WithRandomId(string Seat) : ICommand<Guid>, IIdentified
+{
+    public Guid MessageId { get; } = Guid.NewGuid();
+}
+
+record WithRequiredId(string Seat) : ICommand<Guid>, IIdentified
+{
+    public required Guid MessageId { get; init; }
+
+    public bool MayBeRepeated { get; init; }
+}
+
+record WithDerivedId(string Seat) : ICommand<Guid>, IIdentified
+{
+    public Guid MessageId { get; init; } = new(Seat.PadLeft(32, '0'));
+}
+
+record WithoutId(string Seat) : ICommand<Guid>;
+
+class BuyHandler : Tickets<Buy>;
+
+class RandomHandler : Tickets<WithRandomId>;
+
+class RequiredHandler : Tickets<WithRequiredId>;
+
+class DerivedHandler : Tickets<WithDerivedId>;
+
+class PlainHandler : Tickets<WithoutId>;

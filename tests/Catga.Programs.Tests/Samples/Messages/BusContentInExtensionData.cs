@@ -1,0 +1,34 @@
+// The handler reads the name of another language from the extension data.
+// Release: 19c72f5
+using System.Text;
+using System.Text.Json.Serialization;
+using Catga.Cluster;
+
+WebApplicationBuilder builder = CreateBuilder();
+ConcurrentQueue<string> seen = new();
+builder.Services.AddCatga().AddSingleton(seen).AddMessageReceiver();
+WebApplication app = await StartAsync(builder.Build());
+
+await ReceiveAsync("""{"in_stock":7}""");
+
+Assert.Equal(["7"], seen);
+
+async Task ReceiveAsync(string content) => (await app.Services.GetRequiredService<IMessageReceiver>().ReceiveAsync(
+    new() { Id = Guid.NewGuid(), Name = "counted", Payload = Encoding.UTF8.GetBytes(content) },
+    new() { System = "bus", Origin = "stock", Timeout = TimeSpan.FromMinutes(1) })).GetValueOrThrow();
+
+[FromBus, MessageName("counted")]
+record Counted(int InStock) : INotification
+{
+    [JsonExtensionData]
+    public Dictionary<string, object> Rest { get; set; } = [];
+}
+
+class Handler(ConcurrentQueue<string> seen) : INotificationHandler<Counted>
+{
+    public ValueTask HandleAsync(Counted message, CancellationToken cancellationToken)
+    {
+        seen.Enqueue($"{message.Rest["in_stock"]}");
+        return default;
+    }
+}

@@ -1,0 +1,30 @@
+// Snake case is understood, and a message whose values would be lost is refused.
+// Release: 7d556ea
+using System.Text;
+using Catga.Cluster;
+
+WebApplicationBuilder builder = CreateBuilder();
+ConcurrentQueue<string> seen = new();
+builder.Services.AddCatga().AddSingleton(seen).AddMessageReceiver();
+WebApplication app = await StartAsync(builder.Build());
+
+await ReceiveAsync("""{"in_stock":5}""");
+await Assert.ThrowsAsync<UndeliverableMessageException>(() => ReceiveAsync("""{"data":{"inStock":7}}"""));
+
+Assert.Equal(["5"], seen);
+
+async Task ReceiveAsync(string content) => (await app.Services.GetRequiredService<IMessageReceiver>().ReceiveAsync(
+    new() { Id = Guid.NewGuid(), Name = "counted", Payload = Encoding.UTF8.GetBytes(content) },
+    new() { System = "bus", Origin = "stock", Timeout = TimeSpan.FromMinutes(1) })).GetValueOrThrow();
+
+[FromBus, MessageName("counted")]
+record Counted(int InStock) : INotification;
+
+class Handler(ConcurrentQueue<string> seen) : INotificationHandler<Counted>
+{
+    public ValueTask HandleAsync(Counted message, CancellationToken cancellationToken)
+    {
+        seen.Enqueue($"{message.InStock}");
+        return default;
+    }
+}

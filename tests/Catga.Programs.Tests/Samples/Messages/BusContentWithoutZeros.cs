@@ -1,0 +1,29 @@
+// The sender leaves out each number that is zero.
+// Release: 19c72f5
+using System.Text;
+using Catga.Cluster;
+
+WebApplicationBuilder builder = CreateBuilder();
+ConcurrentQueue<string> seen = new();
+builder.Services.AddCatga().AddSingleton(seen).AddMessageReceiver();
+WebApplication app = await StartAsync(builder.Build());
+
+await ReceiveAsync("{}");
+
+Assert.Equal(["0"], seen);
+
+async Task ReceiveAsync(string content) => (await app.Services.GetRequiredService<IMessageReceiver>().ReceiveAsync(
+    new() { Id = Guid.NewGuid(), Name = "counted", Payload = Encoding.UTF8.GetBytes(content) },
+    new() { System = "bus", Origin = "stock", Timeout = TimeSpan.FromMinutes(1) })).GetValueOrThrow();
+
+[FromBus, MessageName("counted")]
+record Counted(int InStock) : INotification;
+
+class Handler(ConcurrentQueue<string> seen) : INotificationHandler<Counted>
+{
+    public ValueTask HandleAsync(Counted message, CancellationToken cancellationToken)
+    {
+        seen.Enqueue($"{message.InStock}");
+        return default;
+    }
+}

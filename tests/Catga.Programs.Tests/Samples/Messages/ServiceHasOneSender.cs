@@ -1,0 +1,26 @@
+// The worker repeats a message that the web project has published, as after a crash. It takes effect once.
+// Release: afc9352
+// Uses: Bus
+await using Bus bus = await Bus.OpenAsync();
+string[] settings = [$"Catga:RabbitMq:Queue={bus.Name}", "Catga:RabbitMq:MaxParallelMessages=1"];
+WebApplication web = await bus.StartAsync("Web", services => services.AddCatga(), settings);
+MessageWriter writer = web.Services.GetRequiredService<MessageWriter>();
+(MessageEnvelope first, MessageEnvelope second) = (writer.Write(new Placed(1)), writer.Write(new Placed(2)));
+await web.Services.GetRequiredService<IMessageBus>().PublishAsync(first);
+await UntilAsync("the first event", () => !bus.Seen.IsEmpty);
+await web.StopAsync();
+
+WebApplication worker = await bus.StartAsync("Worker", services => services.AddCatga(), settings);
+await worker.Services.GetRequiredService<IMessageBus>().PublishAsync(first);
+await worker.Services.GetRequiredService<IMessageBus>().PublishAsync(second);
+
+await UntilAsync("the second event", () => bus.Seen.Contains("2"));
+Assert.Equal(["1", "2"], bus.Seen);
+
+[FromBus]
+record Placed(int Order) : INotification;
+
+class Billing(ConcurrentQueue<string> seen) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => seen.Enqueue($"{placed.Order}");
+}

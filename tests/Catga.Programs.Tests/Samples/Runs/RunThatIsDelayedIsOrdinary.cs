@@ -1,0 +1,37 @@
+// With the new defaults, a delayed mail outlasts an outage of its server, and keeps its tenant.
+// Release: afc9352
+// Uses: Works
+WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+builder.Services.AddDesk(NewSqlite()).AddRequestHandler<Mail, Unit, MailHandler>().AddCatgaEntityFramework<Desk>().AddJobs()
+    .AddScoped<Tenant>().AddScoped<IContextHook>(services => services.GetRequiredService<Tenant>());
+WebApplication app = await StartAsync<Desk>(builder.Build());
+Guid id = await InScopeAsync(app, (IServiceProvider scope) =>
+{
+    scope.GetRequiredService<Tenant>().Name = "north";
+    return scope.GetRequiredService<IJobScheduler>().SendAtAsync(new Mail(), DateTimeOffset.UtcNow).OkAsync();
+});
+
+await UntilAsync("the end", async () =>
+    await app.Jobs().RetryRunsAsync(new() { State = JobRunState.Waiting }).OkAsync() == 0 && (await app.FindAsync(id)).EndedAt is not null);
+
+Assert.Equal(["north", "north", "north", "north", "north"], Seen);
+
+class Tenant : IContextHook
+{
+    public string Name { get; set; } = "none";
+
+    public void Write(IDictionary<string, string> headers) => headers["tenant"] = Name;
+
+    public void Restore(IReadOnlyDictionary<string, string> headers) => Name = headers.GetValueOrDefault("tenant", Name);
+}
+
+record Mail : ICommand;
+
+class MailHandler(Tenant tenant) : IRequestHandler<Mail>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Mail request, CancellationToken cancellationToken)
+    {
+        Seen.Enqueue(tenant.Name);
+        return Seen.Count < 5 ? CatgaError.Unavailable("The mail server is away.") : Unit.Value;
+    }
+}

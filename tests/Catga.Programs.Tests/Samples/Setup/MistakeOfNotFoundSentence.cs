@@ -1,0 +1,15 @@
+// NotFound takes the name of a thing, or a sentence.
+// Release: afc9352
+// Uses: Logins
+foreach (string sentence in new[] { "No such booking.", "No such booking", "Booking not found", "The booking is gone." })
+    Assert.Equal(sentence, CatgaError.NotFound(sentence).Message);
+foreach (string thing in new[] { "order 7", "Order 7", "Note 7", "customer Tea Ltd." })
+    Assert.Equal($"There is no {thing}.", CatgaError.NotFound(thing).Message);
+
+WebApplication app = await StartAsync<Office>(CreateBuilder().WithDatabase().Build());
+CatgaError? error = await InScopeAsync(app, async (IJobScheduler jobs) => (await jobs.CancelAsync(Guid.NewGuid())).Error);
+Assert.StartsWith("There is no run", error?.Message);
+
+record Ping : ICommand<Guid>;
+
+class PingHandler : Tickets<Ping>;

@@ -1,0 +1,3 @@
+using Catga.TestKit.Brokers;
+
+[assembly: AssemblyFixture(typeof(TestBroker))]

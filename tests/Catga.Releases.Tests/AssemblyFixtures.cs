@@ -1,0 +1,3 @@
+using Catga.TestKit.Processes;
+
+[assembly: AssemblyFixture(typeof(UserFolder))]

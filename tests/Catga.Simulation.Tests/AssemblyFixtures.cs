@@ -1,0 +1,3 @@
+using Catga.TestKit.Databases;
+
+[assembly: AssemblyFixture(typeof(TestServers))]

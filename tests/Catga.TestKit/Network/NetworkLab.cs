@@ -1,0 +1,153 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Catga.TestKit.Processes;
+using Microsoft.Win32.SafeHandles;
+
+namespace Catga.TestKit.Network;
+
+/// <summary>
+/// A network of its own for each node, all on one bridge: links can be cut without the nodes noticing anything but
+/// silence. Needs root, and is gone when it is disposed.
+/// </summary>
+/// <remarks>
+/// The bridge has a network of its own too. When an address of the machine comes or goes, Chromium gives up the pages
+/// that it is loading, also those of other tests.
+/// </remarks>
+public sealed partial class NetworkLab : IAsyncDisposable
+{
+    /// <summary>Where every node listens.</summary>
+    public const int Port = 7000;
+
+    private const string Table = "partition";
+    private const string Bridge = "br0";
+
+    private readonly string _name = $"catga-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+    private readonly int[] _places;
+
+    private NetworkLab(int nodes) => _places = [.. Enumerable.Range(1, nodes)];
+
+    /// <summary>Where each node listens.</summary>
+    public string[] Endpoints => [.. Each().Select(node => $"http://{AddressOf(node)}:{Port}")];
+
+    /// <summary>Returns the address that a node has now.</summary>
+    public IPAddress AddressOf(int node) => new([10, 217, 0, (byte)_places[node]]);
+
+    /// <summary>For each node, the command that enters its network.</summary>
+    public string[][] Around => [.. Each().Select(node => new[] { "ip", "netns", "exec", NamespaceOf(node) })];
+
+    /// <summary>Why there can be no lab here; null when there can.</summary>
+    public static async Task<string?> WhyNotAsync()
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
+            return "Network namespaces need Linux and root.";
+        if (!Command.Exists("ip") || !Command.Exists("nft"))
+            return "ip and nft are not installed: eng/install-test-servers installs them.";
+        string probe = $"ctp{RandomNumberGenerator.GetHexString(4, lowercase: true)}";
+        (int exitCode, string output) = await Command.TryAsync("ip", "netns", "add", probe);
+        if (exitCode != 0)
+            return $"The system makes no network namespace: {output}";
+        await Command.RunAsync("ip", "netns", "delete", probe);
+        return null;
+    }
+
+    public static async Task<NetworkLab> CreateAsync(int nodes)
+    {
+        NetworkLab lab = new(nodes);
+        await lab.BuildAsync();
+        return lab;
+    }
+
+    /// <summary>Connects this process to a node.</summary>
+    public async ValueTask<Stream> ConnectAsync(IPAddress address, CancellationToken cancellationToken)
+    {
+        // A socket stays in the network of the thread that has created it. That thread serves nothing else.
+        Socket socket = await Task.Factory.StartNew(
+            CreateSocket, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            await socket.ConnectAsync(address, Port, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Cuts every link between a node and the other nodes. This test's own process reaches it still.</summary>
+    public async Task IsolateAsync(int node)
+    {
+        string others = string.Join(", ", Each().Where(each => each != node).Select(AddressOf));
+        // In one transaction: all links go at the same moment.
+        await InsideAsync(
+            node,
+            "nft",
+            $"add table ip {Table}; "
+            + Chain("input", $"ip saddr {{ {others} }} drop") + Chain("output", $"ip daddr {{ {others} }} drop"));
+    }
+
+    /// <summary>Joins them again.</summary>
+    public Task HealAsync(int node) => InsideAsync(node, "nft", "delete", "table", "ip", Table);
+
+    /// <summary>Gives a node an address that nobody had before. At the old one, nothing answers any more.</summary>
+    public async Task MoveAsync(int node)
+    {
+        await InsideAsync(node, "ip", "address", "flush", "dev", "eth0");
+        _places[node] = _places.Max() + 1;
+        await InsideAsync(node, "ip", "address", "add", $"{AddressOf(node)}/24", "dev", "eth0");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (int node in Each())
+            await Command.TryAsync("ip", "netns", "delete", NamespaceOf(node));
+        await Command.TryAsync("ip", "netns", "delete", _name);
+    }
+
+    private async Task BuildAsync()
+    {
+        await Command.RunAsync("ip", "netns", "add", _name);
+        await AtTheBridgeAsync("link", "add", Bridge, "type", "bridge");
+        await AtTheBridgeAsync("address", "add", "10.217.0.254/24", "dev", Bridge);
+        await AtTheBridgeAsync("link", "set", Bridge, "up");
+        foreach (int node in Each())
+        {
+            string outer = $"node{node.ToString(CultureInfo.InvariantCulture)}";
+            await Command.RunAsync("ip", "netns", "add", NamespaceOf(node));
+            await AtTheBridgeAsync(
+                "link", "add", outer, "type", "veth", "peer", "name", "eth0", "netns", NamespaceOf(node));
+            await AtTheBridgeAsync("link", "set", outer, "master", Bridge, "up");
+            await InsideAsync(node, "ip", "address", "add", $"{AddressOf(node)}/24", "dev", "eth0");
+            await InsideAsync(node, "ip", "link", "set", "eth0", "up");
+            await InsideAsync(node, "ip", "link", "set", "lo", "up");
+        }
+    }
+
+    private Socket CreateSocket()
+    {
+        using SafeFileHandle network = File.OpenHandle($"/run/netns/{_name}");
+        return EnterNamespace(network, kind: 0) == 0
+            ? new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
+            : throw new InvalidOperationException($"Entering {_name}: error {Marshal.GetLastPInvokeError()}.");
+    }
+
+    private Task AtTheBridgeAsync(params string[] command) => Command.RunAsync("ip", ["-netns", _name, .. command]);
+
+    private static string Chain(string hook, string rule) =>
+        $"add chain ip {Table} {hook} {{ type filter hook {hook} priority 0; }}; "
+        + $"add rule ip {Table} {hook} {rule}; ";
+
+    private Task InsideAsync(int node, params string[] command) =>
+        Command.RunAsync("ip", ["netns", "exec", NamespaceOf(node), .. command]);
+
+    private IEnumerable<int> Each() => Enumerable.Range(0, _places.Length);
+
+    private string NamespaceOf(int node) => $"{_name}-{node.ToString(CultureInfo.InvariantCulture)}";
+
+    [LibraryImport("libc", EntryPoint = "setns", SetLastError = true)]
+    private static partial int EnterNamespace(SafeFileHandle file, int kind);
+}

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
+
+namespace Catga.TestKit.Processes;
+
+/// <summary>The script that starts a cluster, as a README tells people to run it, in a folder of its own.</summary>
+public sealed class ClusterScript : IAsyncDisposable
+{
+    private const int Nodes = 3;
+    // It builds first, and a busy machine takes its time for that.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private readonly ConcurrentQueue<string> _lines = [];
+    private readonly Process _process;
+    private readonly string _command;
+
+    private ClusterScript(
+        string readme, string marker, IReadOnlyDictionary<string, string> settings, string options)
+    {
+        _command = Readme.BlockAfter(marker, readme);
+        BasePort = ChooseBasePort();
+        Folder = Directory.CreateTempSubdirectory("catga-run-cluster-").FullName;
+        string typed = $"exec {_command} --base-port {BasePort} --folder {Folder} {options}";
+        ProcessStartInfo start = new("bash", ["-c", typed])
+        {
+            UseShellExecute = false,
+            WorkingDirectory = Readme.Repository,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+
+            // Servers that a build leaves running are no concern of this test, and would outlive it.
+            Environment = { ["MSBUILDDISABLENODEREUSE"] = "1", ["UseSharedCompilation"] = "false" },
+        };
+        foreach ((string name, string value) in settings)
+            start.Environment[name] = value;
+        _process = Process.Start(start)!;
+        _process.OutputDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
+        _process.ErrorDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+    }
+
+    public int BasePort { get; }
+
+    /// <summary>Where it keeps logs and process ids.</summary>
+    public string Folder { get; }
+
+    /// <summary>All that it has said.</summary>
+    public string Said => string.Join('\n', _lines);
+
+    /// <summary>Runs the script, and waits until it says that all is up.</summary>
+    /// <param name="readme">The path of the README, from the root of the repository.</param>
+    /// <param name="settings">Settings of all nodes, as variables of the environment; null for none.</param>
+    /// <param name="options">More options, such as <c>--no-build</c> if the example is already built.</param>
+    /// <param name="marker">What the comment before the command says.</param>
+    public static async Task<ClusterScript> StartAsync(
+        string readme = Readme.OrderSystem,
+        IReadOnlyDictionary<string, string>? settings = null,
+        string options = "",
+        string marker = "cluster:run")
+    {
+        ClusterScript script = new(readme, marker, settings ?? new Dictionary<string, string>(), options);
+        try
+        {
+            await Poll.UntilAsync("the script has started the nodes", () => Task.FromResult(
+                script._process.HasExited
+                    ? throw new InvalidOperationException($"The script has ended: {script.Said}")
+                    : script.Said.Contains("Ctrl+C stops all nodes.", StringComparison.Ordinal)), Patience);
+            return script;
+        }
+        catch
+        {
+            TestContext.Current.TestOutputHelper!.WriteLine($"The script has said: {script.Said}");
+            await script.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>The ids of the nodes' processes, as it wrote them down.</summary>
+    public int[] ReadProcessIds() =>
+    [
+        .. Directory.GetFiles(Folder, "node*.pid")
+            .Order(StringComparer.Ordinal)
+            .Select(file => int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture)),
+    ];
+
+    /// <summary>Says "stop" from another terminal.</summary>
+    public Task<CommandRun> StopAsync() => CommandRun.ToEndAsync(
+        Path.Combine(Readme.Repository, _command), "stop", "--folder", Folder);
+
+    /// <summary>Asks the script itself to end, as a terminal that is closed does.</summary>
+    public void Terminate() => Signal.SendTerminate(_process.Id);
+
+    /// <summary>Waits until it has ended.</summary>
+    /// <returns>Its exit code.</returns>
+    public async Task<int> WaitForExitAsync()
+    {
+        using CancellationTokenSource deadline = new(Patience);
+        await _process.WaitForExitAsync(deadline.Token);
+        return _process.ExitCode;
+    }
+
+    /// <summary>Chooses the first of three free ports in a row.</summary>
+    public static int ChooseBasePort()
+    {
+        IReadOnlyList<int> ports;
+        do
+            ports = FreePorts.Choose(Nodes);
+        while (ports[^1] != ports[0] + Nodes - 1);
+        return ports[0];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        // Also a build that still runs: it belongs to the script, and has no id in its folder.
+        await StopAsync();
+        _process.Kill(entireProcessTree: true);
+        await WaitForExitAsync();
+        _process.Dispose();
+        Directory.Delete(Folder, recursive: true);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Diagnostics;
+using System.Formats.Tar;
+using System.IO.Compression;
+
+namespace Catga.TestKit.Versions;
+
+/// <summary>An earlier release, whose programs and data must keep working.</summary>
+/// <param name="Commit">The commit, as the folder below <c>Data</c> is called.</param>
+public sealed record Release(string Commit)
+{
+    /// <summary>All releases. <c>eng/make-release-fixtures</c> adds the folder of a new one.</summary>
+    public static TheoryData<Release> All => [.. FindAll()];
+
+    /// <summary>The releases that have jobs, the database engine and RabbitMQ: all but the first.</summary>
+    public static TheoryData<Release> WithJobs => [.. FindAll().Where(release => release.Commit is not "aa03a88")];
+
+    /// <summary>The releases that have <c>UseDatabase</c> and enqueued commands: all but the first two.</summary>
+    public static TheoryData<Release> WithQueues =>
+        [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5"))];
+
+    /// <summary>The releases that have the defaults of version 2: all but the first three.</summary>
+    public static TheoryData<Release> WithNewDefaults =>
+        [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5" or "7d556ea"))];
+
+    /// <summary>The folder of the repository.</summary>
+    public static string Repository { get; } = FindRepository(AppContext.BaseDirectory);
+
+    /// <summary>The test data of this release.</summary>
+    public string Data => Path.Combine(DataFolder, Commit);
+
+    private static string DataFolder => Path.Combine(Repository, "tests", "Catga.Releases.Tests", "Data");
+
+    public override string ToString() => Commit;
+
+    public static IEnumerable<Release> FindAll() =>
+        Directory.GetDirectories(DataFolder).Select(folder => new Release(Path.GetFileName(folder)));
+
+    /// <summary>Writes the content of an archive of this release into a folder.</summary>
+    public async Task UnpackAsync(string name, string folder)
+    {
+        await using FileStream file = File.OpenRead(Path.Combine(Data, $"{name}.tar.gz"));
+        await using GZipStream archive = new(file, CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
+    }
+
+    /// <summary>Builds the programs of this release, which takes minutes the first time.</summary>
+    /// <returns>The folder of the programs.</returns>
+    public async Task<string> BuildAsync()
+    {
+        using Process build = Process.Start(
+            new ProcessStartInfo(Path.Combine(Repository, "eng", "build-release"), [Commit])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            })!;
+        string folder = await build.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+        await build.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(0, build.ExitCode);
+        return folder.TrimEnd();
+    }
+
+    private static string FindRepository(string folder) =>
+        File.Exists(Path.Combine(folder, "Catga.sln"))
+            ? folder
+            : FindRepository(Path.GetDirectoryName(folder)
+                ?? throw new InvalidOperationException($"No Catga.sln lies above {AppContext.BaseDirectory}."));
+}
