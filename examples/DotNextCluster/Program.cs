@@ -19,8 +19,7 @@ builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 if (builder.Configuration["Engine"] != "raft")
     builder.Services.AddDotNextEngine();
 
-builder.Services.AddCatga().UseDefaults(2);
-builder.Services.AddCatgaCluster();
+builder.Services.AddCatga().WithCluster();
 builder.Services.AddSingletonTask<PrinterCheck>();
 builder.Services.AddHealthChecks().AddClusterHealthCheck();
 builder.Services.AddSingleton<LabelPrinter>();

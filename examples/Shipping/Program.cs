@@ -14,8 +14,7 @@ builder.Services.AddDbContext<ShippingContext>(options =>
     options.UseSqlite(builder.Configuration["Sqlite"] ?? "Data Source=shipping.db"));
 
 // The outbox sends messages to the broker, and commands with [FromBus] come from there.
-builder.Services.AddCatga().UseDefaults(2)
-    .UseDatabase<ShippingContext>()
+builder.Services.AddCatga().WithDatabase<ShippingContext>()
     .UseRabbitMq(bus => bus.Broker = builder.Configuration.GetValue<Uri>("RabbitMq") ?? bus.Broker);
 if (args.Contains("--otlp"))
 {

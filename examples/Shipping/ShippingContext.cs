@@ -8,5 +8,5 @@ internal sealed class ShippingContext(DbContextOptions<ShippingContext> options)
 {
     public DbSet<Parcel> Parcels => Set<Parcel>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }

@@ -11,5 +11,5 @@ public sealed class SignupsContext(DbContextOptions<SignupsContext> options) : D
 
     public DbSet<Member> Members => Set<Member>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }

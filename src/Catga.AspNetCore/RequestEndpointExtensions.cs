@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
-using Catga.Starting;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore;
@@ -96,7 +95,7 @@ public static class RequestEndpointExtensions
         {
             Answer = EndpointAnswer.For<TRequest>(route.HandlerService),
             TakesKey = route.IsCommand && method != HttpMethods.Get
-                && endpoints.ServiceProvider.GetService<ChosenDefaults>() is { AreNew: true },
+                && endpoints.ServiceProvider.GetService<CoreDefaults>() is { ReadsIdempotencyKey: true },
             Attributes = new(
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),

@@ -27,14 +27,16 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.ForgottenCall + ".md",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 
+    private static readonly string[] OneCalls =
+        ["WithDatabase", "WithReplicatedStore", "UseDatabase", "UseReplicatedStore"];
+
     private static readonly RegisteringCall[] Calls =
     [
-        new(["AddReplicatedStore", "UseReplicatedStore"], "Catga.Store",
+        new(["AddReplicatedStore", "UseReplicatedStore", "WithReplicatedStore"], "Catga.Store",
             ["Catga.Store.IStoreTransaction", "Catga.Store.IStoreReader", "Catga.Store.IReplicatedStore"]),
-        new(["AddCatgaCluster", "UseLeader", "UseDatabase", "UseReplicatedStore"], "Catga.Cluster",
+        new(["AddCatgaCluster", "WithCluster", "UseLeader", .. OneCalls], "Catga.Cluster",
             ["Catga.Cluster.IClusterCoordinator", "Catga.Cluster.IClusterLocks", "Catga.Cluster.IClusterMembership"]),
-        new(["AddJobs", "AddSchedule", "UseDatabase", "UseReplicatedStore"], "Catga.Jobs",
-            ["Catga.Jobs.IJobScheduler"]),
+        new(["AddJobs", "AddSchedule", .. OneCalls], "Catga.Jobs", ["Catga.Jobs.IJobScheduler"]),
     ];
 
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];

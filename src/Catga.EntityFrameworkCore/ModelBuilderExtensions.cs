@@ -11,8 +11,15 @@ public static class ModelBuilderExtensions
 
     /// <summary>
     /// Adds all tables of Catga. Call this method at the end of <c>OnModelCreating</c>; the next migration then creates
-    /// the tables.
+    /// the tables. They are those of version 2 in each release.
     /// </summary>
+    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <param name="prefix">Is put before the name of each table, as in <see cref="AddCatgaModel"/>.</param>
+    /// <returns>The same model builder.</returns>
+    public static ModelBuilder UseCatga(this ModelBuilder modelBuilder, string prefix = "") =>
+        modelBuilder.AddCatgaModel(version: 2, prefix);
+
+    /// <summary>Adds a version of the tables of Catga. A new application calls <see cref="UseCatga"/>.</summary>
     /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
     /// <param name="version">
     /// The version of the tables. Each version and the default stay as they are in all later releases, so an upgrade

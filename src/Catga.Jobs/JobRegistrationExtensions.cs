@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Delivering;
+using Catga.Jobs.Compatibility;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Queues;
@@ -51,6 +52,7 @@ public static class JobRegistrationExtensions
         services.TryAddTransient<IJobScheduler, JobScheduler>();
         services.AddSingleton(static provider => new CurrentRun(provider.GetRequiredService<CommandScope>()));
         AddParts(services);
+        JobVersions.AddTo(services);
         services.AddSingleton(CreateHost);
         services.AddHostedService<QueueHost>();
         services.AddHostedService<HandlerRegistration>();
@@ -114,7 +116,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<JobWriter>()
         .AddSingleton<RunEnds>()
         .AddSingleton<JobOverlap>()
-        .AddSingleton<DueRuns>()
+        .AddTransient<DueRuns>()
         .AddSingleton<Scheduler>()
         .AddSingleton<StoreAccess>()
         .AddSingleton<QueueKeys>()

@@ -28,8 +28,8 @@ public static class DatabaseServiceExtensions
     /// </para>
     /// <para>
     /// Call it after <c>AddCatga</c> and after the registration of all contexts, and call
-    /// <see cref="ModelBuilderExtensions.AddCatgaModel"/> in the model. If something is missing, the host does not
-    /// start, and the message names it.
+    /// <see cref="ModelBuilderExtensions.UseCatga"/> in the model. If something is missing, the host does not start,
+    /// and the message names it. The service has the recommended defaults.
     /// </para>
     /// </remarks>
     /// <typeparam name="TDbContext">The context whose model contains the tables of Catga.</typeparam>
@@ -37,47 +37,39 @@ public static class DatabaseServiceExtensions
     /// <param name="configure">Changes the options.</param>
     /// <returns>The same services.</returns>
     /// <exception cref="InvalidOperationException">The application has set up a store before.</exception>
+    public static IServiceCollection WithDatabase<TDbContext>(
+        this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
+        where TDbContext : DbContext =>
+        SetUp<TDbContext>(services.WithRecommendedDefaults(), nameof(WithDatabase), configure);
+
+    /// <summary>Is like <see cref="WithDatabase"/>, but leaves the version of the defaults alone.</summary>
+    /// <inheritdoc cref="WithDatabase"/>
     public static IServiceCollection UseDatabase<TDbContext>(
         this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
-        where TDbContext : DbContext
-    {
-        CommonSetup.Begin(services, nameof(UseDatabase));
-        services.AddCatgaEntityFramework<TDbContext>(options =>
-        {
-            options.SharesTransaction = true;
-            options.EndsFrozenTransactions = true;
-            configure?.Invoke(options);
-        });
-        services.AddOutboxRelay();
-        CommonSetup.Complete(services);
-        services.AddHealthChecks()
-            .AddCheck<DatabaseHealthCheck>("catga-database", tags: [HealthStartupFilter.ReadyTag]);
-
-        bool needsLeader = HandlerCheck.FindNeeds(RouteCatalog.Of(services))
-            .Any(need => need.Call.Call == NeedsCallAttribute.Cluster);
-        return needsLeader ? services.UseLeader() : services.IdleDuringBuild();
-    }
+        where TDbContext : DbContext => SetUp<TDbContext>(services, nameof(UseDatabase), configure);
 
     /// <summary>
     /// Lets the database elect one replica as the leader, for <c>[ForwardToLeader]</c>, <c>[LeaderOnly]</c>, singleton
-    /// tasks, locks and <see cref="IClusterCoordinator"/>. <see cref="UseDatabase"/> calls it if a handler needs it.
+    /// tasks, locks and <see cref="IClusterCoordinator"/>. <see cref="WithDatabase"/> calls it if a handler needs it.
     /// </summary>
     /// <remarks>
     /// The replicas must then reach each other over HTTP, and need <c>Cluster:Secret</c> unless they all listen on
     /// loopback addresses. A worker without HTTP sends commands to the leader, and never leads. If the application has
     /// registered a cluster or an engine before, that one elects the leader.
     /// </remarks>
-    /// <param name="services">The services, after <see cref="UseDatabase"/>.</param>
+    /// <param name="services">The services, after <see cref="WithDatabase"/>.</param>
     /// <returns>The same services.</returns>
-    /// <exception cref="InvalidOperationException"><see cref="UseDatabase"/> was not called before.</exception>
+    /// <exception cref="InvalidOperationException"><see cref="WithDatabase"/> was not called before.</exception>
     public static IServiceCollection UseLeader(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
         if (CommonSetup.Find(services) is not { } setup)
-            throw new InvalidOperationException("Call UseDatabase<TContext>() before UseLeader().");
+            throw new InvalidOperationException(
+                "Call WithDatabase<TContext>() or UseDatabase<TContext>() before UseLeader().");
 
         // The replicated store always has a leader.
-        if (setup.Call != nameof(UseDatabase) || services.Any(service => service.ServiceType == typeof(HasLeader)))
+        if (setup.Call is not (nameof(WithDatabase) or nameof(UseDatabase))
+            || services.Any(service => service.ServiceType == typeof(HasLeader)))
             return services;
 
         services.AddSingleton<HasLeader>();
@@ -96,6 +88,27 @@ public static class DatabaseServiceExtensions
 
         CommonSetup.AddClusterHealth(services);
         return services.IdleDuringBuild();
+    }
+
+    private static IServiceCollection SetUp<TDbContext>(
+        IServiceCollection services, string call, Action<EntityFrameworkOptions>? configure)
+        where TDbContext : DbContext
+    {
+        CommonSetup.Begin(services, call);
+        services.AddCatgaEntityFramework<TDbContext>(options =>
+        {
+            options.SharesTransaction = true;
+            options.EndsFrozenTransactions = true;
+            configure?.Invoke(options);
+        });
+        services.AddOutboxRelay();
+        CommonSetup.Complete(services);
+        services.AddHealthChecks()
+            .AddCheck<DatabaseHealthCheck>("catga-database", tags: [HealthStartupFilter.ReadyTag]);
+
+        bool needsLeader = HandlerCheck.FindNeeds(RouteCatalog.Of(services))
+            .Any(need => need.Call.Call == NeedsCallAttribute.Cluster);
+        return needsLeader ? services.UseLeader() : services.IdleDuringBuild();
     }
 
     private static void ConfigureWorker(RaftClusterConfiguration node, IServiceProviderIsService registered)

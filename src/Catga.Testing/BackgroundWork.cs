@@ -54,7 +54,7 @@ public static class BackgroundWork
         }
 
         IOutboxList? events =
-            services.GetRequiredService<ChosenDefaults>().AreNew ? (outbox as IListedOutbox)?.List : null;
+            services.GetRequiredService<CoreDefaults>().ListsFailedEvents ? (outbox as IListedOutbox)?.List : null;
         return
         [
             .. await FindAsync(jobs, new() { State = JobRunState.Failed }).ConfigureAwait(false),

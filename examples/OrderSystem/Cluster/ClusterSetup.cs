@@ -1,6 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.Store;
+using OrderSystem.Hosting;
 using OrderSystem.Page;
 
 namespace OrderSystem.Cluster;
@@ -27,6 +27,8 @@ internal static class ClusterSetup
 
         // An empty setting keeps the data in memory.
         builder.Configuration[StatePath] = commandLine.Data ?? builder.Configuration[StatePath] ?? DefaultData;
+        if (builder.Configuration[StatePath] is "")
+            builder.Services.PostConfigure<RaftClusterConfiguration>(node => node.PersistentStatePath = null);
 
         // The section Store belongs to Catga here. Under its whole name, a mistake in it stops the start.
         builder.Configuration.AddInMemoryCollection(
@@ -38,10 +40,6 @@ internal static class ClusterSetup
         RaftClusterConfiguration clusterConfig = RaftClusterConfiguration.FromConfiguration(builder.Configuration);
         builder.Services.UseInMemoryConfigurationStorage()
             .JoinCluster(clusterConfig.LocalNodeEndpoint, commandLine.IsClustered ? MembersOf(clusterConfig) : []);
-        builder.Services.AddCatgaCluster();
-        builder.Services.AddReplicatedStore();
-        builder.Services.AddOutboxProcessor();
-        builder.Services.AddHealthChecks().AddClusterHealthCheck();
         if (!commandLine.IsClustered)
             builder.BeAlone();
     }

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Catga.AspNetCore;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Net.Http.Headers;
 
@@ -22,7 +21,6 @@ internal static class HttpSetup
         });
         services.Configure<KestrelServerOptions>(options => options.Limits.MaxRequestBodySize = LargestBodyBytes);
 
-        services.AddCatgaExceptionHandler();
         services.AddProblemDetails(options => options.CustomizeProblemDetails = Explain);
     }
 

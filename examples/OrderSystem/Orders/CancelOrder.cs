@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Cluster;
 using Catga.Outbox;
 using Catga.Store;
 
@@ -8,9 +7,6 @@ namespace OrderSystem.Orders;
 /// <summary>Cancels an order that has not been shipped.</summary>
 internal sealed record CancelOrder(string OrderId) : ICommand<Order>;
 
-[ForwardToLeader]
-[Transactional]
-[UsesOutbox]
 internal sealed class CancelOrderHandler(IStoreTransaction store, IOutbox outbox) : IRequestHandler<CancelOrder, Order>
 {
     public ValueTask<CatgaResult<Order>> HandleAsync(CancelOrder request, CancellationToken cancellationToken)

@@ -7,7 +7,6 @@ namespace OrderSystem.Orders;
 /// <param name="Customer">The customer's id.</param>
 internal sealed record CountOrders(string Customer) : IQuery<int>;
 
-[LinearizableRead]
 internal sealed class CountOrdersHandler(IStoreReader store) : IRequestHandler<CountOrders, int>
 {
     public ValueTask<CatgaResult<int>> HandleAsync(CountOrders request, CancellationToken cancellationToken) =>

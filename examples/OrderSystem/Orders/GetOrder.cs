@@ -6,7 +6,6 @@ namespace OrderSystem.Orders;
 /// <summary>Finds an order.</summary>
 internal sealed record GetOrder(string OrderId) : IQuery<Order>;
 
-[LinearizableRead]
 internal sealed class GetOrderHandler(IStoreReader store) : IRequestHandler<GetOrder, Order>
 {
     public ValueTask<CatgaResult<Order>> HandleAsync(GetOrder request, CancellationToken cancellationToken) =>

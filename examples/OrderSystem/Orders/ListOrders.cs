@@ -1,18 +1,17 @@
+using System.ComponentModel.DataAnnotations;
 using Catga;
 using Catga.Store;
-using OrderSystem.Validation;
 
 namespace OrderSystem.Orders;
 
 /// <summary>Finds the orders of a customer, oldest first.</summary>
 /// <param name="Customer">The customer's id, 1 to 64 characters.</param>
-internal sealed record ListOrders(string Customer = "") : IQuery<IReadOnlyList<Order>>, IValidated
+internal sealed record ListOrders(string Customer = "") : IQuery<IReadOnlyList<Order>>, IValidatableObject
 {
-    public void Validate(ValidationErrors errors) =>
-        errors.RequireText("customer", Customer, PlaceOrder.LongestCustomerId);
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
+        Field.RequireText("customer", Customer, PlaceOrder.LongestCustomerId);
 }
 
-[LinearizableRead]
 internal sealed class ListOrdersHandler(IStoreReader store) : IRequestHandler<ListOrders, IReadOnlyList<Order>>
 {
     public ValueTask<CatgaResult<IReadOnlyList<Order>>> HandleAsync(

@@ -1,4 +1,4 @@
-using OrderSystem.Validation;
+using System.ComponentModel.DataAnnotations;
 
 namespace OrderSystem.Orders;
 
@@ -12,17 +12,16 @@ internal sealed record OrderItem(string Sku, int Quantity, decimal UnitPrice)
     private const int MostPerItem = 1_000;
     private const decimal HighestPrice = 1_000_000;
 
-    /// <summary>Adds an error for every wrong field.</summary>
+    /// <summary>Returns an error for every wrong field.</summary>
     /// <param name="line">The name of this line in the request, such as <c>items[0]</c>.</param>
-    /// <param name="errors">The list of errors.</param>
-    public void Validate(string line, ValidationErrors errors)
-    {
-        errors.RequireText($"{line}.sku", Sku, LongestSku);
-        errors.Require(
+    public IEnumerable<ValidationResult> Validate(string line) =>
+    [
+        .. Field.RequireText($"{line}.sku", Sku, LongestSku),
+        .. Field.Require(
             Quantity is >= 1 and <= MostPerItem,
-            $"{line}.quantity", $"must be a whole number from 1 to {MostPerItem:N0}");
-        errors.Require(
+            $"{line}.quantity", $"must be a whole number from 1 to {MostPerItem:N0}"),
+        .. Field.Require(
             UnitPrice is > 0 and <= HighestPrice && decimal.Round(UnitPrice, 2) == UnitPrice,
-            $"{line}.unitPrice", $"must be a price from 0.01 to {HighestPrice:N0} with at most two decimals");
-    }
+            $"{line}.unitPrice", $"must be a price from 0.01 to {HighestPrice:N0} with at most two decimals"),
+    ];
 }

@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Cluster;
 using Catga.Outbox;
 using Catga.Store;
 
@@ -8,9 +7,6 @@ namespace OrderSystem.Orders;
 /// <summary>Marks an order as paid.</summary>
 internal sealed record PayOrder(string OrderId) : ICommand<Order>;
 
-[ForwardToLeader]
-[Transactional]
-[UsesOutbox]
 internal sealed class PayOrderHandler(IStoreTransaction store, IOutbox outbox) : IRequestHandler<PayOrder, Order>
 {
     public ValueTask<CatgaResult<Order>> HandleAsync(PayOrder request, CancellationToken cancellationToken)

@@ -1,9 +1,7 @@
+using System.ComponentModel.DataAnnotations;
 using Catga;
-using Catga.Cluster;
-using Catga.Inbox;
 using Catga.Outbox;
 using Catga.Store;
-using OrderSystem.Validation;
 
 namespace OrderSystem.Orders;
 
@@ -12,7 +10,7 @@ namespace OrderSystem.Orders;
 /// <param name="CustomerId">The id of the customer, 1 to 64 characters.</param>
 /// <param name="Items">The items, 1 to 100.</param>
 internal sealed record PlaceOrder(Guid MessageId, string CustomerId, IReadOnlyList<OrderItem> Items)
-    : ICommand<Order>, IIdentified, IValidated
+    : ICommand<Order>, IIdentified, IValidatableObject
 {
     public const int LongestCustomerId = 64;
 
@@ -23,24 +21,17 @@ internal sealed record PlaceOrder(Guid MessageId, string CustomerId, IReadOnlyLi
     /// </summary>
     public bool MayBeRepeated { get; init; } = true;
 
-    public void Validate(ValidationErrors errors)
-    {
-        errors.RequireText("customerId", CustomerId, LongestCustomerId);
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
+    [
+        .. Field.RequireText("customerId", CustomerId, LongestCustomerId),
 
         // A value that is missing in the JSON is null here, although the type does not allow it.
-        errors.Require(Items is { Count: >= 1 and <= MostItems }, "items", $"must hold 1 to {MostItems} items");
-        foreach ((int index, OrderItem? item) in (Items ?? []).Take(MostItems).Index())
-        {
-            errors.Require(item is not null, $"items[{index}]", "must be an item");
-            item?.Validate($"items[{index}]", errors);
-        }
-    }
+        .. Field.Require(Items is { Count: >= 1 and <= MostItems }, "items", $"must hold 1 to {MostItems} items"),
+        .. (Items ?? []).Take(MostItems).SelectMany((item, index) =>
+            item?.Validate($"items[{index}]") ?? Field.Require(isValid: false, $"items[{index}]", "must be an item")),
+    ];
 }
 
-[ForwardToLeader]
-[Transactional]
-[HandledOnce]
-[UsesOutbox]
 internal sealed class PlaceOrderHandler(IStoreTransaction store, IOutbox outbox, TimeProvider clock)
     : IRequestHandler<PlaceOrder, Order>
 {

@@ -10,6 +10,7 @@ namespace OrderSystem.Orders;
 internal sealed record PurgeOrders : ICommand<int>;
 
 [LeaderOnly]
+[NotTransactional]
 [Schedule("0 3 * * *")]
 internal sealed class PurgeOrdersHandler(IReplicatedStore store) : IRequestHandler<PurgeOrders, int>
 {

@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Cluster;
 using Catga.Outbox;
 using Catga.Store;
 
@@ -8,9 +7,6 @@ namespace OrderSystem.Orders;
 /// <summary>Marks a paid order as shipped.</summary>
 internal sealed record ShipOrder(string OrderId) : ICommand<Order>;
 
-[ForwardToLeader]
-[Transactional]
-[UsesOutbox]
 internal sealed class ShipOrderHandler(IStoreTransaction store, IOutbox outbox) : IRequestHandler<ShipOrder, Order>
 {
     public ValueTask<CatgaResult<Order>> HandleAsync(ShipOrder request, CancellationToken cancellationToken)

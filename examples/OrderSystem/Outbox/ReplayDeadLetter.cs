@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Cluster;
 using Catga.Outbox;
 
 namespace OrderSystem.Outbox;
@@ -7,7 +6,7 @@ namespace OrderSystem.Outbox;
 /// <summary>Delivers a message again that could not be delivered before.</summary>
 internal sealed record ReplayDeadLetter(Guid Id) : ICommand;
 
-[ForwardToLeader]
+[NotTransactional]
 internal sealed class ReplayDeadLetterHandler(IOutboxDeadLetters deadLetters) : IRequestHandler<ReplayDeadLetter>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(ReplayDeadLetter request, CancellationToken cancellationToken) =>

@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Inbox;
 using Catga.Store;
 using OrderSystem.Orders;
 
@@ -17,12 +16,7 @@ internal sealed record CountStep(string OrderId, OrderStatus? Before, OrderStatu
     public Guid MessageId => StableId.Of($"{OrderId} {After}");
 }
 
-/// <summary>
-/// Counts each change once, even if its message is delivered several times, because <c>[HandledOnce]</c> remembers the
-/// id.
-/// </summary>
-[Transactional]
-[HandledOnce]
+/// <summary>Counts each change once, even if its message is delivered again, because the command has an id.</summary>
 internal sealed class CountStepHandler(IStoreTransaction store) : IRequestHandler<CountStep>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(CountStep request, CancellationToken cancellationToken)

@@ -4,6 +4,8 @@ using OrderSystem.Orders;
 namespace OrderSystem.Statistics;
 
 /// <summary>Updates the statistics when something happens to an order.</summary>
+/// <remarks>The command that it sends has the transaction.</remarks>
+[NotTransactional]
 internal sealed class StatisticsProjection(IMediator mediator) :
     INotificationHandler<OrderPlaced>,
     INotificationHandler<OrderPaid>,

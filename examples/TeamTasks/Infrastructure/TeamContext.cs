@@ -23,7 +23,7 @@ internal abstract class TeamContext(DbContextOptions options)
     protected override void OnModelCreating(ModelBuilder builder)
     {
         base.OnModelCreating(builder);
-        builder.AddCatgaModel();
+        builder.UseCatga();
         builder.Entity<TeamTask>(task =>
         {
             task.Property(each => each.Id).ValueGeneratedNever();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Catga.Starting;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -11,7 +10,7 @@ internal sealed class AmbiguousValues(IServiceProvider services)
 
     private readonly bool? _areRefused =
         services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.RefusesAmbiguousValues
-        ?? (services.GetService<ChosenDefaults>() is { AreStrict: true } ? true : null);
+        ?? (services.GetService<CoreDefaults>() is { RefusesAmbiguousValues: true } ? true : null);
 
     /// <summary>Whether a value is accepted. If the application has not decided that, the log says it once.</summary>
     /// <param name="member">The member that the value is for.</param>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Catga.Starting;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -12,7 +11,7 @@ internal sealed class BindingProblems(IServiceProvider services)
     /// <summary>Reports a member that fails each request which needs it. The other endpoints can still work.</summary>
     internal void AlwaysFails(string problem)
     {
-        if (services.GetService<ChosenDefaults>() is { AreStrict: true })
+        if (services.GetService<CoreDefaults>() is { RefusesUnreadableMembers: true })
             throw new InvalidOperationException(problem);
         if (_reported.TryAdd(problem, true))
             BindingLog.CannotBeRead(_logger, problem);
@@ -35,7 +34,7 @@ internal sealed class BindingProblems(IServiceProvider services)
 
     private void Report(Action<ILogger, string> warn, string problem)
     {
-        if (services.GetService<ServiceSetup>() is not null)
+        if (services.GetService<CoreDefaults>() is { RefusesUnboundMembers: true })
             throw new InvalidOperationException(problem + ".");
 
         warn(_logger, problem);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Catga.Starting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Infrastructure;
 
@@ -28,8 +27,8 @@ internal sealed class AttributeSelection(
         if (Mode is EndpointAttributeMode.Ignore or EndpointAttributeMode.Override)
             return Mode == EndpointAttributeMode.Ignore ? [] : Override(demands);
 
-        bool overrides = Mode == EndpointAttributeMode.Default && services.GetService<ServiceSetup>() is not null
-            && services.GetService<ChosenDefaults>() is not { AreNew: true };
+        bool overrides = Mode == EndpointAttributeMode.Default
+            && services.GetService<CoreDefaults>() is { KeepsEndpointProtection: false };
         ReportConflicts(demands, overrides);
         if (overrides)
             return Override(demands);

@@ -72,7 +72,7 @@ public static class DatabaseEngineRegistrationExtensions
             && services.Any(service => service.ServiceType == typeof(ITransactionFence)))
         {
             throw new InvalidOperationException(
-                "The database elects the leader already. Call AddEtcdEngine before UseDatabase.");
+                "The database elects the leader already. Call AddEtcdEngine before UseDatabase or WithDatabase.");
         }
 
         services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddEtcdEngine)), configure);
@@ -102,7 +102,7 @@ public static class DatabaseEngineRegistrationExtensions
         {
             throw new InvalidOperationException(
                 $"Only one engine can elect the leader, but {choice.Call} is called after {earlier.Call}. Remove one "
-                + "of the calls. With UseDatabase, choose the engine before that call.");
+                + "of the calls. Choose the engine before WithDatabase or UseDatabase.");
         }
 
         services.AddSingleton(choice);

@@ -38,7 +38,7 @@ internal sealed class ClusterCheck(
         if (report.IsStrict && database?.ElectsLeader == true && cluster.Value.Members.Count > 0)
         {
             report.Warn("Cluster:Members has no effect, because the database elects the leader. To keep the embedded "
-                + "Raft, call AddCatgaCluster() before UseDatabase.");
+                + $"Raft, call AddCatgaCluster() before {report.Call}.");
         }
 
         return default;

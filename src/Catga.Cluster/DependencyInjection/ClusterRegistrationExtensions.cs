@@ -54,6 +54,12 @@ public static class ClusterRegistrationExtensions
         return services;
     }
 
+    /// <summary>Calls <see cref="AddCatgaCluster"/>, and chooses the recommended defaults.</summary>
+    /// <inheritdoc cref="AddCatgaCluster"/>
+    public static IServiceCollection WithCluster(
+        this IServiceCollection services, Action<RaftClusterConfiguration>? configure = null) =>
+        services.WithRecommendedDefaults().AddCatgaCluster(configure);
+
     /// <summary>Registers the cluster and the endpoints that the nodes use among themselves.</summary>
     /// <remarks>
     /// The settings come from the section <c>Cluster</c> of the configuration. <c>JoinCluster</c> and
@@ -182,7 +188,7 @@ public static class ClusterRegistrationExtensions
         if (provider.GetService<IConfiguration>() is not { } configuration)
             return;
 
-        settings.Read(configuration, isStrict: provider.GetService<ChosenDefaults>() is { AreStrict: true });
+        settings.Read(configuration, isStrict: provider.GetService<CoreDefaults>()?.RefusesUnknownSettings == true);
         if (provider.GetService<ILogger<RaftClusterConfiguration>>() is not { } logger)
             return;
         if (settings.UnknownSettings.Count > 0)

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Catga.Starting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -91,7 +90,7 @@ internal sealed class HealthStartupFilter(
             return false;
         }
 
-        bool isLeft = services.GetService<ChosenDefaults>() is { AreNew: true };
+        bool isLeft = services.GetService<CoreDefaults>() is { LeavesHealthToApplication: true };
         if (!isLeft && !Interlocked.Exchange(ref _hasWarned, true))
             HealthLog.AnswersFirst(Logger, path);
         return isLeft;

@@ -1,6 +1,5 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Security;
-using Catga.Starting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 
@@ -12,11 +11,11 @@ internal sealed class ListeningCheck(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<RaftHostOptions> host,
     IServer? server = null,
-    ServiceSetup? setup = null)
+    CoreDefaults? defaults = null)
     : IHostedLifecycleService
 {
     private readonly IServer? _server = server
-        ?? ((setup is not null && cluster.Value.IsAlone) || cluster.Value.HasNoServer
+        ?? ((defaults is { RunsAloneWithoutServer: true } && cluster.Value.IsAlone) || cluster.Value.HasNoServer
             ? null
             : throw new InvalidOperationException(
                 "AddCatgaCluster() needs a web application, because the nodes talk to each other over HTTP. Create the "

@@ -37,7 +37,8 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
         foreach (ContextSnapshot snapshot in _contexts.Where(each => ScopeContexts.IsAlive(each.Context)))
         {
             List<(EntityEntry, EntryOrigin)> dropped =
-                snapshot.Clear(isRetry, entity => (isRetry || rules.ResetsDetached) && !listed.Contains(entity));
+                snapshot.Clear(isRetry,
+                    entity => (isRetry || rules.Defaults.RestoresEntities) && !listed.Contains(entity));
             if (!isKept)
                 continue;
 

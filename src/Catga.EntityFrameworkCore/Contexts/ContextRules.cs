@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Transactions;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
@@ -11,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Decides whether a suspected loss of changes fails a handler, or causes a warning.</summary>
 internal sealed class ContextRules(
-    IOptions<EntityFrameworkOptions> options, ChosenDefaults defaults, ILogger<ContextRules> logger)
+    IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults, ILogger<ContextRules> logger)
 {
     private readonly ConcurrentDictionary<(string, Type, Type), bool> _warned = new();
 
@@ -19,16 +18,12 @@ internal sealed class ContextRules(
 
     internal bool WatchesUnsavedChanges => Options.UnsavedChangesChoice != false;
 
-    /// <summary>Whether the entities that a failed command has loaded lose its changes, as in a retry.</summary>
-    internal bool ResetsDetached => defaults.AreNew;
-
-    /// <summary>Whether a handler can succeed without the changes whose error it has caught.</summary>
-    internal bool SkipsFailedSave => defaults.AreNew;
+    internal DatabaseDefaults Defaults => defaults;
 
     /// <summary>Whether the program can be one whose rollbacks have also discarded the changes of the caller.</summary>
-    internal bool NamesKeptChanges => Options.EntitiesOfCallerChoice is null && !defaults.AreNew;
+    internal bool NamesKeptChanges => Options.EntitiesOfCallerChoice is null && !defaults.RestoresEntities;
 
-    private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.AreStrict || Options.SharesTransaction);
+    private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.RefusesLostChanges || Options.SharesTransaction);
 
     /// <summary>Whether a handler can succeed although it leaves changes, which its sender may save.</summary>
     internal bool ToleratesUnsaved(Type request, DbContext context)
@@ -42,7 +37,7 @@ internal sealed class ContextRules(
     internal bool ToleratesRollback(Type request)
     {
         // RefusesUnsavedChanges = false was released beside this refusal, and so does not turn it off.
-        if (Refuses || defaults.AreStrict)
+        if (Refuses || defaults.RefusesLostChanges)
             return false;
 
         ContextLog.IgnoredError(logger, request.Name);
@@ -58,9 +53,9 @@ internal sealed class ContextRules(
     /// <summary>Whether the messages since a savepoint go when the handler rolls back to it.</summary>
     internal bool DiscardsAtSavepoint(Type request)
     {
-        if (!defaults.AreNew && IsFirst(nameof(DiscardsAtSavepoint), request, request))
+        if (!defaults.DiscardsAtSavepoint && IsFirst(nameof(DiscardsAtSavepoint), request, request))
             ContextLog.KeepsMessages(logger, request.Name);
-        return defaults.AreNew;
+        return defaults.DiscardsAtSavepoint;
     }
 
     internal void WarnOfStaleParts(Type request, Type entity)
@@ -102,7 +97,7 @@ internal sealed class ContextRules(
         string problem = $"A change of a {entity.Name} is not saved, because the rollback of {request.Name} has "
             + "detached its entry. Load an entity that a service keeps before the send, or load it again. Resolve a "
             + "conflict in the handler, or send the command again.";
-        if (isCertain && defaults.AreNew && WatchesUnsavedChanges)
+        if (isCertain && defaults.RestoresEntities && WatchesUnsavedChanges)
             throw new InvalidOperationException(problem);
         ContextLog.ChangedDetached(logger, problem);
     }
@@ -140,7 +135,7 @@ internal sealed class ContextRules(
     internal bool CanShare(DbContext borrower, DbContext lender) =>
         Options.SharesTransaction && BorrowedConnection.IsPossible(borrower, lender)
         && (Options.SharesDespiteInterceptors || (SessionSetup.IsAlike(borrower, lender)
-            && (!defaults.AreNew || SessionSetup.HaveSameSource(borrower, lender))));
+            && (!defaults.ComparesDataSources || SessionSetup.HaveSameSource(borrower, lender))));
 
     private bool IsFirst(string warning, Type request, Type subject) =>
         _warned.TryAdd((warning, request, subject), value: true);

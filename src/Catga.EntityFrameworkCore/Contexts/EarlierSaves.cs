@@ -23,7 +23,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
 
     /// <summary>Whether the context has just those changes whose error the handler has caught.</summary>
     internal bool IsGivenUp(DbContext context) =>
-        rules.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
+        rules.Defaults.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
         && context.ChangeTracker.HasChanges()
         && new TrackedEntries(context) is var now && now.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(now));

@@ -3,13 +3,12 @@ using System.Data;
 using System.Data.Common;
 using Catga.Dispatch;
 using Catga.Outbox;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Knows from the registrations by which ways the handlers can reach a database.</summary>
-internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, ChosenDefaults defaults)
+internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, DatabaseDefaults defaults)
 {
     private readonly ConcurrentDictionary<Type, bool> _beginsLate = new();
 
@@ -37,7 +36,7 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
         return catalog.Find(message) is not null
             && !reached.Any(each => each == ServiceGraph.Any || each.IsAssignableTo(typeof(DbContext))
                 || each.Name is "IHttpContextAccessor")
-            && (defaults.AreNew || reached.Any(IsOtherWay));
+            && (defaults.BeginsLate || reached.Any(IsOtherWay));
     }
 
     private IEnumerable<Type> PartsOf(Type message) => catalog.Find(message) switch

@@ -1,7 +1,6 @@
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Messaging;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -18,8 +17,7 @@ internal sealed class UnsavedChanges(
     ScopeContexts scope,
     IOptions<EntityFrameworkOptions> options,
     ILogger<UnsavedChanges> logger,
-    ChosenDefaults defaults,
-    ServiceSetup? setup = null) : IUnsavedChanges, IDisposable
+    DatabaseDefaults defaults) : IUnsavedChanges, IDisposable
 {
     private readonly IReadOnlyList<DbContext> _watched = scope.All;
 
@@ -33,7 +31,7 @@ internal sealed class UnsavedChanges(
         || scope.All.Any(context => ScopeContexts.IsAlive(context) && context.Database.CurrentTransaction is not null);
 
     // An older program can change an entity on purpose without saving it, for example to calculate a price.
-    private LogLevel Level => defaults.AreStrict ? LogLevel.Error : LogLevel.Warning;
+    private LogLevel Level => defaults.RefusesLostChanges ? LogLevel.Error : LogLevel.Warning;
 
     /// <summary>Returns the first context that has changes; null if there is none.</summary>
     internal static DbContext? Find(IEnumerable<DbContext> contexts) => contexts.FirstOrDefault(HasChanges);
@@ -44,7 +42,7 @@ internal sealed class UnsavedChanges(
             return;
 
         (Command, Published) = (null, null);
-        if (setup is not null && options.Value.RefusesUnsavedChanges)
+        if (defaults.WatchesEachHandler && options.Value.RefusesUnsavedChanges)
         {
             throw new InvalidOperationException(
                 $"The handlers of {eventType.Name} have not saved their changes in {context.GetType().Name}. Call "

@@ -76,14 +76,14 @@ internal enum UnsavedRule
 
 /// <summary>Chooses the rule for each command, by its chain.</summary>
 internal sealed class UnsavedChangesRules(
-    RouteCatalog catalog, IOptions<EntityFrameworkOptions> options, ServiceSetup? setup = null)
+    RouteCatalog catalog, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
 {
     private const int Order = BehaviorOrder.Outbox + 1;
 
     private readonly Dictionary<Type, UnsavedRule> _rules = catalog.Routes.OfType<HandlerRoute>().ToDictionary(
         route => route.MessageType,
         route => options.Value.RefusesUnsavedChanges && route.IsCommand
-            ? Choose(catalog.BehaviorsOf(route), isStrict: setup is not null)
+            ? Choose(catalog.BehaviorsOf(route), isStrict: defaults.WatchesEachHandler)
             : UnsavedRule.Report);
 
     /// <summary>Adds the behavior to the commands that can have a context, and that may have no transaction.</summary>

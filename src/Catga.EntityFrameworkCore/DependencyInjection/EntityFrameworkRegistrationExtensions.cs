@@ -1,5 +1,7 @@
 using Catga.Cluster;
+using Catga.Compatibility;
 using Catga.Dispatch;
+using Catga.EntityFrameworkCore.Compatibility;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Inboxes;
 using Catga.EntityFrameworkCore.Jobs;
@@ -119,6 +121,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<HandlerReach>();
         CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
+        services.AddSingleton(static provider => provider.GetRequiredService<ChosenDefaults>().ForDatabase());
         services.AddSingleton<ContextRules>();
         services.AddSingleton<ServedDatabase>();
         ContextObserver.AddTo(services);

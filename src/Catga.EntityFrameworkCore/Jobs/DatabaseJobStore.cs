@@ -7,7 +7,6 @@ using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -26,7 +25,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly QueueClaims _claims;
     private readonly RelayNotifications _notifications;
     private readonly SchedulerCalls _calls;
-    private readonly ChosenDefaults _defaults;
+    private readonly DatabaseDefaults _defaults;
     private readonly System.Data.IsolationLevel? _isolation;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
@@ -38,7 +37,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         RelayNotifications notifications,
         ProcessHeartbeat heartbeat,
         SchedulerCalls calls,
-        ChosenDefaults defaults,
+        DatabaseDefaults defaults,
         IOptions<EntityFrameworkOptions> options,
         TimeProvider clock,
         ILogger<WorkLease> logger)
@@ -50,7 +49,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         (_calls, _defaults, _isolation) = (calls, defaults, options.Value.IsolationLevel);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
-        GroupCommit? group = defaults.AreNew && GroupCommit.IsPossible(context) ? new(database) : null;
+        GroupCommit? group = defaults.SharesRoundTrips && GroupCommit.IsPossible(context) ? new(database) : null;
         _insertion = new(database, current, served, group, _claims = new(database, current, group));
         bool hasOneWriter = context.Dialect().HasOneWriter;
         Queues = new DatabaseQueues(database, current, _claims)
@@ -229,8 +228,9 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             .ConfigureAwait(false);
 
         // An older handler can count on the ids that the database gives to its entities here.
-        if (!_defaults.AreNew && transaction is { IsOfCaller: false } && ScopeContexts.HasChanges(transaction.Context))
-            await transaction.Context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        if (!_defaults.SchedulerSavesOnlyRuns && transaction is { IsOfCaller: false, Context: var context }
+            && ScopeContexts.HasChanges(context))
+            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<bool> ContainsNewRecordAsync(JobChanges changes, CancellationToken cancellationToken)

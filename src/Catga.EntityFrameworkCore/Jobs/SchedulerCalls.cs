@@ -2,12 +2,11 @@ using System.Transactions;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
-using Catga.Starting;
 
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Decides which calls of the scheduler belong to a transaction that the application has begun.</summary>
-internal sealed class SchedulerCalls(CallerTransactions callers, ContextRules rules, ChosenDefaults defaults)
+internal sealed class SchedulerCalls(CallerTransactions callers, ContextRules rules)
 {
     internal ValueTask<T> RunAsync<T>(
         IServiceProvider scope,
@@ -21,10 +20,11 @@ internal sealed class SchedulerCalls(CallerTransactions callers, ContextRules ru
         bool? chosen = hasChoice ? rules.Options.JobChangesJoinTransaction : null;
 
         // Older programs can call the scheduler while their context is busy, for example with a reader.
-        if (!(chosen ?? (defaults.AreNew || (kind != SchedulerCall.Read && hasQueues))))
+        bool alwaysJoins = rules.Defaults.SchedulerJoinsTransactions;
+        if (!(chosen ?? (alwaysJoins || (kind != SchedulerCall.Read && hasQueues))))
             return call();
 
-        if (hasChoice && chosen is null && !defaults.AreNew && callers.Find(scope) is { } context)
+        if (hasChoice && chosen is null && !alwaysJoins && callers.Find(scope) is { } context)
             callers.AfterRollback(context, scope, () => rules.WarnOfUndoneJobChange(context.GetType()));
         return callers.JoinAsync(scope, call, cancellationToken);
     }

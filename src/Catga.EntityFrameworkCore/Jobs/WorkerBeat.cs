@@ -1,7 +1,6 @@
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Jobs;
@@ -36,11 +35,11 @@ internal sealed class WorkerBeat : IHeartbeatStore, IBeatPart
     internal static WorkerBeat? Join(
         ProcessHeartbeat heartbeat,
         DbContext context,
-        ChosenDefaults defaults,
+        DatabaseDefaults defaults,
         EntityFrameworkOptions options,
         TimeProvider clock) => context.Model.FindEntityType(typeof(WorkRow)) is null
             ? null
-            : new(heartbeat, defaults.AreNew ? options.RelayLease : null, clock);
+            : new(heartbeat, defaults.RescueWaitsForLease ? options.RelayLease : null, clock);
 
     public ValueTask PrepareAsync(CancellationToken cancellationToken)
     {

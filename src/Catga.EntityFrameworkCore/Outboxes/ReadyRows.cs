@@ -2,13 +2,12 @@ using System.Data.Common;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>Reads messages without a transaction. The relay does this for almost every message with a key.</summary>
-internal sealed class ReadyRows(ApplicationDatabase database, ServedDatabase served, ChosenDefaults defaults)
+internal sealed class ReadyRows(ApplicationDatabase database, ServedDatabase served, DatabaseDefaults defaults)
 {
     // The queues have their own session, so that a read of large messages holds up no enqueue.
     private readonly GroupCommit _session = new(database);
@@ -45,7 +44,7 @@ internal sealed class ReadyRows(ApplicationDatabase database, ServedDatabase ser
         DbContext context, long token, int max, CancellationToken cancellationToken)
     {
         // The session has no ambient values, and so could not serve a relay that the application runs for a tenant.
-        _hasSession ??= defaults.AreNew && served.HasRelay
+        _hasSession ??= defaults.SharesRoundTrips && served.HasRelay
             && GroupCommit.IsPossible(context) && !BatchedCommit.HasOtherInterceptors(context);
         if (_hasSession == false || BatchTable.Find(context, typeof(OutboxRow)) is not { IsPlain: true } messages
             || BatchTable.Find(context, typeof(FenceRow)) is not { IsPlain: true } fences

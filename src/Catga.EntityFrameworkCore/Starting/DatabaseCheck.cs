@@ -19,7 +19,7 @@ internal sealed class DatabaseCheck(
     RouteCatalog catalog,
     ServiceRecords records,
     IOptions<EntityFrameworkOptions> options,
-    ChosenDefaults defaults,
+    DatabaseDefaults defaults,
     TimeProvider clock,
     ILogger<DatabaseCheck> logger,
     IServiceProvider services) : IStartCheck
@@ -149,7 +149,7 @@ internal sealed class DatabaseCheck(
         using AsyncServiceScope second = database.Open(out DbContext other);
         if (!ReferenceEquals(other, context) && other.Database.GetDbConnection() == context.Database.GetDbConnection())
         {
-            Action<string> reject = defaults.AreNew ? report.Object : report.Warn;
+            Action<string> reject = defaults.RefusesSharedConnection ? report.Object : report.Warn;
             reject($"All instances of {database.ContextType.Name} share one connection, so requests fail whenever "
                 + $"Catga uses it in the background at the same time. {DatabaseProviders.RemedyForTests}");
         }
@@ -177,7 +177,7 @@ internal sealed class DatabaseCheck(
         ];
         if (unseen.Length > 0)
         {
-            string call = report.IsStrict ? "UseDatabase" : "AddCatgaEntityFramework";
+            string call = report.Call ?? "AddCatgaEntityFramework";
             report.Refuse("These contexts cannot take part in the transactions of handlers: "
                 + $"{StartReport.List(unseen)}. Register them before the call of {call}.");
         }
@@ -236,7 +236,7 @@ internal sealed class DatabaseCheck(
                 && await claims.ClaimRepliesAsync(message.Name, cancellationToken).ConfigureAwait(false) is { } other)
             {
                 // The other name can be a former one of this service, or that of its second context.
-                Action<string> reject = defaults.AreStrict ? report.Refuse : report.Warn;
+                Action<string> reject = defaults.NeedsOwnDatabase ? report.Refuse : report.Warn;
                 reject($"The service '{other}' also receives {message.Name}, and has the same tables as "
                     + $"'{ServiceName}'. Each would take the other's message for a repeat. {RemedyFor(other)}");
                 return;
@@ -245,7 +245,7 @@ internal sealed class DatabaseCheck(
     }
 
     private static string RemedyFor(string owner) =>
-        "Give this service tables of its own with modelBuilder.AddCatgaModel(prefix: \"…\"), or its own schema or "
+        "Give this service tables of its own with modelBuilder.UseCatga(prefix: \"…\"), or its own schema or "
         + $"database. If it is the same service, set Catga:Database:ServiceName to '{owner}'.";
 }
 

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Messaging;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Options;
 
@@ -15,14 +14,14 @@ namespace Catga.EntityFrameworkCore.Starting;
 /// digest of its value, and the row <c>bus/text/{digest}/{value}</c> has the value itself.
 /// </remarks>
 internal sealed class ServiceRecords(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, ChosenDefaults defaults) : IServiceRecords
+    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults) : IServiceRecords
 {
     /// <summary>Whether the start has found that the tables exist, and belong to this service.</summary>
     internal bool AreChecked { get; set; }
 
     // With the individual calls and the old defaults, a program can use its broker while it has no database.
     public async Task<bool> AreSharedAsync(CancellationToken cancellationToken) =>
-        AreChecked || (defaults.AreStrict && await database.RunAsync(
+        AreChecked || (defaults.NeedsOwnDatabase && await database.RunAsync(
             async (context, token) => context.WhyUnusable() is null
                 && await new ServiceClaims(context, DatabaseCheck.NameOf(database, options.Value))
                     .ClaimTablesAsync(token).ConfigureAwait(false) is null,

@@ -18,7 +18,7 @@ internal sealed class ServedDatabase(
     ApplicationDatabase database,
     IEnumerable<ProcessPart> parts,
     IOptions<EntityFrameworkOptions> options,
-    ChosenDefaults defaults,
+    DatabaseDefaults defaults,
     ILogger<ServedDatabase> logger)
 {
     // A password in a connection string can change again and again.
@@ -31,7 +31,7 @@ internal sealed class ServedDatabase(
     /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
     internal bool HasRelay { get; } = parts.Any(part => part.Kind == PartKind.Relay);
 
-    private bool Refuses => defaults.AreStrict && !options.Value.TenantsHaveWorkers;
+    private bool Refuses => defaults.NeedsOwnDatabase && !options.Value.TenantsHaveWorkers;
 
     /// <summary>Whether a context has other tables than the work in the background.</summary>
     internal async ValueTask<bool> IsElsewhereAsync(DbContext context, CancellationToken cancellationToken)
@@ -41,7 +41,7 @@ internal sealed class ServedDatabase(
 
         // A test without a host has no check at the start. With the individual calls, it may ignore transactions.
         if (context.WhyUnusable() is { } reason)
-            return defaults.AreStrict ? throw new InvalidOperationException(reason) : false;
+            return defaults.NeedsOwnDatabase ? throw new InvalidOperationException(reason) : false;
 
         (string?, IModel) place = PlaceOf(context);
         if (_known.TryGetValue(place, out bool isElsewhere))

@@ -1,5 +1,4 @@
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>Gives the interceptors of Catga to each context that can take part in a handler's transaction.</summary>
 /// <typeparam name="TContext">The class of a context. The application can have named its base class.</typeparam>
 internal sealed class ContextInterceptors<TContext>(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, ChosenDefaults defaults)
+    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
     : IDbContextOptionsConfiguration<TContext>
     where TContext : DbContext
 {
@@ -33,7 +32,7 @@ internal sealed class ContextInterceptors<TContext>(
         optionsBuilder.AddInterceptors(serviceProvider.GetRequiredService<RowCounts>());
 
         // Entity Framework refuses a factory of loggers beside an internal service provider of the application.
-        if (defaults.AreStrict
+        if (defaults.QuietsOwnStatements
             && optionsBuilder.Options.GetExtension<CoreOptionsExtension>() is { InternalServiceProvider: null } core)
         {
             optionsBuilder.UseLoggerFactory(new OwnStatementLog(

@@ -87,7 +87,7 @@ internal sealed class HandlerAttempt<TResponse>(
     /// <summary>Throws an exception if another attempt would meet effects that no rollback has undone.</summary>
     internal void RequireRepeatable()
     {
-        if (parts.Defaults.AreNew
+        if (parts.Defaults.RefusesUnsafeRepeats
             && _request.GetProperties().Any(member => member.PropertyType.IsAssignableTo(typeof(Stream))))
         {
             throw new InvalidOperationException(
@@ -97,7 +97,8 @@ internal sealed class HandlerAttempt<TResponse>(
         }
 
         // An older handler that also uses the transaction has always been repeated, and may be written for that.
-        if (transaction.WrittenOutside is { } other && (parts.Defaults.AreNew || parts.Reach.BeginsLate(_request)))
+        if (transaction.WrittenOutside is { } other
+            && (parts.Defaults.RefusesUnsafeRepeats || parts.Reach.BeginsLate(_request)))
         {
             throw new InvalidOperationException(
                 $"{_request.Name} has met a transient error, and is not repeated, because its handler has saved a "

@@ -161,7 +161,8 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
     {
-        if (Messages.Seal(parts.Defaults.AreNew ? () => parts.Replies.CreateProof(Request.Name) : null) is { } marker)
+        if (Messages.Seal(parts.Defaults.DiscardsAtSavepoint ? () => parts.Replies.CreateProof(Request.Name) : null)
+            is { } marker)
         {
             // The savepoint can be that of a running save, so the context itself cannot be used.
             await new TableStatements(context, typeof(ReplyRow)).Insert(ReplyStatements.ValuesOf(marker))

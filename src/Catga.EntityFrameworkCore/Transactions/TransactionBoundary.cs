@@ -44,11 +44,11 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
             transaction.IsInDatabase = true;
 
             // An older program learns of a dead connection before its handler runs.
-            await parts.Database.MarkAsync(_context, mayWait: parts.Defaults.AreNew, cancellationToken)
+            await parts.Database.MarkAsync(_context, mayWait: parts.Defaults.DefersMark, cancellationToken)
                 .ConfigureAwait(false);
 
             // A savepoint ends with its transaction. Nothing else shows a deadlock that Dapper has met on MariaDB.
-            if (parts.Defaults.AreNew && _context.Dialect().LosesTransactions)
+            if (parts.Defaults.NoticesLostTransactions && _context.Dialect().LosesTransactions)
                 _witness = await CreateSavepointAsync(cancellationToken).ConfigureAwait(false);
         }
 

@@ -2,7 +2,6 @@ using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Options;
 
@@ -18,7 +17,7 @@ internal sealed class TransactionParts(
     ServedDatabase served,
     CallerTransactions callers,
     HandlerReach reach,
-    ChosenDefaults defaults,
+    DatabaseDefaults defaults,
     IOptions<EntityFrameworkOptions> options,
     ITransactionFence? fence = null) : IRecordsAnswers
 {
@@ -38,7 +37,7 @@ internal sealed class TransactionParts(
 
     internal HandlerReach Reach => reach;
 
-    internal ChosenDefaults Defaults => defaults;
+    internal DatabaseDefaults Defaults => defaults;
 
     internal TransactionSlots Slots { get; } = new();
 

@@ -23,7 +23,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         TState state,
         CancellationToken cancellationToken)
     {
-        if (FindOuter() is { } shared && !(parts.Defaults.AreNew && Savepoint.IsPossible(context)))
+        if (FindOuter() is { } shared && !(parts.Defaults.NestsWithSavepoints && Savepoint.IsPossible(context)))
             return await JoinAsync(shared, requestType, handler, state, cancellationToken).ConfigureAwait(false);
 
         // A context does one thing at a time, so the commands that one sender begins in parallel take turns.

@@ -4,7 +4,6 @@ using System.Data.Common;
 using System.Globalization;
 using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -31,14 +30,13 @@ internal sealed class TransactionSlots
     /// <summary>Gives background work its share of the pool.</summary>
     internal static BackgroundConnections LimitBackground(IServiceProvider services) => new(() =>
     {
-        ChosenDefaults defaults = services.GetRequiredService<ChosenDefaults>();
         int? chosen = services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value.BackgroundConnections;
-        if (chosen is not null || !defaults.AreStrict)
+        if (chosen is not null || services.GetRequiredService<DatabaseDefaults>().BackgroundSixths is not { } sixths)
             return chosen;
 
         // With the usual pool, two thirds have room for the 64 events that an older program handles at once.
         using AsyncServiceScope scope = services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
-        return FindPoolSize(context) * 2 / (defaults.AreNew ? 4 : 3);
+        return FindPoolSize(context) * sixths / 6;
     });
 
     /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>

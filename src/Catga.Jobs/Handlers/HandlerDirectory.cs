@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 using Catga.Background;
 using Catga.Delivering;
 using Catga.Jobs.Queues;
-using Catga.Starting;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Handlers;
@@ -14,7 +13,7 @@ namespace Catga.Jobs.Handlers;
 /// the change, unless no process has ever delivered anything.
 /// </remarks>
 internal sealed class HandlerDirectory(
-    IRunStore store, StoreAccess access, IOptions<EventOptions> options, ChosenDefaults defaults, TimeProvider clock)
+    IRunStore store, StoreAccess access, IOptions<EventOptions> options, JobDefaults defaults, TimeProvider clock)
     : IRequestHandler<ExchangeHandlers, IReadOnlyList<string>>
 {
     private const string HasReaders = "read";
@@ -27,7 +26,7 @@ internal sealed class HandlerDirectory(
     private (Task<HandlerList> List, long Began)? _reading;
 
     internal bool IsUsed { get; } = store.Handlers is not null
-        && (options.Value.RecordsHandlers ?? (defaults.AreNew || (defaults.AreStrict && store is ISharedJobStore)));
+        && (options.Value.RecordsHandlers ?? defaults.RecordsHandlers);
 
     /// <summary>The list that was read last, however old it is.</summary>
     internal HandlerList Last { get; private set; } = new([]);

@@ -7,7 +7,6 @@ using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Starting;
 
 namespace Catga.Jobs.Operating;
 
@@ -23,7 +22,7 @@ internal sealed class DeliveryRuns(
     RunRules rules,
     NewRuns newRuns,
     EventTargets events,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     TimeProvider clock,
     IBusQueues? bus = null) : IDeliveryRuns
 {
@@ -95,7 +94,7 @@ internal sealed class DeliveryRuns(
 
     // The outbox does not count crashes, but runs do. In a queue, only the handler that kills its process fails.
     private bool MayBePoison(ArrivedEvent arrived) =>
-        defaults.AreNew && arrived.Envelope is OutboxMessage { IsInherited: true };
+        defaults.IsolatesPoisonEvents && arrived.Envelope is OutboxMessage { IsInherited: true };
 
     // Without a transaction, only the id of the run tells that the message has come before.
     private JobRun Create(ArrivedEvent arrived, string handler, bool isTransactional)
@@ -149,7 +148,7 @@ internal sealed class DeliveryRuns(
                 ? await directory.ReadAsync(cancellationToken).ConfigureAwait(false)
                 : directory.Last;
         }
-        catch (Exception) when (!defaults.AreNew && origin != CommandContext.OutboxOrigin
+        catch (Exception) when (!defaults.NeedsRecordsOfHandlers && origin != CommandContext.OutboxOrigin
             && !cancellationToken.IsCancellationRequested)
         {
             // An older program can handle the messages of its broker while its database is away.

@@ -1,7 +1,6 @@
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
-using Catga.Starting;
 
 namespace Catga.Jobs.Operating;
 
@@ -11,7 +10,7 @@ internal sealed class JobChangeHandler(
     DeclaredJobs declared,
     RunningProcesses processes,
     RunRules rules,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     TimeProvider clock)
     : IRequestHandler<ChangeJob, Unit>
 {
@@ -29,8 +28,8 @@ internal sealed class JobChangeHandler(
             IReadOnlyList<JobRecord> found =
                 await store.FindJobsAsync([request.Name], cancellationToken).ConfigureAwait(false);
             JobRecord? job = found.Count == 0 ? null : found[0];
-            if (defaults.AreNew && job is { IsCreatedAtRunTime: false } && !declared.Names.Contains(job.Name)
-                && request.Action is JobAction.Save or JobAction.Remove
+            if (defaults.ProtectsDeclaredJobs && job is { IsCreatedAtRunTime: false }
+                && !declared.Names.Contains(job.Name) && request.Action is JobAction.Save or JobAction.Remove
                 && await processes.HaveJobAsync(job.Name, cancellationToken).ConfigureAwait(false))
             {
                 return CatgaError.Conflict($"The code of another running process declares the job {job.Name}. Change "

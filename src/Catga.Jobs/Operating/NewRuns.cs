@@ -23,7 +23,7 @@ internal sealed class NewRuns(
     CommandCaller caller,
     IServiceProvider root,
     IOptions<JobOptions> options,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     Pitfalls pitfalls,
     TimeProvider clock,
     ILogger<NewRuns> logger)
@@ -79,9 +79,7 @@ internal sealed class NewRuns(
         DateTimeOffset now = clock.GetUtcNow();
         JobRun run = new()
         {
-            Id = id ?? (defaults.AreNew && store.WhyNoQueues is null
-                ? store.Queues.CreateId(now)
-                : Guid.CreateVersion7(now)),
+            Id = id ?? (defaults.QueuesAllRuns ? store.Queues.CreateId(now) : Guid.CreateVersion7(now)),
             Job = "",
             Message = rule.Target.Name,
             Content = Encoding.UTF8.GetString(content),
@@ -108,7 +106,7 @@ internal sealed class NewRuns(
     {
         try
         {
-            if (defaults.AreNew && !store.IsInTransaction
+            if (defaults.NamesUnsavedChanges && !store.IsInTransaction
                 && ScopeOf(services)?.GetService<IUnsavedChanges>() is { Exist: true })
             {
                 pitfalls.Warn($"{run.Message} is enqueued outside of a transaction while the context has unsaved "

@@ -11,7 +11,7 @@ internal sealed class RepeatedIds(
     RunRules rules,
     CurrentRun current,
     IOptions<JobOptions> options,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     Pitfalls pitfalls,
     ILogger<RunChangeHandler> logger)
 {
@@ -27,7 +27,7 @@ internal sealed class RepeatedIds(
             return false;
 
         bool? chosen = options.Value.ReplacesCancelled ?? (run.Queue is null ? null : true);
-        if (chosen is null && !defaults.AreStrict && !Interlocked.Exchange(ref _hasWarned, value: true))
+        if (chosen is null && !defaults.ExpectsReusedIds && !Interlocked.Exchange(ref _hasWarned, value: true))
             JobLog.ReplacesCancelled(logger, run.Message, run.Id);
         return chosen ?? true;
     }
@@ -57,7 +57,7 @@ internal sealed class RepeatedIds(
             return Unit.Value;
 
         string problem = $"{run.Message} was not added, because its id belongs to {doubt}";
-        if (defaults.AreNew && IsAboutToBeFree(stored))
+        if (defaults.RefusesStoppingIds && IsAboutToBeFree(stored))
             return CatgaError.Conflict(problem);
 
         pitfalls.Warn(problem);
@@ -80,7 +80,7 @@ internal sealed class RepeatedIds(
 
     // With the defaults of version 1, an id of the scheduler says that one such command is enough, whatever it
     // contains. A name that this process lacks can be an earlier name of that command.
-    private bool IsRepeat(JobRun stored, JobRun run) => run.Queue is null && !defaults.AreNew
+    private bool IsRepeat(JobRun stored, JobRun run) => run.Queue is null && !defaults.TreatsRunsAlike
         ? (FindName(stored) ?? run.Message) == run.Message
         : IsEqual(stored, run);
 

@@ -3,21 +3,12 @@ using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Queues;
 
-/// <summary>Inserts the runs of those jobs of this process that the process with the scheduler does not know.</summary>
-/// <remarks>It needs no lease: of two processes that plan the same time, only one can store the job.</remarks>
+/// <summary>Lets the planner insert the runs of those jobs of this process that the scheduler does not know.</summary>
 internal sealed class OwnJobs(
-    IRunStore store,
-    StoreAccess access,
-    DeclaredJobs declared,
-    RunRules rules,
-    JobOverlap overlap,
-    JobWriter writer,
-    TimeProvider clock)
+    IRunStore store, StoreAccess access, DeclaredJobs declared, DueRuns planner, JobWriter writer, TimeProvider clock)
 {
-    private const int MostAtOnce = 100;
-
     private static readonly TimeSpan TimeOfScheduler = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30) + TimeOfScheduler;
 
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -25,36 +16,13 @@ internal sealed class OwnJobs(
         await declared.SaveAsync(store, declared.Names, cancellationToken).ConfigureAwait(false);
         while (true)
         {
-            IReadOnlyList<JobRecord> next =
-                await store.FindNextJobsAsync(MostAtOnce, cancellationToken).ConfigureAwait(false);
-            JobRecord[] own = [.. next.Where(IsOwn)];
-            DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
-            await PlanAsync([.. own.Where(job => job.NextRun + TimeOfScheduler <= now)], now, cancellationToken)
-                .ConfigureAwait(false);
-            long untilDue = (own.Min(job => job.NextRun - now) ?? LongestSleep).Ticks;
-            TimeSpan sleep = TimeOfScheduler + TimeSpan.FromTicks(long.Clamp(untilDue, 0, LongestSleep.Ticks));
+            JobLook look = new(JobPlanner.Round(clock.GetUtcNow()), -TimeOfScheduler) { IsStandby = true };
+            await planner.PlanAsync(look, cancellationToken).ConfigureAwait(false);
+            await writer.SaveAsync([.. look.Changes], cancellationToken).ConfigureAwait(false);
+            TimeSpan sleep = look.JobHasToWait || look.Changes.Count > 0 ? TimeOfScheduler
+                : look.NextJob < look.Now + LongestSleep ? look.NextJob.Value - look.Now
+                : LongestSleep;
             await access.PauseAsync(sleep, clock, cancellationToken).ConfigureAwait(false);
         }
-    }
-
-    private bool IsOwn(JobRecord job) =>
-        rules.Find(job.Message) is not null && (job.IsCreatedAtRunTime || declared.Names.Contains(job.Name));
-
-    private async Task PlanAsync(JobRecord[] late, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        ILookup<string, JobRun> open =
-            await overlap.FindOpenAsync(late.Select(job => job.Name), cancellationToken).ConfigureAwait(false);
-        List<JobChanges> changes = [];
-        foreach (JobRecord job in late)
-        {
-            if (JobTiming.TryRead(job.Schedule, job.TimeZone, now, out JobTiming? timing, out _)
-                && JobPlanner.Plan(job, timing, now, isBusy: open.Contains(job.Name)) is { } plan)
-            {
-                RunRule rule = rules.Find(job.Message)!;
-                changes.Add(plan with { Runs = [.. plan.Runs.Select(run => rule.Enqueue(run, command: null))] });
-            }
-        }
-
-        await writer.SaveAsync([.. changes], cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,5 @@
 using Catga.Background;
 using Catga.Jobs.Running;
-using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -22,7 +21,7 @@ internal sealed class QueueHost(
     OwnJobs jobs,
     IServiceProvider services,
     IOptions<JobOptions> options,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     TimeProvider clock,
     ILogger<QueueHost> logger) : BackgroundService, IHostedLifecycleService
 {
@@ -45,7 +44,8 @@ internal sealed class QueueHost(
         TimeSpan ofHost = options.Value.ShutdownTimeout is { Ticks: >= 0, TotalDays: < 1 } limit
             ? limit * 2 / 3
             : TimeSpan.FromDays(1);
-        TimeSpan undisturbed = options.Value.ChosenStop ?? (defaults.AreNew ? ofHost : options.Value.StopTimeout);
+        TimeSpan undisturbed =
+            options.Value.ChosenStop ?? (defaults.StopsWithHost ? ofHost : options.Value.StopTimeout);
         await DrainAsync(undisturbed, cancellationToken).ConfigureAwait(false);
         process.Cancel(static _ => true);
 
@@ -69,7 +69,7 @@ internal sealed class QueueHost(
         WorkRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
-            rules.EachProcessPlansItsJobs ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
+            defaults.EachProcessPlans ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
             runner.RunAsync(token => KeepAsync(queue => ServeLeftQueue(queue, stoppingToken), token), stoppingToken),
             store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -127,7 +127,7 @@ internal sealed class QueueHost(
     // time.
     private void ServeLeftQueue(string queue, CancellationToken cancellationToken)
     {
-        bool takesNoRuns = defaults.AreNew && !options.Value.QueueLimits.ContainsKey(queue)
+        bool takesNoRuns = defaults.IdleReplicaTakesNoRuns && !options.Value.QueueLimits.ContainsKey(queue)
             && rules.Queues.All(own => options.Value.QueueLimits.TryGetValue(own, out int limit) && limit == 0);
         if (takesNoRuns || _loops.ContainsKey(queue))
             return;

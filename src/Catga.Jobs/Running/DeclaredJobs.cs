@@ -18,20 +18,21 @@ internal sealed class DeclaredJobs
 
     /// <summary>Each job, as it was when this process last saw its own schedule in the store.</summary>
     private readonly ConcurrentDictionary<string, JobRecord> _inForce = new(StringComparer.Ordinal);
-    private readonly RunRules _rules;
+    private readonly JobDefaults _defaults;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
 
     public DeclaredJobs(
         CommandTargets commands,
         RunRules rules,
+        JobDefaults defaults,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
         TimeProvider clock,
         ILogger<DeclaredJobs> logger)
     {
-        (_rules, _clock, _logger) = (rules, clock, logger);
+        (_defaults, _clock, _logger) = (defaults, clock, logger);
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
@@ -101,7 +102,7 @@ internal sealed class DeclaredJobs
     // A run of this process's schedule can have been due while the schedule of another one was in force.
     private async Task<JobRecord> CatchUpAsync(IJobStore store, JobRecord job, CancellationToken cancellationToken)
     {
-        if (!_rules.EachProcessPlansItsJobs || job.IsPaused
+        if (!_defaults.EachProcessPlans || job.IsPaused
             || _inForce.GetValueOrDefault(job.Name) is not { NextRun: { } due } before)
         {
             return job;

@@ -6,7 +6,6 @@ using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
-using Catga.Starting;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -25,7 +24,7 @@ internal sealed class JobAttempt(
     IRunStore store,
     ActiveRuns process,
     HungHandlers hung,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     IOptions<JobOptions> options,
     TimeProvider clock,
     ILogger<JobAttempt> logger,
@@ -180,7 +179,7 @@ internal sealed class JobAttempt(
 
         // A conflict, or the exception of a handler on another node, says nothing about the next attempt.
         bool isFinal = error.Code == CatgaErrorCodes.Permanent
-            || ((run.Queue is not null || defaults.AreNew) && FinalReplies.Contains(error)
+            || ((run.Queue is not null || defaults.TreatsRunsAlike) && FinalReplies.Contains(error)
                 && error.Code is not (CatgaErrorCodes.Conflict or CatgaErrorCodes.HandlerFailed));
         AttemptEnd end = outcome.End switch
         {
@@ -196,7 +195,7 @@ internal sealed class JobAttempt(
     {
         // An older handler can use its time limit as a budget, and commit what it has done until then.
         RequireFinished(rule, active.Cancelled);
-        if (defaults.AreNew)
+        if (defaults.RefusesLateSuccesses)
             RequireFinished(rule, active.OfHandler!.Value);
         active.IsCommitting = true;
         return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow()));

@@ -1,6 +1,5 @@
 using Catga.Background;
 using Catga.Cluster;
-using Catga.Starting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -17,7 +16,7 @@ internal sealed class JobTask(
     IRunStore store,
     ILogger<JobTask> logger,
     TimeProvider clock,
-    ServiceSetup? setup = null)
+    JobDefaults defaults)
     : SingletonTaskRunner(coordinator, logger, clock: clock)
 {
     private readonly IClusterCoordinator _coordinator = coordinator;
@@ -30,7 +29,7 @@ internal sealed class JobTask(
     protected override Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken)
     {
         JobNode node = new(_coordinator.NodeId, LeadershipTerm, () => _coordinator.Status.CommitIndex);
-        return setup is not null && store is ISharedJobStore shared
+        return defaults.LeaderTakesLease && store is ISharedJobStore shared
             ? JobService.CreateRunner(scheduler, _logger, _clock)
                 .RunAsync(shared.TakeLeaseAsync, (_, token) => scheduler.RunAsync(node, token), cancellationToken)
             : scheduler.RunAsync(node, cancellationToken);

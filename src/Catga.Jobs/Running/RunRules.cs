@@ -5,7 +5,6 @@ using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.KeyedLocks;
-using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Running;
@@ -15,7 +14,7 @@ internal sealed class RunRules(
     CommandTargets targets,
     RouteCatalog catalog,
     IRunStore store,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     IServiceProvider services,
     OnlyLeaderWrites? onlyLeaderWrites = null)
 {
@@ -31,8 +30,6 @@ internal sealed class RunRules(
     internal IEnumerable<string> Queues =>
         All.Select(rule => rule.Settings.Queue).Append(BackgroundAttribute.DefaultQueue)
             .Distinct(StringComparer.Ordinal);
-
-    internal bool EachProcessPlansItsJobs => defaults.AreNew && store is ISharedJobStore && store.WhyNoQueues is null;
 
     private Dictionary<string, RunRule> Commands => field ??= Index(
         targets.All.Where(target => !target.IsInternal), target => target.FormerNames.Prepend(target.Name));
@@ -65,13 +62,13 @@ internal sealed class RunRules(
     internal AttemptPolicy PolicyOf(JobRun run)
     {
         BackgroundAttribute settings = SettingsOf(run);
-        return run.Queue is null && !defaults.AreNew
+        return run.Queue is null && !defaults.TreatsRunsAlike
             ? JobPlanner.SchedulerPolicy
             : AttemptPolicy.Exponential(
                 settings.MaxAttempts,
                 TimeSpan.FromSeconds(settings.FirstPauseSeconds),
                 TimeSpan.FromSeconds(settings.LongestPauseSeconds),
-                factor: 3) with { HasJitter = defaults.AreNew };
+                factor: 3) with { HasJitter = defaults.HasJitter };
     }
 
     /// <summary>Creates a job. Unless its schedule names a number of attempts, its handler decides.</summary>
@@ -80,7 +77,7 @@ internal sealed class RunRules(
         int attempts = int.Clamp(
             (Find(message)?.Settings ?? Defaults).MaxAttempts,
             1,
-            defaults.AreNew ? int.MaxValue : JobSchedule.DefaultAttempts);
+            defaults.TreatsRunsAlike ? int.MaxValue : JobSchedule.DefaultAttempts);
         return JobRecords.Create(
             name, message, content, schedule with { MaxAttempts = schedule.ChosenAttempts ?? attempts });
     }
@@ -106,14 +103,14 @@ internal sealed class RunRules(
             : target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
 
         // The attribute on the handler of an event was once ignored, so its mistakes must not stop an older program.
-        if (own is not null && target.IsEvent && !defaults.AreNew
+        if (own is not null && target.IsEvent && !defaults.ChecksMarkedEvents
             && (store.WhyNoQueues ?? FindMistake(own)) is not null)
             own = null;
         return new(target, own ?? Defaults)
         {
             IsMarked = own is not null,
-            IsQueued = own is not null || (defaults.AreNew && store.WhyNoQueues is null),
-            BeginsOnce = defaults.AreNew && own?.MaxAttempts == 1 && !target.IsTransactional,
+            IsQueued = own is not null || defaults.QueuesAllRuns,
+            BeginsOnce = defaults.KeepsSingleAttempt && own?.MaxAttempts == 1 && !target.IsTransactional,
             NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
             Member = new(() => target switch
             {

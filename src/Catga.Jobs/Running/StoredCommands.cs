@@ -8,7 +8,6 @@ using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
-using Catga.Starting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -19,7 +18,7 @@ internal sealed class StoredCommands(
     MessageSerializer serializer,
     IOptions<MessageSerializerOptions> options,
     IOptions<JobOptions> jobs,
-    ChosenDefaults defaults,
+    JobDefaults defaults,
     IMessageRegistry registry,
     MessageReader reader,
     ContextHeaders headers,
@@ -75,7 +74,8 @@ internal sealed class StoredCommands(
             && RenamedMembers.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
         {
             if (jobs.Value.RefusesRenamedMembers
-                ?? (defaults.AreStrict || RenamedMembers.LacksRequired(JsonElement.Parse(content), contract)))
+                ?? (defaults.RefusesRenamedMembers
+                    || RenamedMembers.LacksRequired(JsonElement.Parse(content), contract)))
             {
                 throw new JsonException(renamed);
             }

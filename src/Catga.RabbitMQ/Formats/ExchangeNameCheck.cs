@@ -6,12 +6,12 @@ namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Names the types whose exchange differs between releases, because of an attribute of MassTransit.</summary>
 internal sealed class ExchangeNameCheck(
-    IMessageRegistry registry, IOptions<RabbitMqOptions> options, ChosenDefaults defaults) : IStartCheck
+    IMessageRegistry registry, IOptions<RabbitMqOptions> options, CoreDefaults defaults) : IStartCheck
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
         RabbitMqOptions bus = options.Value;
-        if (!bus.UsesMassTransit || defaults.AreStrict)
+        if (!bus.UsesMassTransit || defaults.TrustsExchangeNames)
             return default;
 
         IEnumerable<Type> types = registry.Names.SelectMany(name =>

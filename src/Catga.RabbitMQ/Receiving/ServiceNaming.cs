@@ -26,7 +26,7 @@ internal sealed class ServiceNaming(
     IOptions<RabbitMqOptions> options,
     IHostEnvironment environment,
     ILogger<ServiceNaming> logger,
-    ChosenDefaults? defaults = null,
+    CoreDefaults? defaults = null,
     IServiceRecords? records = null)
 {
     private readonly string _application = environment.ApplicationName;
@@ -36,7 +36,7 @@ internal sealed class ServiceNaming(
     internal string Sender { get; private set; } = environment.ApplicationName;
 
     /// <summary>Whether the queue can get another name than that of this application.</summary>
-    internal bool MayShareQueue => records is not null && defaults is { AreStrict: true }
+    internal bool MayShareQueue => records is not null && defaults is { MayShareQueue: true }
         && options.Value is { Queue: null, DeclaresTopology: true }
         && !options.Value.Queues.ContainsKey(_application)
         && receiver.Messages.All(message => message.Queue != _application);
@@ -63,7 +63,8 @@ internal sealed class ServiceNaming(
 
             // The old defaults change only what is wrong: a handler that would get each message twice. The decision
             // is recorded, so that it outlives an update of the handlers.
-            bool joins = defaults!.AreNew || (classes.Length > 0 && !Array.Exists(classes, entry => entry.Differs));
+            bool joins = defaults!.AlwaysSharesQueue
+                || (classes.Length > 0 && !Array.Exists(classes, entry => entry.Differs));
             queues.Queue = await shared.AgreeAsync($"queue of {_application}", joins ? queue : null, cancellationToken)
                 .ConfigureAwait(false) ?? _application;
             lanes.Arrange();

@@ -19,7 +19,8 @@ internal sealed class ContextCheck(RouteCatalog catalog) : IStartCheck
         if (handlers.Length > 0)
         {
             report.Warn("The replicated store does not save or undo the changes in the DbContext of these handlers: "
-                + $"{StartReport.List(handlers)}. If they change it, call UseDatabase<TContext>() instead.");
+                + $"{StartReport.List(handlers)}. If they change it, call "
+                + "WithDatabase<TContext>() or UseDatabase<TContext>() instead.");
         }
 
         return default;

@@ -5,7 +5,6 @@ using Catga.Cluster;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -20,7 +19,7 @@ internal sealed class EventDeliveries(
     HungHandlers hung,
     IServiceProvider services,
     IOptions<OutboxRelayOptions> relay,
-    ChosenDefaults defaults,
+    CoreDefaults defaults,
     TimeProvider clock,
     BackgroundConnections? connections = null,
     ILogger<EventDeliveries>? logger = null)
@@ -187,7 +186,7 @@ internal sealed class EventDeliveries(
     // text shows this failure, because it can come from the leader.
     private bool GivesUpTransaction(EventTarget target, Exception? failure)
     {
-        if (failure is null || defaults.AreStrict || target.Subscriptions[0].TakesTurns
+        if (failure is null || defaults.TrustsEventAttributes || target.Subscriptions[0].TakesTurns
             || !failure.Message.Contains(Failures.HasTransaction(target.Type), StringComparison.Ordinal))
         {
             return false;

@@ -11,7 +11,7 @@ internal sealed class EventOptionsCheck(
     MediatorRoot mediator,
     EventTargets events,
     IOptions<EventOptions> options,
-    ChosenDefaults defaults) : IStartCheck
+    CoreDefaults defaults) : IStartCheck
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
@@ -26,7 +26,7 @@ internal sealed class EventOptionsCheck(
                 + $"Catga:Events:UsesMediator to {other} to change that. Either value turns this warning off.");
         }
 
-        if (!defaults.AreStrict)
+        if (!defaults.TrustsEventAttributes)
         {
             CheckRetries(report, targets);
             CheckAttributes(report, targets);

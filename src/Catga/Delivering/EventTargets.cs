@@ -5,7 +5,6 @@ using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Starting;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Delivering;
@@ -16,8 +15,7 @@ internal sealed class EventTargets(
     MediatorRoot mediator,
     IMessageRegistry registry,
     IOptions<EventOptions> options,
-    ChosenDefaults defaults,
-    ServiceSetup? setup = null,
+    CoreDefaults defaults,
     OnlyLeaderWrites? leader = null) : IEventTargets
 {
     private readonly ConcurrentDictionary<(Type, bool), EventTarget[]> _known = new();
@@ -28,7 +26,8 @@ internal sealed class EventTargets(
     /// <summary>The handlers of all events that have a name in this process.</summary>
     internal IEnumerable<EventTarget> All => registry.Names.SelectMany(Of);
 
-    private MediatorDecoration? Decoration => options.Value.UsesMediator ?? setup is null ? mediator.Decoration : null;
+    private MediatorDecoration? Decoration =>
+        options.Value.UsesMediator ?? !defaults.EventsSkipDecorator ? mediator.Decoration : null;
 
     private HandlerCoupling Coupling => field ??= new(catalog.Services);
 
@@ -52,7 +51,8 @@ internal sealed class EventTargets(
     /// Whether each node gets the event. A transaction, which takes effect once, is then never the default.
     /// </param>
     internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
-        (eventType, setup is not null && !isForEachNode), static (key, self) => self.Plan(key.Item1, key.Item2), this);
+        (eventType, defaults.EventsGetTransactions && !isForEachNode),
+        static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
     /// <summary>Lists the handlers of the event with a name; none if this process knows no such event.</summary>
     internal EventTarget[] Of(string name) =>
@@ -116,7 +116,7 @@ internal sealed class EventTargets(
     private bool AsksForQueue(NotificationSubscription subscription) =>
         subscription.Handler?.Type is { } handler
         && handler.GetCustomAttributesData().Any(each => each.AttributeType.IsAssignableTo(typeof(IRunsInBackground)))
-        && (defaults.AreNew
+        && (defaults.QueuesMarkedEvents
             || catalog.Routes.OfType<HandlerRoute>().SelectMany(catalog.HandlersOf).All(each => each.Type != handler));
 
     private EventTarget Describe(string name, BoundRoute route, NotificationSubscription handler, bool hasDefaults)
@@ -124,7 +124,7 @@ internal sealed class EventTargets(
         bool isTransactional = handler.TakesTurns || (HasTransactions
             && (Asks<TransactionalAttribute>(handler) || (hasDefaults && !Has<NotTransactionalAttribute>(handler))));
         bool isBackground = AsksForQueue(handler);
-        bool isSeparate = hasDefaults || isTransactional || (isBackground && defaults.AreNew)
+        bool isSeparate = hasDefaults || isTransactional || (isBackground && defaults.QueuesMarkedEvents)
             || Has<FromBusAttribute>(handler) || Asks<UsesOutboxAttribute>(handler);
         bool writes = isTransactional || handler.Handler?.Needs.Contains(typeof(IOutbox)) == true;
         bool asksForLeader = Has<ForwardToLeaderAttribute>(handler) || Has<LeaderOnlyAttribute>(handler);

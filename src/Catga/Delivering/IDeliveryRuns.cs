@@ -42,4 +42,9 @@ internal sealed record RecordedHandler(
 {
     /// <summary>The handlers that have gone when this one came, so that it may be one of them; null if none.</summary>
     public string[]? Replaces { get; init; }
+
+    internal bool SharesMessageWith(RecordedHandler other) => Messages.Intersect(other.Messages).Any();
+
+    internal bool IsSameAs(RecordedHandler other) =>
+        SharesMessageWith(other) && Handlers.Intersect(other.Handlers).Any();
 }

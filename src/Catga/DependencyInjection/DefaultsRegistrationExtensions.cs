@@ -1,4 +1,4 @@
-using Catga.Starting;
+using Catga.Compatibility;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga;
@@ -6,9 +6,15 @@ namespace Catga;
 /// <summary>Chooses the defaults of Catga.</summary>
 public static class DefaultsRegistrationExtensions
 {
+    /// <summary>Chooses the defaults that the guides describe. They are those of version 2 in each release.</summary>
+    /// <param name="services">The services.</param>
+    /// <returns>The same services.</returns>
+    public static IServiceCollection WithRecommendedDefaults(this IServiceCollection services) =>
+        services.UseDefaults(2);
+
     /// <summary>
-    /// Sets <see cref="CatgaOptions.Defaults"/>. A new program should ask for the highest version. The setting
-    /// <c>Catga:Defaults</c> replaces this value, and so does each option that you set yourself.
+    /// Sets <see cref="CatgaOptions.Defaults"/>. The setting <c>Catga:Defaults</c> replaces this value, and so does
+    /// each option that you set yourself.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="version">1 or 2.</param>

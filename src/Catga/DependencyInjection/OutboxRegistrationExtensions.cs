@@ -80,7 +80,7 @@ public static class OutboxRegistrationExtensions
             provider.GetRequiredService<TimeProvider>(),
             provider.GetService<ILogger<OutboxRelay>>())
         {
-            HasNewDefaults = provider.GetRequiredService<ChosenDefaults>().AreNew,
+            Defaults = provider.GetRequiredService<CoreDefaults>(),
 
             // One publication may take as long as its timeout.
             Progress = provider.GetRequiredService<WorkMonitor>()

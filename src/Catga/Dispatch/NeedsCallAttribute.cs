@@ -11,7 +11,7 @@ internal sealed class NeedsCallAttribute(Type service, string call) : Attribute
 {
     /// <summary>The calls that register a store.</summary>
     internal const string AnyStore =
-        "UseDatabase<TContext>(), UseReplicatedStore(), AddCatgaEntityFramework<TContext>() or AddReplicatedStore()";
+        "WithDatabase<TContext>(), WithReplicatedStore(), AddCatgaEntityFramework<TContext>() or AddReplicatedStore()";
 
     /// <summary>The call that registers a cluster.</summary>
     internal const string Cluster = "AddCatgaCluster()";

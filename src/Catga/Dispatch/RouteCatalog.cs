@@ -1,3 +1,4 @@
+using Catga.Compatibility;
 using Catga.Settings;
 using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
@@ -120,8 +121,10 @@ internal sealed class RouteCatalog(IServiceCollection services)
         services.TryAdd(new ServiceDescriptor(
             typeof(INotificationPublisher), typeof(SequentialPublisher), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(ChosenDefaults), typeof(ChosenDefaults), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(CoreDefaults), ChosenDefaults.ForCore, ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(ChainReport), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(StartCheck), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(ChosenDefaults), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(HandlerCheck), ServiceLifetime.Singleton));
     }

@@ -1,7 +1,6 @@
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Messaging;
-using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Execution;
@@ -13,7 +12,7 @@ internal sealed class CommandExecutor(
     TimeProvider clock,
     HungHandlers? hung = null,
     LateSuccesses? late = null,
-    ChosenDefaults? defaults = null)
+    CoreDefaults? defaults = null)
 {
     /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
     /// <param name="received">The command.</param>
@@ -139,7 +138,7 @@ internal sealed class CommandExecutor(
 
         Dictionary<string, IReadOnlyList<string>> details =
             new(StringComparer.Ordinal) { [Failures.ExceptionType] = [$"{failure.GetType()}"] };
-        if (defaults is { AreNew: true })
+        if (defaults is { KeepsStackTraces: true })
             details[FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)];
         return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure)) { Details = details };
     }

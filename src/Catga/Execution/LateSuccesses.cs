@@ -4,14 +4,14 @@ namespace Catga.Execution;
 
 /// <summary>Judges the handler of a message that returns a success after its cancellation.</summary>
 /// <remarks>It may have done half of its work. But an older handler can use its time limit as a budget.</remarks>
-internal sealed class LateSuccesses(ChosenDefaults defaults, Pitfalls pitfalls)
+internal sealed class LateSuccesses(CoreDefaults defaults, Pitfalls pitfalls)
 {
     /// <summary>Throws if the success counts as a cancellation.</summary>
     internal void Check(CommandTarget target, CancellationToken cancellationToken)
     {
         if (!cancellationToken.IsCancellationRequested || !TokenUse.MayRead(target))
             return;
-        if (defaults.AreNew)
+        if (defaults.RefusesLateSuccesses)
             throw new OperationCanceledException(cancellationToken);
 
         pitfalls.Warn($"{target.HandlerType.Name} has returned after its cancellation, so its {target.Type.Name} can "

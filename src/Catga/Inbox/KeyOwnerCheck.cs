@@ -4,11 +4,11 @@ using Catga.Starting;
 namespace Catga.Inbox;
 
 /// <summary>Tells a program with logins that older replicas do not find the replies that belong to a user.</summary>
-internal sealed class KeyOwnerCheck(RouteCatalog catalog, ChosenDefaults defaults) : IStartCheck
+internal sealed class KeyOwnerCheck(RouteCatalog catalog, CoreDefaults defaults) : IStartCheck
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
-        if (defaults.Version is null && report.Has(PartKind.Store)
+        if (!defaults.AreChosen && report.Has(PartKind.Store)
             && catalog.Services.Any(service => service.ServiceType.Name is "IAuthenticationService")
             && catalog.Services.All(service => service.ServiceType != typeof(IInboxCaller))
             && catalog.Routes.Any(route => !route.IsInternal && route.MessageType.IsAssignableTo(typeof(IIdentified))))

@@ -28,7 +28,7 @@ public sealed class OutboxRelay(
     /// <summary>Tells the health check how the relay gets on; null if nobody watches it.</summary>
     internal WorkProgress? Progress { get; init; }
 
-    internal bool HasNewDefaults { get; init; }
+    internal CoreDefaults? Defaults { get; init; }
 
     /// <summary>Whether the relay ends when it cannot publish, so that another process can try.</summary>
     internal bool CanResign { get; set; }
@@ -37,8 +37,8 @@ public sealed class OutboxRelay(
 
     private MessagePublisher Publisher => field ??= new(bus, _options, clock, logger)
     {
-        HasJitter = HasNewDefaults,
-        AddsDetails = HasNewDefaults && store is IListedOutbox,
+        HasJitter = Defaults is { HasJitter: true },
+        AddsDetails = Defaults is { KeepsStackTraces: true } && store is IListedOutbox,
     };
 
     /// <summary>Publishes messages until another relay takes over.</summary>

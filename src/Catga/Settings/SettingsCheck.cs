@@ -5,7 +5,7 @@ namespace Catga.Settings;
 
 /// <summary>Finds settings that cannot be read, that are misspelt, or that nothing reads.</summary>
 internal sealed class SettingsCheck(
-    IEnumerable<SettingsSection> sections, ChosenDefaults defaults, IConfiguration? configuration = null) : IStartCheck
+    IEnumerable<SettingsSection> sections, CoreDefaults defaults, IConfiguration? configuration = null) : IStartCheck
 {
     /// <summary>The sections of all packages. One file of settings can serve processes with different parts.</summary>
     internal static IReadOnlyList<string> Paths { get; } =
@@ -26,7 +26,8 @@ internal sealed class SettingsCheck(
         root.CheckNames();
 
         // Programs that are older than these settings can have sections with their names, which they read themselves.
-        Action<string> suspect = defaults.AreStrict ? report.Refuse : text => report.Warn($"{text} It is ignored.");
+        Action<string> suspect =
+            defaults.RefusesUnknownSettings ? report.Refuse : text => report.Warn($"{text} It is ignored.");
         Report(root, report, suspect);
 
         foreach (SettingsSection section in sections)

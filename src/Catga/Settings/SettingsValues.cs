@@ -25,7 +25,7 @@ internal sealed class SettingsValues<TOptions>(
         if (section.IsAlsoAtTop)
             section.Read(configuration.GetSection(section.TopPath!), part);
         section.Read(configuration.GetSection(section.Path), part);
-        if (!section.IsAlsoAtTop || services.GetService<ChosenDefaults>()?.AreStrict == true)
+        if (!section.IsAlsoAtTop || services.GetService<CoreDefaults>()?.RefusesUnknownSettings == true)
             return;
 
         // A section without the root can belong to an application that is older than these settings.

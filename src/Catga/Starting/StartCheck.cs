@@ -11,7 +11,7 @@ internal sealed class StartCheck(
     IEnumerable<IStartCheck> checks,
     IEnumerable<ProcessPart> parts,
     IServiceProvider services,
-    ChosenDefaults defaults,
+    CoreDefaults defaults,
     ServiceSetup? setup = null,
     IConfiguration? configuration = null,
     ILogger<StartCheck>? logger = null) : IHostedService
@@ -21,9 +21,7 @@ internal sealed class StartCheck(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        StartReport report = new(_parts, isStrict: setup is not null);
-        if (defaults.Version is < 1 or > ChosenDefaults.Newest)
-            report.Refuse($"{ChosenDefaults.Setting} is {defaults.Version}; it must be 1 or {ChosenDefaults.Newest}.");
+        StartReport report = new(_parts, setup);
         foreach (IStartCheck check in checks)
             await check.CheckAsync(report, cancellationToken).ConfigureAwait(false);
 
@@ -35,8 +33,8 @@ internal sealed class StartCheck(
 
         if (configuration?["DOTNET_WATCH"] == "1")
             StartLog.IsWatched(_logger);
-        if (defaults.Version is null)
-            StartLog.OldDefaults(_logger, ChosenDefaults.Newest);
+        if (!defaults.AreChosen)
+            StartLog.OldDefaults(_logger, newest: 2);
         if (_parts.Length > 0 && _logger.IsEnabled(LogLevel.Information))
         {
             string lines = string.Concat(Enum.GetValues<PartKind>().Select(Describe));

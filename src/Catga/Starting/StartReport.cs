@@ -2,10 +2,12 @@ namespace Catga.Starting;
 
 /// <summary>Collects what the checks at the start find. Each text names a cause and its remedy.</summary>
 /// <param name="parts">What this process does.</param>
-/// <param name="isStrict">Whether one call has set up the service.</param>
-internal sealed class StartReport(IReadOnlyCollection<ProcessPart> parts, bool isStrict)
+/// <param name="setup">The one call that has set up the service; null if there is none.</param>
+internal sealed class StartReport(IReadOnlyCollection<ProcessPart> parts, ServiceSetup? setup)
 {
-    internal bool IsStrict => isStrict;
+    internal bool IsStrict => setup is not null;
+
+    internal string? Call => setup?.Call;
 
     internal List<string> Refusals { get; } = [];
 
@@ -25,7 +27,7 @@ internal sealed class StartReport(IReadOnlyCollection<ProcessPart> parts, bool i
     internal void Refuse(string text) => Refusals.Add(text);
 
     /// <summary>Stops the start of a service that one call has set up, and warns other programs.</summary>
-    internal void Object(string text) => (isStrict ? Refusals : Warnings).Add(text);
+    internal void Object(string text) => (IsStrict ? Refusals : Warnings).Add(text);
 
     /// <summary>Names something that can be meant, but is more often a mistake.</summary>
     internal void Warn(string text) => Warnings.Add(text);

@@ -43,9 +43,10 @@ internal sealed class Bank : IAsyncDisposable
     internal IServiceProvider Follower => _cluster?.Nodes[^1].Services ?? _alone!.Services;
 
     /// <summary>Starts the application.</summary>
+    /// <param name="defaults">The version of the defaults.</param>
     /// <param name="setUp">The store, and whether there is a cluster.</param>
     /// <param name="isHandledOnce">Whether the handler has <c>[HandledOnce]</c> beside its transaction.</param>
-    internal static async Task<Bank> StartAsync(SetUp setUp, bool isHandledOnce = false)
+    internal static async Task<Bank> StartAsync(int defaults, SetUp setUp, bool isHandledOnce = false)
     {
         Bank bank = new(setUp);
         if (setUp == SetUp.DatabaseAlone)
@@ -65,7 +66,7 @@ internal sealed class Bank : IAsyncDisposable
 
         void AddMore(IServiceCollection services)
         {
-            services.AddNotificationHandler<Paid, PaidHandler>().AddNotificationHandler<PaidLater, PaidLaterHandler>();
+            services.UseDefaults(defaults).AddNotificationHandler<Paid, PaidHandler>().AddNotificationHandler<PaidLater, PaidLaterHandler>();
             if (isHandledOnce)
                 services.AddPipelineBehavior<Pay, Unit, InboxBehavior<Pay, Unit>>(BehaviorOrder.Inbox);
         }

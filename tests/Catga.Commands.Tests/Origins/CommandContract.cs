@@ -11,7 +11,7 @@ namespace Catga.Commands.Tests.Origins;
 /// What a command with a transaction can rely on, whatever its origin and its store. Every difference here stands in
 /// the table of docs/guides/once.md.
 /// </summary>
-public sealed class CommandContract
+public abstract class CommandContract(int defaults)
 {
     private readonly Pay _payment = new(Guid.NewGuid(), Amount: 5);
 
@@ -30,7 +30,7 @@ public sealed class CommandContract
     [MemberData(nameof(All))]
     public async Task A_repeat_succeeds_and_changes_nothing(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp, isHandledOnce: origin == Origin.Client);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp, isHandledOnce: origin == Origin.Client);
 
         string? first = await bank.SendAsync(origin, _payment).InTimeAsync();
         string? repeat = await bank.SendAsync(origin, _payment).InTimeAsync();
@@ -45,7 +45,7 @@ public sealed class CommandContract
     [InlineData(SetUp.ReplicatedStore)]
     public async Task The_repeat_of_a_client_is_a_new_command_unless_the_handler_is_handled_once(SetUp setUp)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
 
         await bank.SendAsync(Origin.Client, _payment).InTimeAsync();
         await bank.SendAsync(Origin.Client, _payment).InTimeAsync();
@@ -57,17 +57,18 @@ public sealed class CommandContract
     [MemberData(nameof(All))]
     public async Task The_id_of_another_command_changes_nothing(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp, isHandledOnce: origin == Origin.Client);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp, isHandledOnce: origin == Origin.Client);
         await bank.SendAsync(origin, _payment).InTimeAsync();
 
         string? other = await bank.SendAsync(origin, _payment with { Amount = 7 }).InTimeAsync();
 
-        // The id of a delayed command, or of an event that is a run already, says that one is enough, whatever it contains.
+        // The id of an event that is a run already, or of a run in no queue, says that one is enough, whatever it contains.
         Assert.Equal(
             origin switch
             {
-                Origin.Job or Origin.BackgroundEvent => null,
-                Origin.Enqueued => CatgaErrorCodes.Conflict,
+                Origin.BackgroundEvent => null,
+                Origin.Job when defaults == 1 => null,
+                Origin.Job or Origin.Enqueued => CatgaErrorCodes.Conflict,
                 _ => ClusterErrors.IdReused(origin == Origin.Event ? $"{Paid.Name}#books" : Pay.Name).ToString(),
             },
             other);
@@ -79,7 +80,7 @@ public sealed class CommandContract
     public async Task An_exception_changes_nothing_and_is_hidden_only_from_the_client_of_a_follower(
         SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
         bank.Script.Failure = new IOException("The vault is locked.");
 
         string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
@@ -101,7 +102,7 @@ public sealed class CommandContract
     [InlineData(SetUp.ReplicatedStore, Origin.Bus)]
     public async Task The_error_also_names_the_cause_of_an_exception(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
         bank.Script.Failure = new IOException("See the inner exception.", new TimeoutException("The vault is slow."));
 
         string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
@@ -114,7 +115,7 @@ public sealed class CommandContract
     [MemberData(nameof(Patient))]
     public async Task A_slow_handler_has_the_time_of_its_origin(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
         bank.Script.WaitingRuns = 1;
         Task<string?> sending = bank.SendAsync(origin, _payment);
         await bank.Script.Begun.InTimeAsync();
@@ -132,7 +133,7 @@ public sealed class CommandContract
     public async Task A_handler_that_takes_too_long_changes_nothing_and_the_error_names_the_limit(
         SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
         bank.Script.WaitingRuns = int.MaxValue;
         Task<string?> sending = bank.SendAsync(origin, _payment);
         await bank.Script.Begun.InTimeAsync();
@@ -157,7 +158,7 @@ public sealed class CommandContract
     [MemberData(nameof(InClusters))]
     public async Task The_next_leader_runs_what_a_former_one_has_not_committed(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
         bank.Script.WaitingRuns = 1;
         Task<string?> sending = bank.SendAsync(origin, _payment);
         await bank.Script.Begun.InTimeAsync();
@@ -172,7 +173,7 @@ public sealed class CommandContract
     [MemberData(nameof(OnFollowers))]
     public async Task The_next_leader_finds_the_answer_that_was_lost_with_a_former_one(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(setUp);
+        await using Bank bank = await Bank.StartAsync(defaults, setUp);
         bank.Cluster.KillLeaderBeforeReplyTo<Pay>();
 
         string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
@@ -186,7 +187,7 @@ public sealed class CommandContract
     [InlineData(Origin.BackgroundEvent)]
     public async Task A_run_is_added_once_if_the_leader_dies_before_it_confirms_that(Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(SetUp.ReplicatedStore);
+        await using Bank bank = await Bank.StartAsync(defaults, SetUp.ReplicatedStore);
         bank.Cluster.KillLeaderBeforeReplyTo<EnqueueRun>();
 
         Assert.Null(await bank.AddRunAsync(origin, _payment).InTimeAsync());
@@ -205,3 +206,8 @@ public sealed class CommandContract
            select new TheoryDataRow<SetUp, Origin>(setUp, origin),
     ];
 }
+
+public sealed class RecommendedCommands() : CommandContract(defaults: 2);
+
+[Trait("Suite", "Full")]
+public sealed class CommandsOfVersion1() : CommandContract(defaults: 1);

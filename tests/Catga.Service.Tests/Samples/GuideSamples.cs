@@ -21,23 +21,23 @@ internal static class GuideSamples
     {
         builder.Services.AddDbContextPool<ShopContext>(options =>
             options.UseNpgsql(connection, postgres => postgres.EnableRetryOnFailure()));
-        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>();
+        builder.Services.AddCatga().WithDatabase<ShopContext>();
     }
 
     internal static void SetUpDomainEvents(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>(options =>
+        builder.Services.AddCatga().WithDatabase<ShopContext>(options =>
             options.PublishDomainEvents<IEntity>(entity => entity.Events, entity => entity.Events.Clear()));
     }
 
     internal static void SetUpRabbitMq(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>().UseRabbitMq();
+        builder.Services.AddCatga().WithDatabase<ShopContext>().UseRabbitMq();
     }
 
     internal static void SetUpRabbitMqWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2);
+        builder.Services.AddCatga().WithRecommendedDefaults();
         builder.Services.AddCatgaEntityFramework<ShopContext>();
         builder.Services.AddOutboxRelay();
         builder.Services.AddRabbitMq(bus => bus.Broker = new("amqp://shop:secret@broker"));
@@ -57,17 +57,24 @@ internal static class GuideSamples
 
     internal static void SetUpLeader(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>().UseLeader();
+        builder.Services.AddCatga().WithDatabase<ShopContext>().UseLeader();
     }
 
     internal static void SetUpLeaderWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2);
+        builder.Services.AddCatga().WithRecommendedDefaults();
         builder.Services.AddCatgaEntityFramework<ShopContext>();
         builder.Services.AddDatabaseEngine();
         builder.Services.AddCatgaCluster();
         builder.Services.AddOutboxProcessor();
         builder.Services.AddHealthChecks().AddClusterHealthCheck();
+    }
+
+    internal static void SetUpStoreWithSingleCalls(WebApplicationBuilder builder)
+    {
+        builder.Services.AddCatga().WithCluster();
+        builder.Services.AddReplicatedStore();
+        builder.Services.AddOutboxProcessor();
     }
 
     internal static void SetUpEtcd(WebApplicationBuilder builder)
@@ -78,7 +85,7 @@ internal static class GuideSamples
 
     internal static void SetUpKubernetes(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2);
+        builder.Services.AddCatga().WithRecommendedDefaults();
         builder.Services.AddKubernetesEngine("shop");
         builder.Services.AddCatgaCluster();
         builder.Services.AddHealthChecks().AddClusterHealthCheck();
@@ -86,7 +93,7 @@ internal static class GuideSamples
 
     internal static void SetUpStore(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().UseDefaults(2).UseReplicatedStore();
+        builder.Services.AddCatga().WithReplicatedStore();
     }
 
     internal static void SetUpStatusCodes(WebApplicationBuilder builder)

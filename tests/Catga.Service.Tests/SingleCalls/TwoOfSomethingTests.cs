@@ -22,7 +22,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
         string refusal = await billing.FailToStartAsync();
 
         Assert.Contains("'Catga.Service.Tests/ShopContext' also receives", refusal, StringComparison.Ordinal);
-        Assert.Contains("AddCatgaModel(prefix:", refusal, StringComparison.Ordinal);
+        Assert.Contains("UseCatga(prefix:", refusal, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ using WorkNode;
 namespace Catga.Work.Tests.Harness;
 
 /// <summary>Two replicas of a service on one store. With a database, their clocks move only on command.</summary>
-internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposable
+internal sealed class Site(TestServers servers, StoreKind store, int defaults = 1) : IAsyncDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
@@ -176,6 +176,7 @@ internal sealed class Site(TestServers servers, StoreKind store) : IAsyncDisposa
     {
         services.AddLogging(logging => logging.ClearProviders().AddProvider(_log).SetMinimumLevel(LogLevel.Warning))
             .AddSingleton(new Script($"replica {number}") { Act = ActAsync })
+            .UseDefaults(defaults)
             .AddWorkshop(database)
             .AddJobs(options => Configure?.Invoke(number, options));
         More?.Invoke(services);

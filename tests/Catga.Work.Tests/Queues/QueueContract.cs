@@ -5,15 +5,15 @@ using WorkNode;
 
 namespace Catga.Work.Tests.Queues;
 
-/// <summary>What an enqueued command does on every store, with two replicas.</summary>
-public abstract class QueueContract(TestServers servers, StoreKind store)
+/// <summary>What an enqueued command does on every store, with two replicas and either version of the defaults.</summary>
+public abstract class QueueContract(TestServers servers, StoreKind store, int defaults = 2)
 {
     private static CancellationToken Cancelled => Site.Cancelled;
 
     [Fact]
     public async Task Commands_belong_to_the_transaction_that_enqueues_them_and_take_effect_once()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         site.Act = async call =>
         {
             IJobScheduler jobs = call.Services.GetRequiredService<IJobScheduler>();
@@ -34,7 +34,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task The_tenant_and_the_trace_of_an_endpoint_reach_the_handler_also_on_a_retry()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         List<string> seen = [];
         site.Act = call =>
         {
@@ -59,7 +59,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task Both_replicas_work_within_the_limits_for_one_and_for_all()
     {
-        await using Site site = new(servers, store)
+        await using Site site = new(servers, store, defaults)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", perReplica: 2, total: 3),
         };
@@ -82,7 +82,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task Runs_with_one_key_keep_their_order_also_after_a_failure_and_hold_no_other_key_up()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         site.Act = call => call.Text == "ship a 0" && !site.Gate.Task.IsCompleted
             ? throw new TimeoutException()
             : Task.CompletedTask;
@@ -106,7 +106,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task Of_equal_commands_that_wait_only_one_runs_and_it_begins_after_all_of_them_were_enqueued()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
         await site.EnqueueAsync(new Reindex("shoes"));
         await site.WaitForCallsAsync(1);
@@ -125,7 +125,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task An_id_is_used_once_and_for_one_command_although_the_history_is_short()
     {
-        await using Site site = new(servers, store) { Configure = static (_, jobs) => jobs.KeptDelayedCommands = 1 };
+        await using Site site = new(servers, store, defaults) { Configure = static (_, jobs) => jobs.KeptDelayedCommands = 1 };
         await site.StartAsync();
         var id = Guid.NewGuid();
         await Task.WhenAll(site.EnqueueAsync(new Book("first"), id), site.EnqueueAsync(new Book("first"), id));
@@ -149,7 +149,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task An_exception_gets_all_attempts_and_a_refusal_one_and_an_operator_finds_and_decides_both()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         site.Act = call =>
         {
             call.Error =
@@ -180,7 +180,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_search_ignores_the_case_of_letters_that_JSON_escapes()
     {
-        await using Site site = await new Site(servers, store).StartAsync(replicas: 1);
+        await using Site site = await new Site(servers, store, defaults).StartAsync(replicas: 1);
         await site.EnqueueAsync(new Book("Ömer Müller"));
         await site.RunUntilIdleAsync();
 
@@ -192,7 +192,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task Another_replica_sees_the_progress_of_a_run_and_stops_it()
     {
-        await using Site site = new(servers, store)
+        await using Site site = new(servers, store, defaults)
         {
             Configure = static (number, jobs) => jobs.AddQueue("mails", 1 - number),
         };
@@ -216,7 +216,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_command_that_is_too_large_is_refused_and_many_large_ones_run()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
 
         CatgaResult<Guid> refused =
             await site.Jobs.EnqueueAsync(new Mail(new('x', 300_000)), cancellationToken: Cancelled);
@@ -230,7 +230,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task Jobs_and_delayed_commands_use_the_queue_of_their_handler()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         DateTimeOffset soon = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(2);
 
         Guid later = (await site.Jobs.SendAtAsync(new Export("later"), soon, cancellationToken: Cancelled)).Value;
@@ -251,7 +251,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_handler_that_takes_too_long_is_cancelled_and_its_run_fails()
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using Site site = await new Site(servers, store, defaults).StartAsync();
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
 
         Guid id = await site.EnqueueAsync(new Ping());
@@ -275,3 +275,18 @@ public sealed class QueuesOnMariaDb(TestServers servers) : QueueContract(servers
 public sealed class QueuesOnSqlServer(TestServers servers) : QueueContract(servers, StoreKind.SqlServer);
 
 public sealed class QueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated);
+
+[Trait("Suite", "Full")]
+public sealed class OlderQueuesOnSqlite(TestServers servers) : QueueContract(servers, StoreKind.Sqlite, defaults: 1);
+
+[Trait("Suite", "Full")]
+public sealed class OlderQueuesOnPostgres(TestServers servers) : QueueContract(servers, StoreKind.Postgres, defaults: 1);
+
+[Trait("Suite", "Full")]
+public sealed class OlderQueuesOnMariaDb(TestServers servers) : QueueContract(servers, StoreKind.MariaDb, defaults: 1);
+
+[Trait("Suite", "Full")]
+public sealed class OlderQueuesOnSqlServer(TestServers servers) : QueueContract(servers, StoreKind.SqlServer, defaults: 1);
+
+[Trait("Suite", "Full")]
+public sealed class OlderQueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated, defaults: 1);

@@ -27,6 +27,6 @@ public sealed class NewsContext(DbContextOptions<NewsContext> options) : DbConte
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         modelBuilder.Entity<Reader>().HasIndex(reader => reader.Address).IsUnique();
-        modelBuilder.AddCatgaModel(version: 2);
+        modelBuilder.UseCatga();
     }
 }

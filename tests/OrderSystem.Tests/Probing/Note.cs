@@ -14,6 +14,7 @@ internal sealed record Note(string Text) : ICommand
 }
 
 [NotRegistered]
+[NotTransactional]
 internal sealed class NoteHandler(
     ProbeFolder folder, IClusterCoordinator coordinator, LeadershipScope leadership, CommandScope commands)
     : IRequestHandler<Note, Unit>

@@ -54,6 +54,7 @@ internal sealed class VisitEndpoint : IStartupFilter
 internal sealed record Visit(string Name) : ICommand<string>;
 
 [NotRegistered]
+[NotTransactional]
 internal sealed class VisitHandler(ProbeFolder folder, IClusterCoordinator coordinator) : IRequestHandler<Visit, string>
 {
     public ValueTask<CatgaResult<string>> HandleAsync(Visit request, CancellationToken cancellationToken)

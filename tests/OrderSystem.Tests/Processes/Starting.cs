@@ -3,6 +3,7 @@ using System.Text;
 using Catga.TestKit.Network;
 using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
+using OrderSystem.Hosting;
 using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Processes;

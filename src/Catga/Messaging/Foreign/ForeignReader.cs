@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization.Metadata;
-using Catga.Starting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -10,15 +9,14 @@ namespace Catga.Messaging.Foreign;
 internal sealed class ForeignReader(
     IMessageRegistry registry,
     IOptions<MessageSerializerOptions> options,
-    ServiceSetup? setup = null,
-    ChosenDefaults? defaults = null,
+    CoreDefaults? defaults = null,
     ILogger<ForeignReader>? logger = null)
 {
     private readonly MessageSerializerOptions _options = options.Value;
     private readonly ConcurrentDictionary<JsonTypeInfo, ContentMembers> _members = new();
     private readonly ConcurrentDictionary<(string, string), bool> _reported = new();
 
-    private bool IsStrict => defaults is { AreStrict: true };
+    private bool IsStrict => defaults is { RefusesDoubtfulContent: true };
 
     /// <summary>Returns the message with content that the serializer understands.</summary>
     /// <exception cref="UndeliverableMessageException">The content does not fit the type of the message.</exception>
@@ -33,10 +31,11 @@ internal sealed class ForeignReader(
         }
 
         ContentAdapter adapter = new(
-            _options.Json, each => _members.GetOrAdd(each, static known => new(known)), prefersUtc: setup is not null)
+            _options.Json, each => _members.GetOrAdd(each, static known => new(known)),
+            prefersUtc: defaults is { PrefersUtc: true })
         {
             KeepsSentNames = !IsStrict,
-            ChecksDerivedTypes = defaults is { AreNew: true },
+            ChecksDerivedTypes = defaults is { ChecksDerivedTypes: true },
         };
         ReadOnlyMemory<byte> content = adapter.Adapt(envelope.Payload, contract);
         RefuseOtherContent(envelope, adapter);

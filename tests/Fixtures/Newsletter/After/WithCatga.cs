@@ -11,7 +11,7 @@ internal sealed class WithCatga(ISender sender, IJobScheduler jobs) : INewslette
     internal static void Register(IServiceCollection services)
     {
         services.AddScoped<INewsletter, WithCatga>();
-        services.AddCatga().UseDefaults(2).UseDatabase<NewsContext>();
+        services.AddCatga().WithDatabase<NewsContext>();
         services.AddJobs(jobs => jobs.AddQueue("mails", perReplica: 2));
     }
 

@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Cluster;
 using Catga.Store;
 
 namespace My_Service;
@@ -12,9 +11,7 @@ public sealed record GetVisits(string Page) : IQuery<Visits>;
 
 public sealed record Visits(string Page, int Count);
 
-/// <summary>Runs on the leader, whichever node got the command.</summary>
-[ForwardToLeader]
-[Transactional]
+/// <summary>Runs in a transaction on the leader, whichever node got the command.</summary>
 internal sealed class CountVisitHandler(IStoreTransaction store) : IRequestHandler<CountVisit, Visits>
 {
     public ValueTask<CatgaResult<Visits>> HandleAsync(CountVisit request, CancellationToken cancellationToken)
@@ -26,7 +23,6 @@ internal sealed class CountVisitHandler(IStoreTransaction store) : IRequestHandl
 }
 
 /// <summary>Runs on every node, and sees all visits that were counted before.</summary>
-[LinearizableRead]
 internal sealed class GetVisitsHandler(IStoreReader store) : IRequestHandler<GetVisits, Visits>
 {
     public ValueTask<CatgaResult<Visits>> HandleAsync(GetVisits request, CancellationToken cancellationToken) =>

@@ -8,7 +8,7 @@ builder.Services.AddDbContext<ShopContext>(options =>
     else
         options.UseSqlite(builder.Configuration.GetConnectionString("Sqlite"));
 });
-builder.Services.AddCatga().UseDefaults(2).UseDatabase<ShopContext>();
+builder.Services.AddCatga().WithDatabase<ShopContext>();
 
 WebApplication app = builder.Build();
 

@@ -4,7 +4,7 @@ public sealed class ShopContext(DbContextOptions<ShopContext> options) : DbConte
 {
     public DbSet<Order> Orders => Set<Order>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }
 
 public sealed class Order

@@ -3,7 +3,7 @@ using Catga.AspNetCore;
 using My_Service;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.Services.AddCatga().UseDefaults(2);
+builder.Services.AddCatga().WithRecommendedDefaults();
 builder.Services.AddCatgaExceptionHandler();
 
 // In Development, the answer of a request that fails contains the exception.

@@ -2,7 +2,7 @@ using Catga.Raft.Hosting.Storage;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Options;
 
-namespace OrderSystem;
+namespace OrderSystem.Hosting;
 
 /// <summary>
 /// Explains why the order system cannot start: the port is in use, or a folder or a setting is wrong.

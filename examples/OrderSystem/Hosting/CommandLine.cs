@@ -2,7 +2,7 @@ using System.Globalization;
 using Arguments;
 using Catga;
 
-namespace OrderSystem;
+namespace OrderSystem.Hosting;
 
 /// <summary>The command line of the order system.</summary>
 /// <param name="Port">The port, 1 to 65535; null to use the settings.</param>

@@ -8,16 +8,17 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Jobs.Tests;
 
 /// <summary>Runs the scheduler as an application without a cluster has it. The tests move the clock.</summary>
-public sealed class SchedulerTests : IAsyncDisposable
+public abstract class SchedulerContract(int defaults) : IAsyncDisposable
 {
-    private readonly FakeTimeProvider _clock = new();
     private IHost? _host;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private protected FakeTimeProvider Clock { get; } = new();
 
-    private IJobScheduler Jobs => _host!.Services.GetRequiredService<IJobScheduler>();
+    private protected static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    private Journal Journal => _host!.Services.GetRequiredService<Journal>();
+    private protected IJobScheduler Jobs => _host!.Services.GetRequiredService<IJobScheduler>();
+
+    private protected Journal Journal => _host!.Services.GetRequiredService<Journal>();
 
     public async ValueTask DisposeAsync()
     {
@@ -25,6 +26,7 @@ public sealed class SchedulerTests : IAsyncDisposable
             return;
         await _host.StopAsync(CancellationToken.None);
         _host.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Fact]
@@ -71,65 +73,19 @@ public sealed class SchedulerTests : IAsyncDisposable
         // Now only the clock wakes the scheduler.
         await Until(() =>
         {
-            _clock.Advance(TimeSpan.FromSeconds(0.1));
+            Clock.Advance(TimeSpan.FromSeconds(0.1));
             return Journal.Count("remind Ada") >= 6;
         });
-    }
-
-    [Fact]
-    public async Task Missed_runs_follow_each_other_without_a_pause()
-    {
-        JobSchedule schedule = JobSchedule.Every(TimeSpan.FromSeconds(1)) with { RunsAllMissed = true };
-        await Start(services => services.AddSchedule(new Remind("Ada"), schedule, "second"));
-
-        Advance(TimeSpan.FromSeconds(4));
-
-        await Ended("second", 4);
-    }
-
-    [Fact]
-    public async Task A_delayed_command_is_sent_at_its_time_and_only_once()
-    {
-        await Start();
-        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), _clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
-        Assert.Equal(id, (await Jobs.SendAtAsync(new Remind("Grace"), _clock.GetUtcNow(), id, Cancelled)).Value);
-
-        Advance(TimeSpan.FromMinutes(59));
-        Assert.Equal(0, Journal.Count("remind Grace"));
-        Advance(TimeSpan.FromMinutes(1));
-
-        Assert.Equal(JobRunState.Succeeded, Assert.Single(await Ended("", 1)).State);
-        Assert.Equal(1, Journal.Count("remind Grace"));
-        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.CancelAsync(id, Cancelled)).Error?.Code);
-    }
-
-    [Fact]
-    public async Task A_run_is_stored_shortly_before_its_time_but_begins_on_time()
-    {
-        await Start();
-        DateTimeOffset due = _clock.GetUtcNow().AddSeconds(10);
-        _ = await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled);
-        Advance(TimeSpan.FromSeconds(9.9));
-        await Until(async () => (await History("")).Single().State == JobRunState.Running);
-        _ = await Jobs.SendAtAsync(new Remind("Alan"), _clock.GetUtcNow(), cancellationToken: Cancelled);
-        await Until(() => Journal.Count("remind Alan") == 1);
-        Assert.Equal(0, Journal.Count("remind Grace"));
-        await Until(() =>
-        {
-            _clock.Advance(TimeSpan.FromSeconds(0.1));
-            return Journal.Count("remind Grace") == 1;
-        });
-        Assert.Contains(await Ended("", 2), run => run.BeganAt == due);
     }
 
     [Fact]
     public async Task A_cancelled_command_is_never_sent()
     {
         await Start();
-        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), _clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
+        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
 
         Assert.True((await Jobs.CancelAsync(id, Cancelled)).IsSuccess);
-        Assert.True((await Jobs.SendAtAsync(new Remind("Alan"), _clock.GetUtcNow().AddHours(2), cancellationToken: Cancelled)).IsSuccess);
+        Assert.True((await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow().AddHours(2), cancellationToken: Cancelled)).IsSuccess);
         Advance(TimeSpan.FromHours(2));
         await Until(() => Journal.Count("remind Alan") == 1);
 
@@ -141,18 +97,18 @@ public sealed class SchedulerTests : IAsyncDisposable
     public async Task A_command_that_another_node_has_cancelled_is_not_sent()
     {
         await Start();
-        DateTimeOffset due = _clock.GetUtcNow().AddSeconds(3);
+        DateTimeOffset due = Clock.GetUtcNow().AddSeconds(3);
         Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled)).Value;
         _ = await Jobs.SendAtAsync(new Remind("Alan"), due, cancellationToken: Cancelled);
 
         // This node gets no signal, and has probably read the run already.
         IJobStore store = _host!.Services.GetRequiredService<IJobStore>();
         JobRun run = Assert.Single(await store.FindRunsAsync([id], Cancelled));
-        JobRun cancelled = run with { State = JobRunState.Cancelled, EndedAt = _clock.GetUtcNow() };
+        JobRun cancelled = run with { State = JobRunState.Cancelled, EndedAt = Clock.GetUtcNow() };
         Assert.True(await store.SaveAsync(new() { Runs = [cancelled] }, Cancelled));
         await Until(() =>
         {
-            _clock.Advance(TimeSpan.FromSeconds(1));
+            Clock.Advance(TimeSpan.FromSeconds(1));
             return Journal.Count("remind Alan") == 1;
         });
 
@@ -186,7 +142,7 @@ public sealed class SchedulerTests : IAsyncDisposable
         Assert.Equal(17, (await Find("report")).NextRun!.Value.Hour);
 
         Assert.True((await Save(JobSchedule.Every(TimeSpan.FromHours(1)))).IsSuccess);
-        Assert.Equal(_clock.GetUtcNow().AddHours(1), (await Find("report")).NextRun);
+        Assert.Equal(Clock.GetUtcNow().AddHours(1), (await Find("report")).NextRun);
         Assert.Equal(CatgaErrorCodes.Invalid, (await Save(new("0 0 31 2 *"))).Error?.Code);
 
         Assert.True((await Jobs.RemoveJobAsync("report", Cancelled)).IsSuccess);
@@ -195,27 +151,6 @@ public sealed class SchedulerTests : IAsyncDisposable
 
         ValueTask<CatgaResult<Unit>> Save(JobSchedule schedule) =>
             Jobs.SaveJobAsync("report", new Remind("Ada"), schedule, Cancelled);
-    }
-
-    [Fact]
-    public async Task A_run_that_fails_is_attempted_three_times_and_can_be_repeated()
-    {
-        await Start();
-        Guid id = (await Jobs.SendAtAsync(new Print("invoice"), _clock.GetUtcNow(), cancellationToken: Cancelled)).Value;
-
-        for (int attempt = 1; attempt <= 3; attempt++)
-        {
-            await Until(() => Journal.Count("print invoice") == attempt);
-            await Until(async () => (await History("")).Single().Failures == attempt);
-            Advance(TimeSpan.FromMinutes(1));
-        }
-
-        JobRun failed = Assert.Single((await Jobs.ReadFailedRunsAsync(cancellationToken: Cancelled)).Value);
-        Assert.Contains("The tray is empty.", failed.Error, StringComparison.Ordinal);
-
-        Journal.HasPaper = true;
-        Assert.True((await Jobs.RetryRunAsync(id, Cancelled)).IsSuccess);
-        await Until(async () => (await History("")).Single().State == JobRunState.Succeeded);
     }
 
     [Fact]
@@ -253,11 +188,11 @@ public sealed class SchedulerTests : IAsyncDisposable
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
-    private async Task Start(Action<IServiceCollection>? configure = null)
+    private protected async Task Start(Action<IServiceCollection>? configure = null)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton<Journal>().AddCatga().AddJobs();
+        builder.Services.AddSingleton<TimeProvider>(Clock).AddSingleton<Journal>().AddCatga().UseDefaults(defaults).AddJobs();
         configure?.Invoke(builder.Services);
         IHost host = builder.Build();
         await host.StartAsync(Cancelled);
@@ -266,30 +201,103 @@ public sealed class SchedulerTests : IAsyncDisposable
             (await Jobs.ReadJobsAsync(cancellationToken: Cancelled)).Value.Any(job => job.Name == "shop.close_day"));
     }
 
-    private static Task Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
+    private protected static Task Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
         Eventually.HoldsAsync(condition, what);
 
-    private static Task Until(
+    private protected static Task Until(
         Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
         Eventually.HoldsAsync(condition, what);
 
-    private void Advance(TimeSpan duration)
+    private protected void Advance(TimeSpan duration)
     {
-        _clock.Advance(duration, jumps: 100);
+        Clock.Advance(duration, jumps: 100);
 
         // The loop may just have calculated how long to wait.
         _host!.Services.GetRequiredService<JobSignals>().WakeAll();
     }
 
-    private async Task<IReadOnlyList<JobRun>> Ended(string job, int count)
+    private protected async Task<IReadOnlyList<JobRun>> Ended(string job, int count)
     {
         await Until(async () => (await History(job)).Count(run => run.EndedAt is not null) == count);
         return await History(job);
     }
 
-    private async Task<IReadOnlyList<JobRun>> History(string job) =>
+    private protected async Task<IReadOnlyList<JobRun>> History(string job) =>
         (await Jobs.ReadRunsAsync(job, cancellationToken: Cancelled)).Value;
 
-    private async Task<JobRecord> Find(string name) =>
+    private protected async Task<JobRecord> Find(string name) =>
         (await Jobs.ReadJobsAsync(cancellationToken: Cancelled)).Value.Single(job => job.Name == name);
+}
+
+public sealed class RecommendedScheduler() : SchedulerContract(defaults: 2);
+
+/// <summary>These further tests are about runs in no queue.</summary>
+public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
+{
+    [Fact]
+    public async Task A_run_that_fails_is_attempted_three_times_and_can_be_repeated()
+    {
+        await Start();
+        Guid id = (await Jobs.SendAtAsync(new Print("invoice"), Clock.GetUtcNow(), cancellationToken: Cancelled)).Value;
+
+        for (int attempt = 1; attempt <= 3; attempt++)
+        {
+            await Until(() => Journal.Count("print invoice") == attempt);
+            await Until(async () => (await History("")).Single().Failures == attempt);
+            Advance(TimeSpan.FromMinutes(1));
+        }
+
+        JobRun failed = Assert.Single((await Jobs.ReadFailedRunsAsync(cancellationToken: Cancelled)).Value);
+        Assert.Contains("The tray is empty.", failed.Error, StringComparison.Ordinal);
+
+        Journal.HasPaper = true;
+        Assert.True((await Jobs.RetryRunAsync(id, Cancelled)).IsSuccess);
+        await Until(async () => (await History("")).Single().State == JobRunState.Succeeded);
+    }
+
+    [Fact]
+    public async Task A_run_is_stored_shortly_before_its_time_but_begins_on_time()
+    {
+        await Start();
+        DateTimeOffset due = Clock.GetUtcNow().AddSeconds(10);
+        _ = await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled);
+        Advance(TimeSpan.FromSeconds(9.9));
+        await Until(async () => (await History("")).Single().State == JobRunState.Running);
+        _ = await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow(), cancellationToken: Cancelled);
+        await Until(() => Journal.Count("remind Alan") == 1);
+        Assert.Equal(0, Journal.Count("remind Grace"));
+        await Until(() =>
+        {
+            Clock.Advance(TimeSpan.FromSeconds(0.1));
+            return Journal.Count("remind Grace") == 1;
+        });
+        Assert.Contains(await Ended("", 2), run => run.BeganAt == due);
+    }
+
+    [Fact]
+    public async Task Missed_runs_follow_each_other_without_a_pause()
+    {
+        JobSchedule schedule = JobSchedule.Every(TimeSpan.FromSeconds(1)) with { RunsAllMissed = true };
+        await Start(services => services.AddSchedule(new Remind("Ada"), schedule, "second"));
+
+        Advance(TimeSpan.FromSeconds(4));
+
+        await Ended("second", 4);
+    }
+
+    [Fact]
+    public async Task A_delayed_command_is_sent_at_its_time_and_only_once()
+    {
+        await Start();
+        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
+        Assert.Equal(id, (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow(), id, Cancelled)).Value);
+
+        Advance(TimeSpan.FromMinutes(59));
+        Assert.Equal(0, Journal.Count("remind Grace"));
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(JobRunState.Succeeded, Assert.Single(await Ended("", 1)).State);
+        Assert.Equal(1, Journal.Count("remind Grace"));
+        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.CancelAsync(id, Cancelled)).Error?.Code);
+    }
 }

@@ -3,7 +3,7 @@ using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 
-namespace OrderSystem;
+namespace OrderSystem.Hosting;
 
 /// <summary>The traces and metrics that <c>--otlp</c> turns on.</summary>
 internal static class TelemetrySetup

@@ -1,4 +1,4 @@
-namespace OrderSystem;
+namespace OrderSystem.Hosting;
 
 /// <summary>The exit codes of the process.</summary>
 internal static class ExitCode
