@@ -9,49 +9,38 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// The other contexts of a handler's scope, during its transaction. They take part in it, or cannot lose changes in
 /// silence.
 /// </summary>
-internal sealed class OtherContexts : IDisposable
+/// <remarks>The list stays empty until <see cref="Begin"/>.</remarks>
+internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextRules rules, Type request) : IDisposable
 {
     private const int MostSaves = 100;
 
-    private readonly DbContext _own;
-    private readonly ScopeContexts _scope;
-    private readonly ContextRules _rules;
-    private readonly Type _request;
     private readonly List<BorrowedConnection> _inside = [];
     private readonly List<DbContext> _outside = [];
-
-    /// <summary>Creates the list. It stays empty until <see cref="Begin"/>.</summary>
-    /// <param name="own">The context that has begun the transaction.</param>
-    /// <param name="scope">The contexts of the scope.</param>
-    /// <param name="rules">What the application has chosen.</param>
-    /// <param name="request">The type of the request.</param>
-    internal OtherContexts(DbContext own, ScopeContexts scope, ContextRules rules, Type request) =>
-        (_own, _scope, _rules, _request) = (own, scope, rules, request);
 
     /// <summary>Whether another context takes part in the transaction.</summary>
     internal bool AreInside => _inside.Count > 0;
 
     /// <summary>Whether any context of the scope has unsaved changes.</summary>
-    internal bool HaveChanges => _scope.All.Prepend(_own).Any(ScopeContexts.HasChanges);
+    internal bool HaveChanges => scope.All.Prepend(own).Any(ScopeContexts.HasChanges);
 
     /// <summary>Is called for each context that begins to take part.</summary>
     internal Action<DbContext>? Joined { get; set; }
 
     /// <summary>All contexts that take part, with the one that has begun the transaction.</summary>
-    internal IEnumerable<DbContext> Members => Inside.Prepend(_own);
+    internal IEnumerable<DbContext> Members => Inside.Prepend(own);
 
-    internal EarlierSaves Saves => field ??= new(_rules, _request);
+    internal EarlierSaves Saves => field ??= new(rules, request);
 
     private IEnumerable<DbContext> Inside => _inside.Select(other => other.Context).Where(ScopeContexts.IsAlive);
 
     /// <summary>Takes the contexts that exist, and those that are created before the end of the transaction.</summary>
     internal void Begin()
     {
-        Saves.Watch(_own);
-        foreach (DbContext context in _scope.All)
+        Saves.Watch(own);
+        foreach (DbContext context in scope.All)
             Add(context);
 
-        _scope.Created = Add;
+        scope.Created = Add;
     }
 
     internal bool Contains(DbContext? context) => _inside.Exists(each => ReferenceEquals(each.Context, context));
@@ -61,7 +50,7 @@ internal sealed class OtherContexts : IDisposable
     {
         for (int round = 0; round < MostSaves; round++)
         {
-            await Saves.SaveAsync(_own, cancellationToken).ConfigureAwait(false);
+            await Saves.SaveAsync(own, cancellationToken).ConfigureAwait(false);
             foreach (DbContext other in Inside.ToArray())
                 await Saves.SaveAsync(other, cancellationToken).ConfigureAwait(false);
 
@@ -70,7 +59,7 @@ internal sealed class OtherContexts : IDisposable
         }
 
         throw new InvalidOperationException(
-            $"The contexts of {_request.Name} still have changes after they were saved {MostSaves} times. Look for an "
+            $"The contexts of {request.Name} still have changes after they were saved {MostSaves} times. Look for an "
             + "interceptor that suppresses a save, or that changes entities after it.");
     }
 
@@ -79,10 +68,10 @@ internal sealed class OtherContexts : IDisposable
     {
         foreach (DbContext left in _outside.Where(ScopeContexts.HasChanges))
         {
-            if (_rules.WatchesUnsavedChanges && !_rules.ToleratesUnsaved(_request, left))
+            if (rules.WatchesUnsavedChanges && !rules.ToleratesUnsaved(request, left))
                 throw Refuse(left);
             if (IsOutsideForItsSetup(left))
-                _rules.WarnOfOwnSetup(_request, left);
+                rules.WarnOfOwnSetup(request, left);
         }
     }
 
@@ -101,20 +90,20 @@ internal sealed class OtherContexts : IDisposable
             foreach (IGrouping<IEntityType, EntityEntry> type in entries.GroupBy(entry => entry.Metadata))
             {
                 if (FreshRows.StaysPartlyStale(type.Key) || type.Any(FreshRows.HasLoadedCollection))
-                    _rules.WarnOfStaleParts(_request, type.Key.ClrType);
+                    rules.WarnOfStaleParts(request, type.Key.ClrType);
             }
 
             // A new token would let the handler overwrite the parts that stay old.
             await FreshRows.ReloadAsync(
                 entries,
-                type => _rules.ReloadsToken(_request, type.ClrType) && !FreshRows.StaysPartlyStale(type),
+                type => rules.ReloadsToken(request, type.ClrType) && !FreshRows.StaysPartlyStale(type),
                 cancellationToken).ConfigureAwait(false);
         }
     }
 
     public void Dispose()
     {
-        _scope.Created = null;
+        scope.Created = null;
         Saves.Dispose();
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Dispose());
@@ -122,14 +111,14 @@ internal sealed class OtherContexts : IDisposable
 
     private void Add(DbContext context)
     {
-        if (ReferenceEquals(context, _own) || !ScopeContexts.IsAlive(context))
+        if (ReferenceEquals(context, own) || !ScopeContexts.IsAlive(context))
             return;
 
-        if (_rules.CanShare(context, _own))
+        if (rules.CanShare(context, own))
         {
             Joined?.Invoke(context);
             Saves.Watch(context);
-            _inside.Add(new(context, _own));
+            _inside.Add(new(context, own));
         }
         else if (!context.ChangeTracker.HasChanges()) // Earlier changes belong to the sender of the request.
         {
@@ -145,28 +134,28 @@ internal sealed class OtherContexts : IDisposable
             return;
 
         // A context that stays outside only for its interceptors has saved in earlier releases.
-        if (_rules.Options.SharesTransaction && !IsOutsideForItsSetup(context))
+        if (rules.Options.SharesTransaction && !IsOutsideForItsSetup(context))
             throw Refuse(context);
 
-        _rules.WarnOfSaveOutside(_request, context);
+        rules.WarnOfSaveOutside(request, context);
     }
 
     private bool IsOutsideForItsSetup(DbContext context) =>
-        _rules.Options.SharesTransaction && BorrowedConnection.IsPossible(context, _own);
+        rules.Options.SharesTransaction && BorrowedConnection.IsPossible(context, own);
 
     internal bool IsJoinedByHand(DbContext context) =>
         context.Database.IsRelational()
         && context.Database.CurrentTransaction?.GetDbTransaction() is { } transaction
-        && ReferenceEquals(transaction, _own.Database.CurrentTransaction?.GetDbTransaction());
+        && ReferenceEquals(transaction, own.Database.CurrentTransaction?.GetDbTransaction());
 
     private InvalidOperationException Refuse(DbContext context) => new(
-        $"The handler of {_request.Name} has changed {context.GetType().Name}, which is not part of the transaction of "
-        + $"{_own.GetType().Name}, so nothing is saved. " + FindRemedy(context));
+        $"The handler of {request.Name} has changed {context.GetType().Name}, which is not part of the transaction of "
+        + $"{own.GetType().Name}, so nothing is saved. " + FindRemedy(context));
 
     private string FindRemedy(DbContext context) => IsOutsideForItsSetup(context)
         ? "It sets its connections up in another way, so the handler must save it itself. If that does not limit its "
             + "privileges, set Catga:Database:SharesDespiteInterceptors to true."
-        : _rules.Options.SharesTransaction
+        : rules.Options.SharesTransaction
         ? "Give both contexts the same connection string and interceptors, or make the change in the handler of an "
             + "event."
         : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, make the "

@@ -54,7 +54,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         HandlerTransaction transaction = current.Transaction!;
         (Type table, (string, object?)[] values, (string, object?)[] where) =
             ended.Queue is null ? EndScheduled(ended) : EndQueued(ended);
-        if (transaction.RowsOfCommit is null)
+        if (transaction.Batch is null)
         {
             return await new TableStatements(transaction.Context, table).Update(values, where)
                 .RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;

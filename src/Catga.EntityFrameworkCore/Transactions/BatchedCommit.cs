@@ -14,8 +14,11 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing. The end of
 /// a run goes the same way, so a process that freezes never keeps the lock on that row.
 /// </remarks>
-internal static class BatchedCommit
+internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableRow> rows)
 {
+    /// <summary>Whether the condition has found no row, so that the transaction was undone instead.</summary>
+    internal bool IsRefused { get; private set; }
+
     /// <summary>Whether the commit of a context can insert rows.</summary>
     internal static bool IsPossible(DbContext context) =>
         context.Dialect() is IBatches
@@ -40,19 +43,15 @@ internal static class BatchedCommit
     }
 
     /// <summary>Inserts the rows and commits. The result tells Entity Framework whether that is done.</summary>
-    internal static async ValueTask<InterceptionResult> CommitAsync(
-        HandlerTransaction own,
-        IReadOnlyList<TableRow> rows,
-        DbTransaction transaction,
-        CancellationToken cancellationToken)
+    internal async ValueTask<InterceptionResult> CommitAsync(
+        DbTransaction transaction, CancellationToken cancellationToken)
     {
         DbContext context = own.Context;
 
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
         _ = transaction.IsolationLevel;
         DbConnection connection = context.Database.GetDbConnection();
-        Statement? condition = own.ConditionOfCommit;
-        using DbBatch batch = Statement.CreateBatch(context, ListStatements(own, rows));
+        using DbBatch batch = Statement.CreateBatch(context, ListStatements());
         try
         {
             await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
@@ -60,14 +59,14 @@ internal static class BatchedCommit
         }
         catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
-            return rows.Count == 0 && condition is null && own.ToleratesRollback()
+            return rows.Count == 0 && own.ConditionOfCommit is null && own.ToleratesRollback()
                 ? default
                 : throw CaughtError(refusal);
         }
         catch (DbException refusal) when (((IBatches)context.Dialect()).HasMissedRow(refusal))
         {
             await transaction.RollbackAsync(cancellationToken).ConfigureAwait(false);
-            own.IsCommitRefused = true;
+            IsRefused = true;
             return InterceptionResult.Suppress();
         }
         catch (DbException refusal) when (rows.Count > 0
@@ -91,7 +90,7 @@ internal static class BatchedCommit
             || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementGuard;
     }
 
-    private static List<Statement> ListStatements(HandlerTransaction own, IReadOnlyList<TableRow> rows)
+    private List<Statement> ListStatements()
     {
         var dialect = (IBatches)own.Context.Dialect();
         List<Statement> statements = [.. rows.Select(row => BatchTable.Find(own.Context, row.GetType())!.Insert(row))];

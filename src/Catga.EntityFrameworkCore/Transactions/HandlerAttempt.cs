@@ -1,4 +1,3 @@
-using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
@@ -13,29 +12,24 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <param name="parts">The services that all transactions share.</param>
 /// <param name="command">The command that the handler runs; null when it runs for another reason.</param>
 /// <param name="caller">The entities of the caller.</param>
+/// <param name="canRepeat">Whether the execution strategy repeats the attempt after a transient error.</param>
 internal sealed class HandlerAttempt<TResponse>(
-    HandlerTransaction transaction, TransactionParts parts, RunningCommand? command, CallerState caller)
+    HandlerTransaction transaction, TransactionParts parts, RunningCommand? command, CallerState caller, bool canRepeat)
 {
     private readonly DbContext _context = transaction.Context;
     private readonly Type _request = transaction.Request;
-
-    // A run ends in this transaction, unless its row is in another database, or somebody else commits.
-    private readonly Func<ValueTask<bool>>? _endRun =
-        transaction.IsElsewhere || transaction.IsOfCaller ? null : command?.EndRun;
-
     private ReplyKey? _key;
     private Exception? _failure;
 
     /// <summary>The reply that is saved together with the changes of the handler.</summary>
     private ReplyRow? _reply;
 
-    /// <summary>Whether the execution strategy repeats the attempt after a transient error.</summary>
-    internal required bool CanRepeat { get; init; }
-
     internal required bool IsRepeat { get; init; }
 
-    /// <summary>The row that shows whether the commit has succeeded, and the result if it has.</summary>
-    internal (ReplyRow Proof, CatgaResult<TResponse> Result)? Uncertain { get; set; }
+    internal HandlerCommit Commit { get; } = new(transaction, parts, command, canRepeat);
+
+    /// <summary>The result of the handler. It counts only if the commit succeeds.</summary>
+    internal CatgaResult<TResponse> Result { get; private set; }
 
     /// <summary>Whether the id is new, so that nobody looks for an earlier reply before the handler runs.</summary>
     private bool IsFirst => command?.Recording is { IsFirst: true };
@@ -52,7 +46,7 @@ internal sealed class HandlerAttempt<TResponse>(
     {
         bool isNested = parts.Current.Transaction is not null;
         parts.Current.Enter(transaction);
-        _key = command?.Recording is { } recording && (_endRun is null || command.KeepsReply)
+        _key = command?.Recording is { } recording && (Commit.EndRun is null || command.KeepsReply)
             ? ReplyKey.Of(recording)
             : null;
         CatgaResult<TResponse> result = default;
@@ -60,10 +54,9 @@ internal sealed class HandlerAttempt<TResponse>(
         {
             using OtherContexts others = transaction.Others;
             others.Joined = caller.Keep;
-            TransactionBoundary boundary = new(transaction, parts);
-            transaction.Beginning = token => boundary.BeginAsync(isNested, token);
-            await using (boundary.ConfigureAwait(false))
-                result = await HandleAndCommitAsync(handler, boundary, cancellationToken).ConfigureAwait(false);
+            transaction.Beginning = token => Commit.Boundary.BeginAsync(isNested, token);
+            await using (Commit.Boundary.ConfigureAwait(false))
+                result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
         {
@@ -108,14 +101,8 @@ internal sealed class HandlerAttempt<TResponse>(
         }
     }
 
-    internal CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
-        parts.Commands.Current?.CommandId ?? transactionId,
-        $"The database has not confirmed the commit: {failure.Message}");
-
     private async Task<CatgaResult<TResponse>> HandleAndCommitAsync(
-        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
-        TransactionBoundary boundary,
-        CancellationToken cancellationToken)
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
         try
         {
@@ -126,12 +113,11 @@ internal sealed class HandlerAttempt<TResponse>(
             if (IsRepeat)
                 await transaction.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
-            CatgaResult<TResponse> result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
-            if (!result.IsSuccess || HasNothingToStore)
-                return result;
+            Result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
+            if (!Result.IsSuccess || HasNothingToStore)
+                return Result;
 
-            await SaveAsync(boundary, result, cancellationToken).ConfigureAwait(false);
-            return await CommitAsync(boundary, result).ConfigureAwait(false);
+            return await Commit.RunAsync(_reply, cancellationToken).ConfigureAwait(false) ?? Result;
         }
         catch (Exception failure)
         {
@@ -166,54 +152,6 @@ internal sealed class HandlerAttempt<TResponse>(
         if (result.IsSuccess && (IsFirst || !HasNoResponse))
             _reply = parts.Replies.Write(_key, result);
         return result;
-    }
-
-    private async Task SaveAsync(
-        TransactionBoundary boundary, CatgaResult<TResponse> result, CancellationToken cancellationToken)
-    {
-        await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
-        if (transaction.FailedRequest is { } failed)
-        {
-            throw new InvalidOperationException(
-                $"The changes of {_request.Name} cannot be saved, because {failed.Name} has failed in the same "
-                + $"transaction. Return the error of {failed.Name}, or send it in a service scope of its own. With "
-                + "Catga:Defaults = 2 and savepoints, only the failed request is undone.");
-        }
-
-        await boundary.RequireOpenAsync().ConfigureAwait(false);
-        ReplyRow? proof = CanRepeat ? parts.Replies.CreateProof(_request.Name) : null;
-        List<ReplyRow> added = proof is null ? [] : [proof];
-        if (_reply is not null && IsFirst)
-            added.Add(_reply);
-        else if (_reply is not null)
-            await transaction.CompleteAsync(_reply, isOwn: true, cancellationToken).ConfigureAwait(false);
-
-        await transaction.PrepareCommitAsync(added, boundary.Limit, cancellationToken).ConfigureAwait(false);
-        transaction.Others.RequireNoChangesOutside();
-
-        // The handlers of domain events have run during the save, and can have caught an error too.
-        await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
-        if (proof is not null)
-            Uncertain = (proof, result);
-    }
-
-    private async Task<CatgaResult<TResponse>> CommitAsync(TransactionBoundary boundary, CatgaResult<TResponse> result)
-    {
-        if (!await parts.CanCommitAsync(_context, boundary.Limit).ConfigureAwait(false))
-            return command?.Withdraw() ?? RunningCommand.LeaderChanged;
-        if (_endRun is not null && !await _endRun().ConfigureAwait(false))
-            return command!.Withdraw();
-
-        try
-        {
-            await boundary.CommitAsync().ConfigureAwait(false);
-            return transaction.IsCommitRefused ? command!.Withdraw() : result;
-        }
-        catch (Exception failure) when (!CanRepeat && !transaction.IsOfCaller
-            && CommitFailure.IsOpen(failure, _context.Database.GetDbConnection()))
-        {
-            return OutcomeUnknown(boundary.Id, failure);
-        }
     }
 
     /// <summary>Stores a refusal that a repeat must get too. The changes of the handler are already undone.</summary>

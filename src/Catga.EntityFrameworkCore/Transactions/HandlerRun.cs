@@ -89,17 +89,17 @@ internal sealed class HandlerRun<TState, TResponse>(
                     static (_, state, cancellationToken) => state.Run.VerifyAsync(cancellationToken),
                     cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception failure) when (_attempt?.Uncertain is { } uncertain)
+            catch (Exception failure) when (_attempt?.Commit.Proof is { } proof)
             {
                 // The strategy verifies only the failures that it repeats, and it can fail to reach the database.
                 if (await IsCommittedAsync(cancellationToken).ConfigureAwait(false) is not { } isCommitted)
                 {
                     _caller.Restore();
-                    return _attempt.OutcomeUnknown(uncertain.Proof.Id, failure);
+                    return _attempt.Commit.OutcomeUnknown(proof.Id, failure);
                 }
 
                 if (isCommitted)
-                    return uncertain.Result;
+                    return _attempt.Result;
                 if (repeats == MaxRepeats || !CommitFailure.IsTimeout(failure))
                     throw;
             }
@@ -128,7 +128,7 @@ internal sealed class HandlerRun<TState, TResponse>(
             IsOfCaller = isOfCaller,
             IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
         };
-        _attempt = new(transaction, parts, command, _caller) { CanRepeat = canRepeat, IsRepeat = isRepeat };
+        _attempt = new(transaction, parts, command, _caller, canRepeat) { IsRepeat = isRepeat };
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }
 
@@ -163,13 +163,13 @@ internal sealed class HandlerRun<TState, TResponse>(
     /// <summary>Finds out whether the last attempt was committed before its connection failed.</summary>
     private async Task<ExecutionResult<CatgaResult<TResponse>>> VerifyAsync(CancellationToken cancellationToken)
     {
-        if (_attempt?.Uncertain is not { } uncertain)
+        if (_attempt?.Commit.Proof is not { } proof)
             return new(successful: false, default);
 
         bool isCommitted = await parts.Database.RunAsync(
-            (other, token) => ReplyStatements.IsCommittedAsync(other, uncertain.Proof, token), cancellationToken)
+            (other, token) => ReplyStatements.IsCommittedAsync(other, proof, token), cancellationToken)
             .ConfigureAwait(false);
-        _attempt.Uncertain = null;
-        return new(isCommitted, uncertain.Result);
+        _attempt.Commit.Proof = null;
+        return new(isCommitted, _attempt.Result);
     }
 }

@@ -67,14 +67,11 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     /// </summary>
     internal Type? FailedRequest { get; private set; }
 
-    /// <summary>The rows that <see cref="BatchedCommit"/> inserts; null if it leaves the commit alone.</summary>
-    internal IReadOnlyList<TableRow>? RowsOfCommit { get; private set; }
+    /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
+    internal BatchedCommit? Batch { get; set; }
 
     /// <summary>A statement that <see cref="BatchedCommit"/> sends with the commit. It must change one row.</summary>
     internal Statement? ConditionOfCommit { get; set; }
-
-    /// <summary>Whether that statement has found no row, so that the transaction was undone instead.</summary>
-    internal bool IsCommitRefused { get; set; }
 
     /// <summary>The type of the message for which the transaction was begun.</summary>
     internal Type? FirstRequest { get; init; }
@@ -178,44 +175,8 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
         await context.InsertAsync(messages, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Saves for the last time.</summary>
-    /// <remarks>
-    /// Two transactions that change the same row wait for each other. Messages are saved after that, and so get the
-    /// order of the commits.
-    /// </remarks>
-    internal async Task PrepareCommitAsync(
-        IReadOnlyList<ReplyRow> replies, IdleLimit limit, CancellationToken cancellationToken)
-    {
-        // An error now ends the transaction, so nothing returns to a savepoint.
-        using SavepointScope savepoints = new(context, isEnabled: false);
-        bool joinsCommit = !IsOfCaller && BatchedCommit.IsPossible(context);
-        HasWritten |= replies.Count > 0 || IsOfCaller;
-        if (!joinsCommit)
-            await BatchedCommit.RequireNoErrorAsync(this, cancellationToken).ConfigureAwait(false);
-
-        await SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-        OutboxRow[] messages = await Messages.TakeAsync(context, cancellationToken).ConfigureAwait(false);
-        if (joinsCommit)
-        {
-            RowsOfCommit = [.. replies, .. messages];
-            return;
-        }
-
-        await WriteReplyAsync(cancellationToken).ConfigureAwait(false);
-
-        // If an older relay can wait for this transaction, and no other process would end it, the database has to.
-        if (messages.Length > 0 && !IsOfCaller && context.Dialect().LocksScannedRows
-            && !parts.Options.EndsFrozenTransactions)
-        {
-            string set = await limit.PrepareAsync(parts.Options.RelayLease, cancellationToken).ConfigureAwait(false);
-            await context.AskSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);
-        }
-
-        await context.InsertAsync([.. replies, .. messages], cancellationToken).ConfigureAwait(false);
-    }
-
     // The outbox of the handler can be closed already, but an interceptor of the save can still enqueue messages.
-    private async Task SaveChangesAsync(CancellationToken cancellationToken)
+    internal async Task SaveChangesAsync(CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
         Others.Saves.HasEvents = Messages.Count > 0 || EventRounds > 0;

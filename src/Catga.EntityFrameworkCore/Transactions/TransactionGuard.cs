@@ -25,8 +25,8 @@ internal sealed class TransactionGuard(CurrentTransaction current, CallerTransac
         TransactionEventData eventData,
         InterceptionResult result,
         CancellationToken cancellationToken = default) =>
-        Find(eventData) is { IsCommitting: true, RowsOfCommit: { } rows } own
-            ? BatchedCommit.CommitAsync(own, rows, transaction, cancellationToken)
+        Find(eventData) is { IsCommitting: true, Batch: { } batch }
+            ? batch.CommitAsync(transaction, cancellationToken)
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
