@@ -1,0 +1,74 @@
+using Catga.TestKit.Waiting;
+
+namespace Catga.Jobs.Tests;
+
+/// <summary>These further tests are about runs in no queue.</summary>
+public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
+{
+    [Fact]
+    public async Task A_run_that_fails_is_attempted_three_times_and_can_be_repeated()
+    {
+        await Start();
+        Guid id = (await Jobs.SendAtAsync(new Print("invoice"), Clock.GetUtcNow(), cancellationToken: Cancelled)).Value;
+
+        for (int attempt = 1; attempt <= 3; attempt++)
+        {
+            await Until(() => Journal.Count("print invoice") == attempt);
+            await Until(async () => (await History("")).Single().Failures == attempt);
+            Advance(TimeSpan.FromMinutes(1));
+        }
+
+        JobRun failed = Assert.Single((await Jobs.ReadFailedRunsAsync(cancellationToken: Cancelled)).Value);
+        Assert.Contains("The tray is empty.", failed.Error, StringComparison.Ordinal);
+
+        Journal.HasPaper = true;
+        Assert.True((await Jobs.RetryRunAsync(id, Cancelled)).IsSuccess);
+        await Until(async () => (await History("")).Single().State == JobRunState.Succeeded);
+    }
+
+    [Fact]
+    public async Task A_run_is_stored_shortly_before_its_time_but_begins_on_time()
+    {
+        await Start();
+        DateTimeOffset due = Clock.GetUtcNow().AddSeconds(10);
+        _ = await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled);
+        Advance(TimeSpan.FromSeconds(9.9));
+        await Until(async () => (await History("")).Single().State == JobRunState.Running);
+        _ = await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow(), cancellationToken: Cancelled);
+        await Until(() => Journal.Count("remind Alan") == 1);
+        Assert.Equal(0, Journal.Count("remind Grace"));
+        await Until(() =>
+        {
+            Clock.Advance(TimeSpan.FromSeconds(0.1));
+            return Journal.Count("remind Grace") == 1;
+        });
+        Assert.Contains(await Ended("", 2), run => run.BeganAt == due);
+    }
+
+    [Fact]
+    public async Task Missed_runs_follow_each_other_without_a_pause()
+    {
+        JobSchedule schedule = JobSchedule.Every(TimeSpan.FromSeconds(1)) with { RunsAllMissed = true };
+        await Start(services => services.AddSchedule(new Remind("Ada"), schedule, "second"));
+
+        Advance(TimeSpan.FromSeconds(4));
+
+        await Ended("second", 4);
+    }
+
+    [Fact]
+    public async Task A_delayed_command_is_sent_at_its_time_and_only_once()
+    {
+        await Start();
+        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
+        Assert.Equal(id, (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow(), id, Cancelled)).Value);
+
+        Advance(TimeSpan.FromMinutes(59));
+        Assert.Equal(0, Journal.Count("remind Grace"));
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(JobRunState.Succeeded, Assert.Single(await Ended("", 1)).State);
+        Assert.Equal(1, Journal.Count("remind Grace"));
+        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.CancelAsync(id, Cancelled)).Error?.Code);
+    }
+}
