@@ -17,6 +17,9 @@ public static class CatgaErrorCodes
     /// <summary>The request is valid, but the current state does not allow it.</summary>
     public const string Conflict = "catga.conflict";
 
+    /// <summary>The response is a failure of another library's result type, which names no kind of error.</summary>
+    public const string Refused = "catga.refused";
+
     /// <summary>The caller is not authenticated.</summary>
     public const string Unauthorized = "catga.unauthorized";
 

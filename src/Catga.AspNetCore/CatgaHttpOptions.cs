@@ -18,6 +18,7 @@ public sealed class CatgaHttpOptions
         [CatgaErrorCodes.Conflict] = 409,
         [CatgaErrorCodes.Fenced] = 409,
         [CatgaErrorCodes.Permanent] = 422,
+        [CatgaErrorCodes.Refused] = 422,
         [CatgaErrorCodes.Unavailable] = 503,
         [CatgaErrorCodes.TimedOut] = 504,
 

@@ -8,7 +8,11 @@ namespace Catga.AspNetCore;
 /// <param name="SendAsync">Sends a request, and converts the result.</param>
 /// <param name="Description">Describes a success for the OpenAPI document.</param>
 internal sealed record EndpointAnswer<TRequest>(
-    Func<ISender, TRequest, CancellationToken, ValueTask<IResult>> SendAsync, object Description);
+    Func<ISender, TRequest, CancellationToken, ValueTask<IResult>> SendAsync, object Description)
+{
+    /// <summary>What the start should say about the answers; null for nothing.</summary>
+    internal string? Warning { get; init; }
+}
 
 /// <summary>Creates the answers for requests and for stream requests.</summary>
 internal static class EndpointAnswer
@@ -31,11 +35,17 @@ internal static class EndpointAnswer
     }
 
     private static EndpointAnswer<TRequest> OfRequest<TRequest, TResponse>()
-        where TRequest : IRequest<TResponse> => new(
-        static async (sender, request, cancellationToken) =>
-            (await sender.SendAsync<TRequest, TResponse>(request, cancellationToken).ConfigureAwait(false))
-                .ToHttpResult(),
-        EndpointDescription.OfResponse(typeof(TResponse)));
+        where TRequest : IRequest<TResponse>
+    {
+        ResponseRules<TResponse> rules = new(typeof(TRequest));
+        return new(
+            async (sender, request, cancellationToken) => rules.Convert(
+                await sender.SendAsync<TRequest, TResponse>(request, cancellationToken).ConfigureAwait(false)),
+            EndpointDescription.OfResponse(rules.BodyType))
+        {
+            Warning = rules.Warning,
+        };
+    }
 
     private static EndpointAnswer<TRequest> OfItems<TRequest, TItem>()
         where TRequest : IStreamRequest<TItem> => new(

@@ -11,13 +11,12 @@ public static partial class HttpResultExtensions
 {
     /// <summary>
     /// Returns the response with the status 200, or with 204 if the request has no response. If the request failed, it
-    /// returns the error.
+    /// returns the error. That includes a response which is a failure, as described at <see cref="IResultType"/>.
     /// </summary>
     /// <typeparam name="T">The type of the response.</typeparam>
     /// <param name="result">The result of the request.</param>
     /// <returns>The HTTP response.</returns>
-    public static IResult ToHttpResult<T>(this CatgaResult<T> result) => result.ToHttpResult(
-        static value => value is Unit ? TypedResults.NoContent() : TypedResults.Ok(value));
+    public static IResult ToHttpResult<T>(this CatgaResult<T> result) => ResponseRules<T>.Default.Convert(result);
 
     /// <summary>Returns the HTTP response that a function creates, or the error if the request failed.</summary>
     /// <typeparam name="T">The type of the response.</typeparam>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
+using Catga.Starting;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore;
@@ -100,6 +101,17 @@ public static class RequestEndpointExtensions
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
+        Pitfalls? pitfalls = endpoints.ServiceProvider.GetService<Pitfalls>();
+        if (endpoint.Answer.Warning is { } warning)
+            pitfalls?.Warn(warning);
+        if (method == HttpMethods.Get && catalog.Has(route, typeof(TransactionalBehavior<,>))
+            && catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is null)
+        {
+            pitfalls?.Warn($"GET {pattern} runs in a transaction, so each change of a loaded entity is saved, also one "
+                + $"for display. Make {typeof(TRequest).Name} an IQuery<T>. [Transactional] on its handler turns this "
+                + "warning off.");
+        }
+
         return endpoint.Map();
     }
 }

@@ -62,7 +62,7 @@ public sealed class RetryBehavior<TRequest, TResponse>(
         internal async ValueTask<CatgaError?> RunAsync(CancellationToken cancellationToken)
         {
             Result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-            return Result.Error;
+            return Result.FindError(typeof(TRequest));
         }
     }
 }

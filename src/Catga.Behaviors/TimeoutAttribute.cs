@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Polly;
@@ -46,7 +47,7 @@ public sealed class TimeoutBehavior<TRequest, TResponse>(
         try
         {
             return await _pipeline.ExecuteAsync(
-                static (context, state) => state.next.InvokeAsync(state.request, context.CancellationToken),
+                static (context, state) => InvokeAsync(state.request, state.next, context.CancellationToken),
                 context,
                 (next, request)).ConfigureAwait(false);
         }
@@ -61,6 +62,22 @@ public sealed class TimeoutBehavior<TRequest, TResponse>(
         finally
         {
             ResilienceContextPool.Shared.Return(context);
+        }
+    }
+
+    // The client for SQL Server reports a cancelled statement as an error of the database.
+    private static async ValueTask<CatgaResult<TResponse>> InvokeAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        try
+        {
+            return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (cancellationToken.IsCancellationRequested
+            && failure is DbException or { InnerException: DbException } and not OperationCanceledException)
+        {
+            throw new OperationCanceledException(failure.Message, failure, cancellationToken);
         }
     }
 }

@@ -44,7 +44,7 @@ internal static class JsonShape
 
         if (JsonMembers.IsOfTheFramework(type))
             return ExplainFramework(type, path);
-        if (type.TypeKind == TypeKind.Enum || JsonMembers.HasConverter(type))
+        if (type.TypeKind == TypeKind.Enum || JsonMembers.HasConverter(type) || ResultSymbols.Contains(type))
             return null;
         if (type.TypeKind == TypeKind.Interface
             || (type.IsAbstract

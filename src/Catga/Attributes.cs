@@ -5,13 +5,13 @@ namespace Catga;
 /// <summary>Reads the attributes of the application's classes.</summary>
 internal static class Attributes
 {
-    /// <summary>Returns the attribute that a class or a property has itself; null if it has none.</summary>
-    internal static TAttribute? Find<TAttribute>(MemberInfo member)
+    /// <summary>Returns the attribute of a class, a property or an assembly itself; null if it has none.</summary>
+    internal static TAttribute? Find<TAttribute>(ICustomAttributeProvider member)
         where TAttribute : Attribute
     {
         try
         {
-            return member.GetCustomAttribute<TAttribute>(inherit: false);
+            return (TAttribute?)member.GetCustomAttributes(typeof(TAttribute), inherit: false).FirstOrDefault();
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {

@@ -15,10 +15,12 @@ internal sealed record SampleProgram(string Name)
     private static readonly CSharpParseOptions Language = new CSharpParseOptions(LanguageVersion.Preview)
         .WithFeatures([new("InterceptorsNamespaces", "Catga.Generated")]);
 
+    // The provider for SQL Server only serves the stand-in. Its UseHiLo would be ambiguous beside that of Npgsql.
     private static readonly MetadataReference[] Platform =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(file => !Libraries.IsOfCatga(Path.GetFileNameWithoutExtension(file)))
+            .Where(file => Path.GetFileName(file) != "Microsoft.EntityFrameworkCore.SqlServer.dll")
             .Select(file => MetadataReference.CreateFromFile(file)),
     ];
 

@@ -108,6 +108,40 @@ internal sealed class ContextRules(
             ContextLog.SavesAgain(logger, request.Name, entity.Name);
     }
 
+    internal void WarnOfBrokenOffWork(Type request)
+    {
+        if (IsFirst(nameof(WarnOfBrokenOffWork), request, request))
+            ContextLog.IsBrokenOff(logger, request.Name);
+    }
+
+    internal void WarnOfEmptyKey(Type request, Type entity, string place)
+    {
+        if (IsFirst(place, request, entity))
+            ContextLog.CopiesEmptyKey(logger, request.Name, entity.Name, place);
+    }
+
+    internal void WarnOfEarlyReply(Type response, Exception failure)
+    {
+        if (IsFirst(nameof(WarnOfEarlyReply), response, response))
+            ContextLog.RecordsEarlyReply(logger, failure, response.Name);
+    }
+
+    internal void WarnOfHiddenChanges(Type sender, Type request)
+    {
+        if (IsFirst(nameof(WarnOfHiddenChanges), sender, request))
+            ContextLog.HidesChanges(logger, sender.Name, request.Name);
+    }
+
+    internal void WarnOfUnmappedType(Type borrower, Type lender)
+    {
+        if (IsFirst(nameof(WarnOfUnmappedType), borrower, lender))
+            ContextLog.LacksMapping(logger, borrower.Name, lender.Name);
+    }
+
+    internal void NameInnerBehaviors(string behaviors) => ContextLog.RunInside(logger, behaviors);
+
+    internal void ReportFailedAction(Exception failure) => ContextLog.ActionFailed(logger, failure);
+
     /// <summary>Explains the errors of a caller's scope. Some come only at its end, after the command.</summary>
     internal void WatchScope(Type request) => Transaction.Current?.TransactionCompleted += (_, ended) =>
     {

@@ -7,6 +7,16 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
 {
     private readonly List<DbContext> _watched = [];
     private readonly Dictionary<DbContext, (EntryValues[] Entries, bool HasFailed)> _left = [];
+    private int _running;
+
+    /// <summary>Whether a save is calling the interceptors or the override of the application.</summary>
+    internal bool IsRunning => _running > 0;
+
+    /// <summary>How many entities were saved so far.</summary>
+    internal int Count { get; private set; }
+
+    /// <summary>The keys that the saves of Catga have generated.</summary>
+    internal GeneratedKeys Keys { get; } = new(rules);
 
     /// <summary>Whether the transaction has events. They can announce the changes of a failed save.</summary>
     internal bool HasEvents { get; set; }
@@ -14,6 +24,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
     internal void Watch(DbContext context)
     {
         _watched.Add(context);
+        context.SavingChanges += NoteBeginning;
         context.SavedChanges += NoteSuccess;
         context.SaveChangesFailed += NoteFailure;
     }
@@ -28,10 +39,10 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         && new TrackedEntries(context) is var now && now.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(now));
 
-    internal Task SaveAsync(DbContext context, CancellationToken cancellationToken)
+    internal async Task SaveAsync(DbContext context, CancellationToken cancellationToken)
     {
         if (IsGivenUp(context))
-            return Task.CompletedTask;
+            return;
 
         if (_left.Remove(context, out var left))
         {
@@ -46,20 +57,35 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
                 rules.WarnOfRepeatedSave(request, repeated.Type.ClrType);
         }
 
-        return context.SaveChangesAsync(cancellationToken);
+        int before = _running++;
+        context.ChangeTracker.StateChanged += Keys.Note;
+        try
+        {
+            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _running = before;
+            context.ChangeTracker.StateChanged -= Keys.Note;
+        }
     }
 
     public void Dispose()
     {
         foreach (DbContext context in _watched)
         {
+            context.SavingChanges -= NoteBeginning;
             context.SavedChanges -= NoteSuccess;
             context.SaveChangesFailed -= NoteFailure;
         }
     }
 
+    private void NoteBeginning(object? sender, SavingChangesEventArgs saving) => _running++;
+
     private void NoteSuccess(object? sender, SavedChangesEventArgs saved)
     {
+        _running--;
+        Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
         if (saved.AcceptAllChangesOnSuccess)
             _left.Remove(context);
@@ -70,6 +96,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
     // Without a savepoint, a part of the failed save can still be in the transaction, and must not be committed.
     private void NoteFailure(object? sender, SaveChangesFailedEventArgs failed)
     {
+        _running--;
         var context = (DbContext)sender!;
         if (failed.Exception is DbUpdateException
             && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 
@@ -11,10 +12,13 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, DatabaseDefaults defaults)
 {
     private readonly ConcurrentDictionary<Type, bool> _beginsLate = new();
+    private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
+    private readonly ConcurrentDictionary<Type, HashSet<string>> _calls = new();
 
     /// <summary>The outbox and typed HTTP clients have factories, but take no context.</summary>
     internal ServiceGraph Graph => field ??= new(catalog.Services, static service =>
-        service.ServiceType == typeof(IOutbox) || (!service.IsKeyedService
+        service.ServiceType == typeof(IOutbox) || service.ServiceType == typeof(IAfterCommit)
+        || (!service.IsKeyedService
             && service.ImplementationFactory?.Method.Module.Assembly.GetName().Name is "Microsoft.Extensions.Http"));
 
     /// <summary>Whether a service gives connections that are no part of a handler's transaction.</summary>
@@ -30,19 +34,45 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
     /// <summary>Whether the transaction of a message waits with its connection until there is work for it.</summary>
     internal bool BeginsLate(Type message) => _beginsLate.GetOrAdd(message, static (key, self) => self.Plan(key), this);
 
-    private bool Plan(Type message)
-    {
-        Type[] reached = [.. PartsOf(message).SelectMany(Graph.Reach)];
-        return catalog.Find(message) is not null
-            && !reached.Any(each => each == ServiceGraph.Any || each.IsAssignableTo(typeof(DbContext))
-                || each.Name is "IHttpContextAccessor")
-            && (defaults.BeginsLate || reached.Any(IsOtherWay));
-    }
+    /// <summary>Whether the handler of a message, or a behavior in its transaction, can get a context.</summary>
+    internal bool UsesContext(Type message) => _usesContext.GetOrAdd(
+        message,
+        static (key, self) => self.Reach(key).Any(each => each == ServiceGraph.Any
+            || each.IsAssignableTo(typeof(DbContext)) || each.Name is "IHttpContextAccessor"),
+        this);
 
-    private IEnumerable<Type> PartsOf(Type message) => catalog.Find(message) switch
+    /// <summary>Lists the methods that the application's classes behind a service call.</summary>
+    internal IEnumerable<string> CallsOf(Type service) => Graph.ClassesOf(service).Append(service)
+        .Where(type => type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
+            && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
+                or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ"))
+        .Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type)
+        .SelectMany(type => _calls.GetOrAdd(type, static each => [.. CalledMethods.Of(each)]));
+
+    /// <summary>Whether a handler that has just returned a success may have done only a part of its work.</summary>
+    /// <remarks>Code that only passes its token on ends with an exception, or has finished.</remarks>
+    internal bool MayBeBrokenOff(Type message, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested && HandlersOf(message).Any(handler =>
+            TokenUse.MayRead(handler, message) && (CallsOf(handler).Contains(CalledMethods.CatchesAll)
+                || Graph.Reach(handler).Append(handler).SelectMany(CallsOf)
+                    .Any(name => name is "get_IsCancellationRequested" or CalledMethods.CatchesCancellation)));
+
+    /// <inheritdoc cref="MayBeBrokenOff(Type, CancellationToken)"/>
+    internal bool MayBeBrokenOff(string recordedName, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested && catalog.Routes.Any(route =>
+            MessageNames.RecordedOf(route.MessageType) == recordedName
+            && MayBeBrokenOff(route.MessageType, cancellationToken));
+
+    private bool Plan(Type message) => catalog.Find(message) is not null && !UsesContext(message)
+        && (defaults.BeginsLate || Reach(message).Any(IsOtherWay));
+
+    private IEnumerable<Type> Reach(Type message) => HandlersOf(message)
+        .Concat(catalog.Find(message) is HandlerRoute ? InnerBehaviors(mediator.FindRequest(message).Behaviors) : [])
+        .SelectMany(Graph.Reach);
+
+    private IEnumerable<Type> HandlersOf(Type message) => catalog.Find(message) switch
     {
-        HandlerRoute route when mediator.FindRequest(message) is var bound =>
-            InnerBehaviors(bound.Behaviors).Append(bound.ReplacementHandler ?? route.Handler.Type),
+        HandlerRoute route => [mediator.FindRequest(message).ReplacementHandler ?? route.Handler.Type],
         NotificationRoute =>
             mediator.FindNotification(message).Subscriptions.Select(each => each.Handler?.Type ?? each.HandlerService),
         _ => [],

@@ -12,6 +12,10 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>The list stays empty until <see cref="Begin"/>.</remarks>
 internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextRules rules, Type request) : IDisposable
 {
+    internal const string SharingRemedy = "If both use one database, give them the same connection string, and name a "
+        + "schema with HasDefaultSchema instead of Search Path. Otherwise, give the handlers that change it "
+        + "[NotTransactional], and let them call SaveChangesAsync.";
+
     private const int MostSaves = 100;
 
     private readonly List<BorrowedConnection> _inside = [];
@@ -156,8 +160,7 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
         ? "It sets its connections up in another way, so the handler must save it itself. If that does not limit its "
             + "privileges, set Catga:Database:SharesDespiteInterceptors to true."
         : rules.Options.SharesTransaction
-        ? "Give both contexts the same connection string and interceptors, or make the change in the handler of an "
-            + "event."
-        : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, make the "
-            + "change in the handler of an event.";
+        ? SharingRemedy
+        : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, give "
+            + "the handler no transaction, and let it call SaveChangesAsync.";
 }

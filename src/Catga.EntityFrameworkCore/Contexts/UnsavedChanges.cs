@@ -2,6 +2,7 @@ using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -36,6 +37,20 @@ internal sealed class UnsavedChanges(
     /// <summary>Returns the first context that has changes; null if there is none.</summary>
     internal static DbContext? Find(IEnumerable<DbContext> contexts) => contexts.FirstOrDefault(HasChanges);
 
+    public Action PrepareDiscard()
+    {
+        HashSet<object> earlier = new(ListUnsaved().Select(entry => entry.Entity), ReferenceEqualityComparer.Instance);
+        return () =>
+        {
+            foreach (EntityEntry entry in ListUnsaved().Where(entry => !earlier.Contains(entry.Entity)))
+            {
+                // Leaving the state Modified gives the properties their original values.
+                if (TrackedEntries.IsUnsaved(entry))
+                    entry.State = entry.State == EntityState.Added ? EntityState.Detached : EntityState.Unchanged;
+            }
+        };
+    }
+
     public void CheckEvent(Type eventType)
     {
         if (Find(scope.All) is not { } context)
@@ -62,7 +77,10 @@ internal sealed class UnsavedChanges(
         (Command, Published) = (null, null);
     }
 
-    private static bool HasChanges(DbContext context)
+    private EntityEntry[] ListUnsaved() =>
+        [.. scope.All.Where(HasChanges).SelectMany(context => new TrackedEntries(context).Unsaved)];
+
+    internal static bool HasChanges(DbContext context)
     {
         try
         {

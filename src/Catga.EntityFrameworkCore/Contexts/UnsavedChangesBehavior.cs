@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.Dispatch;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.Inbox;
 using Catga.Outbox;
 using Catga.Starting;
@@ -34,17 +35,21 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
 
         UnsavedChanges watch = services.GetRequiredService<UnsavedChanges>();
         (watch.Command, watch.Published) = (null, null);
-        if (!result.IsSuccess)
+        if (result.FindError(typeof(TRequest)) is not null)
             return result;
 
         if (isOwner && Tells(rule, request)
             && UnsavedChanges.Find(scope.All) is { Database.CurrentTransaction: null } context
             && !services.GetRequiredService<ContextRules>().ToleratesUnsaved(typeof(TRequest), context))
         {
-            string remedy = rule == UnsavedRule.Refuse ? "Remove [NotTransactional] from" : "Put [Transactional] on";
+            // Another context may be unable to join a transaction.
+            string remedy = !services.GetRequiredService<ApplicationDatabase>().ContextType.IsInstanceOfType(context)
+                ? "Call"
+                : rule == UnsavedRule.Refuse ? "Remove [NotTransactional] from the handler, or call"
+                : "Put [Transactional] on the handler, or call";
             throw new InvalidOperationException(
                 $"The handler of {typeof(TRequest).Name} has returned a success, but has not saved its changes in "
-                + $"{context.GetType().Name}. {remedy} the handler, or call SaveChangesAsync in it. If the sender "
+                + $"{context.GetType().Name}. {remedy} SaveChangesAsync in it. If the sender "
                 + "saves them, set Catga:Database:RefusesUnsavedChanges to false.");
         }
 

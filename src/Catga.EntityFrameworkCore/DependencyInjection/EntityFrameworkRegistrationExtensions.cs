@@ -118,6 +118,8 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<StatementGuard>();
         services.AddSingleton<CallerTransactions>();
         services.AddScoped<PendingWakes>();
+        services.AddSingleton<CommitActions>();
+        services.AddScoped<IAfterCommit, AfterCommit>();
         services.AddSingleton<HandlerReach>();
         CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Tables;
@@ -12,7 +13,8 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 /// transactions with the same message wait. Without a transaction, only the callers of this process wait for each
 /// other, and a crash between the handler and the storage of its reply lets a repeat run again.
 /// </remarks>
-internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies)
+internal sealed class DatabaseInbox(
+    CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies, TransactionParts parts)
     : IInboxStore
 {
     private readonly InboxTurns _turns = new();
@@ -23,17 +25,10 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
         var replyKey = ReplyKey.Of(key);
         if (current.Transaction is { } transaction)
         {
-            if (transaction.FirstRequest is { } first && key.MessageName == MessageNames.RecordedOf(first))
-                transaction.OwnReplyId ??= replyKey.Id;
-            await transaction.WriteReplyAsync(cancellationToken).ConfigureAwait(false);
-            ReplyRow? reply = await transaction.WriteAsync(
-                context => replies.BeginAsync(context, replies.CreateRow(replyKey), cancellationToken),
-                cancellationToken).ConfigureAwait(false);
+            ReplyRow? reply = await transaction
+                .WriteAsync(_ => transaction.Replies.BeginAsync(replyKey, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
             transaction.NoteCheckedId(key.MessageName);
-
-            // A behavior has returned to a savepoint, and tries again.
-            if (reply is null && transaction.Reply?.Id == replyKey.Id)
-                transaction.Reply = null;
             return CreateTurn<TResponse>(reply, replyKey);
         }
 
@@ -59,25 +54,32 @@ internal sealed class DatabaseInbox(CurrentTransaction current, ApplicationDatab
     public async ValueTask RecordAsync<TResponse>(
         InboxKey key, CatgaResult<TResponse> reply, CancellationToken cancellationToken = default)
     {
-        ReplyRow row = replies.Write(ReplyKey.Of(key), reply);
-        if (current.Transaction is { } transaction)
+        var replyKey = ReplyKey.Of(key);
+        HandlerTransaction? transaction = current.Transaction;
+
+        // The transaction is undone after a refusal. The refusal itself is stored after that.
+        if (transaction is not null && reply.FindError() is not null)
+            transaction.Replies.Remember(replyKey, reply);
+
+        // The handler can refuse because of an error after which the database takes no further statement.
+        if (transaction is not null && key.MessageName == MessageNames.RecordedOf(transaction.Request))
         {
-            // The transaction is undone after a refusal. The refusal itself is stored after that.
-            if (reply.Error is { } error)
-                transaction.Remember(error, row);
+            if (reply.IsSuccess)
+                transaction.Replies.Add(replyKey, reply);
+            return;
+        }
 
-            // The handler can refuse because of an error after which the database takes no further statement.
-            if (reply.IsSuccess || key.MessageName != MessageNames.RecordedOf(transaction.Request))
-            {
-                await transaction.CompleteAsync(row, row.Id == transaction.OwnReplyId, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
+        ReplyRow row = replies.Write(replyKey, reply);
+        using FinishedWork work =
+            parts.Finish(parts.Reach.MayBeBrokenOff(key.MessageName, cancellationToken), cancellationToken);
+        if (transaction is not null)
+        {
+            await transaction.Replies.CompleteAsync([row], work.Token).ConfigureAwait(false);
             return;
         }
 
         _turns.Require(key);
-        await database.RunAsync((context, token) => replies.AddAsync(context, row, token), cancellationToken)
+        await database.RunAsync((context, token) => replies.AddAsync(context, row, token), work.Token)
             .ConfigureAwait(false);
         _turns.End(key);
     }

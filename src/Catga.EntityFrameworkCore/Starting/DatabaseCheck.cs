@@ -123,7 +123,8 @@ internal sealed class DatabaseCheck(
         if (missing[true].Any())
         {
             report.Object($"{Describe(missing[true])} Add a migration and apply it before the start, or call "
-                + "CreateCatgaTablesAsync(). A hosted service that does this must be registered before AddCatga().");
+                + "CreateCatgaTablesAsync(). A hosted service that does this must be registered before AddCatga(), and "
+                + "do it in StartAsync, because the host does not wait for ExecuteAsync of a BackgroundService.");
         }
 
         // A new version of an application can start before its own migration has run.
@@ -173,13 +174,17 @@ internal sealed class DatabaseCheck(
         [
             .. from service in catalog.Services.Where(ContextObserver.IsUnseen)
                where !service.ServiceType.IsInstanceOfType(own) || scope.GetService(service.ServiceType) != own
-               select service.ServiceType.Name,
+               where !service.ServiceType.IsInterface || !service.ServiceType.IsAssignableFrom(typeof(DbContext))
+               select service.ImplementationType is { } type && type != service.ServiceType
+                   ? $"{service.ServiceType.Name} ({type.Name})"
+                   : service.ServiceType.Name,
         ];
         if (unseen.Length > 0)
         {
             string call = report.Call ?? "AddCatgaEntityFramework";
             report.Refuse("These contexts cannot take part in the transactions of handlers: "
-                + $"{StartReport.List(unseen)}. Register them before the call of {call}.");
+                + $"{StartReport.List(unseen)}. Register them before the call of {call}. That includes a scan of "
+                + "assemblies, if it finds contexts.");
         }
     }
 

@@ -17,8 +17,7 @@ internal sealed class OwnershipCheck(
     : IStartCheck
 {
     private const string Silence = "[Transactional] on a handler turns this warning off.";
-
-    private readonly Dictionary<Type, HashSet<string>> _calls = [];
+    private const string Behavior = "IPipelineBehavior`2";
 
     public async ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
@@ -28,6 +27,8 @@ internal sealed class OwnershipCheck(
         {
             CheckInterceptors(report, own);
             CheckPositions(report, own);
+            if (scope.ServiceProvider.GetType().Assembly.GetName().Name != "Microsoft.Extensions.DependencyInjection")
+                CheckOtherContainer(report, parts, scope.ServiceProvider, own);
             if (rules.Options.SharesTransaction && own.Database.IsRelational())
                 CheckOtherContexts(report, parts, scope.ServiceProvider, own);
         }
@@ -40,6 +41,7 @@ internal sealed class OwnershipCheck(
         CheckHandlers(report, unmarked);
         CheckConnections(report, unmarked);
         CheckCookies(report);
+        CheckBehaviors(report, unmarked);
     }
 
     private static void CheckPositions(StartReport report, DbContext own)
@@ -133,12 +135,60 @@ internal sealed class OwnershipCheck(
     private bool Calls(Part part, params string[] names) =>
         CallsOf(part).Intersect(names, StringComparer.Ordinal).Any();
 
-    private IEnumerable<string> CallsOf(Part part) => part.Reached.SelectMany(reach.Graph.ClassesOf).Append(part.Type)
-        .Where(type => type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
-            && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
-                or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ"))
-        .Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type)
-        .SelectMany(type => _calls.GetValueOrDefault(type) ?? (_calls[type] = [.. CalledMethods.Of(type)]));
+    private IEnumerable<string> CallsOf(Part part) => part.Reached.Append(part.Type).SelectMany(reach.CallsOf);
+
+    private void CheckBehaviors(StartReport report, Part[] parts)
+    {
+        Part[] behaviors =
+            [.. parts.Where(part => Array.Exists(part.Type.GetInterfaces(), each => each.Name == Behavior))];
+        if (behaviors.Length > 0)
+            rules.NameInnerBehaviors(StartReport.List(behaviors.Select(part => NameOf(part.Type))));
+        Warn(
+            report,
+            behaviors.Where(part => part.Type.GetConstructors().SelectMany(each => each.GetParameters())
+                .Select(need => need.ParameterType).ToArray() is var needs && !needs.Contains(typeof(IAfterCommit))
+                && Array.Exists(needs, need => need.Name.Contains("Cache", StringComparison.Ordinal))),
+            "These behaviors use a cache inside of a transaction, so it can keep values from before the commit",
+            "Let them evict it with IAfterCommit, or give them an order below BehaviorOrder.Transaction.");
+    }
+
+    // Only the registrations in the service collection tell a scope of its contexts.
+    private void CheckOtherContainer(StartReport report, Part[] parts, IServiceProvider scope, DbContext own)
+    {
+        Type[] contexts = [own.GetType(), .. parts.SelectMany(part => part.Reached).Where(IsContext)];
+        string[] unseen =
+        [
+            .. from service in contexts.Concat(contexts.SelectMany(each => each.GetInterfaces())).Distinct()
+               where !service.IsAssignableFrom(typeof(DbContext))
+               where !catalog.Services.Any(
+                   one => one.ServiceType == service && one.Lifetime is ServiceLifetime.Singleton)
+               where TryResolve(scope, service) is { } other && !ReferenceEquals(other, own)
+                   && !scope.GetRequiredService<ScopeContexts>().All.Contains(other)
+               select service.Name,
+        ];
+        if (unseen.Length > 0)
+        {
+            report.Warn("Another container creates contexts that Catga neither saves nor rolls back, so the changes "
+                + $"of handlers are lost there: {StartReport.List(unseen)}. Register each context only with "
+                + "AddDbContext, and let its interfaces resolve that one, such as AddScoped<IShop>(services => "
+                + "services.GetRequiredService<Shop>()).");
+        }
+
+        static bool IsContext(Type service) => service.IsSubclassOf(typeof(DbContext));
+    }
+
+    private static DbContext? TryResolve(IServiceProvider scope, Type service)
+    {
+        try
+        {
+            return scope.GetService(service) as DbContext;
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // The context needs a request, for example for its tenant.
+            return null;
+        }
+    }
 
     private void CheckInterceptors(StartReport report, DbContext own)
     {
@@ -178,7 +228,7 @@ internal sealed class OwnershipCheck(
                     BorrowedConnection.IsPossible(other, own)
                         ? "It sets its connections up in another way, so they must save it themselves. If that does "
                             + "not limit its privileges, set Catga:Database:SharesDespiteInterceptors to true."
-                        : "It has another connection string. Those that change it need [NotTransactional].");
+                        : $"It has another connection string. {OtherContexts.SharingRemedy}");
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)
             {

@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing. The end of
 /// a run goes the same way, so a process that freezes never keeps the lock on that row.
 /// </remarks>
-internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableRow> rows)
+internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
 {
     /// <summary>Whether the condition has found no row, so that the transaction was undone instead.</summary>
     internal bool IsRefused { get; private set; }
@@ -94,7 +94,7 @@ internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableR
     {
         var dialect = (IBatches)own.Context.Dialect();
         List<Statement> statements = [.. rows.Select(row => BatchTable.Find(own.Context, row.GetType())!.Insert(row))];
-        if (own.Reply is { } reply)
+        foreach (ReplyRow reply in begun)
         {
             statements.Add(BatchTable.Find(own.Context, typeof(ReplyRow))!
                 .Update([(nameof(ReplyRow.Response), reply.Response)], (nameof(ReplyRow.Id), reply.Id)));

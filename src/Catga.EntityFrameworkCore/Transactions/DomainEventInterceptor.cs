@@ -11,8 +11,8 @@ namespace Catga.EntityFrameworkCore.Transactions;
 internal sealed class DomainEventInterceptor(CurrentTransaction current, IOptions<EntityFrameworkOptions> options)
     : SaveChangesInterceptor
 {
-    /// <summary>How often the handlers of events can cause further events before one transaction fails.</summary>
-    private const int MaxRounds = 100;
+    /// <summary>How long a chain of events that cause each other can be before its transaction fails.</summary>
+    private const int MaxDepth = 100;
 
     private List<DomainEventSource> Sources => options.Value.DomainEvents;
 
@@ -39,7 +39,7 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
     {
         // The handlers can catch the error of a save, and continue.
         using SavepointScope savepoints = new(context, isEnabled: true);
-        while (TakeEvents(context) is { Count: > 0 } events)
+        for (int round = 1; TakeEvents(context) is { Count: > 0 } events; round++)
         {
             if (current.Transaction is not { } transaction || !transaction.Contains(context))
             {
@@ -49,14 +49,29 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             }
 
             // The handlers of the events can save too. Their events are then published inside of this call, and count.
-            if (++transaction.EventRounds > MaxRounds)
+            // Once the limit is reached, no other handler may begin the same cycle again.
+            int before = transaction.EventDepth;
+            if (before + round > MaxDepth)
             {
-                throw new InvalidOperationException(
-                    $"The handlers of events have caused further events {MaxRounds} times in one transaction. The last "
-                    + $"one is {events[0].GetType().Name}. Look for two handlers that cause each other's events.");
+                throw transaction.Broken ??= new InvalidOperationException(
+                    $"The handlers of events have caused further events {MaxDepth} times in a row. The last one is "
+                    + $"{events[0].GetType().Name}. Look for two handlers that cause each other's events.");
             }
 
-            await transaction.Events.PublishAsync(events, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                transaction.EventDepth += round;
+                await transaction.Events.PublishAsync(events, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                transaction.EventFailure = failure;
+                throw;
+            }
+            finally
+            {
+                transaction.EventDepth = before;
+            }
         }
     }
 

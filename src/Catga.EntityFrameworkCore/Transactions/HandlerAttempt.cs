@@ -21,15 +21,15 @@ internal sealed class HandlerAttempt<TResponse>(
     private ReplyKey? _key;
     private Exception? _failure;
 
-    /// <summary>The reply that is saved together with the changes of the handler.</summary>
-    private ReplyRow? _reply;
-
     internal required bool IsRepeat { get; init; }
 
     internal HandlerCommit Commit { get; } = new(transaction, parts, command, canRepeat);
 
     /// <summary>The result of the handler. It counts only if the commit succeeds.</summary>
     internal CatgaResult<TResponse> Result { get; private set; }
+
+    /// <summary>What is to run after the commit.</summary>
+    internal List<Func<Task>> Actions => transaction.Actions;
 
     /// <summary>Whether the id is new, so that nobody looks for an earlier reply before the handler runs.</summary>
     private bool IsFirst => command?.Recording is { IsFirst: true };
@@ -67,14 +67,14 @@ internal sealed class HandlerAttempt<TResponse>(
         }
         finally
         {
-            transaction.End(isCommitted: result.IsSuccess);
+            transaction.End(isCommitted: result.FindError(_request) is null);
         }
 
-        if (result.IsSuccess)
+        if (result.FindError(_request) is not { } error)
             return result;
 
         caller.Restore();
-        return await StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
+        return await StoreRefusalAsync(result, error, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Throws an exception if another attempt would meet effects that no rollback has undone.</summary>
@@ -114,10 +114,10 @@ internal sealed class HandlerAttempt<TResponse>(
                 await transaction.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
             Result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
-            if (!Result.IsSuccess || HasNothingToStore)
+            if (Result.FindError(_request) is not null || HasNothingToStore)
                 return Result;
 
-            return await Commit.RunAsync(_reply, cancellationToken).ConfigureAwait(false) ?? Result;
+            return await Commit.RunAsync(Result.Value, cancellationToken).ConfigureAwait(false) ?? Result;
         }
         catch (Exception failure)
         {
@@ -147,21 +147,22 @@ internal sealed class HandlerAttempt<TResponse>(
         }
 
         CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
-        if (result.IsSuccess)
-            command!.CheckSuccess?.Invoke();
-        if (result.IsSuccess && (IsFirst || !HasNoResponse))
-            _reply = parts.Replies.Write(_key, result);
+        if (result.FindError(_request) is not null)
+            return result;
+
+        command!.CheckSuccess?.Invoke();
+        if (IsFirst || !HasNoResponse)
+            transaction.Replies.Add(_key, result, isNew: IsFirst);
         return result;
     }
 
     /// <summary>Stores a refusal that a repeat must get too. The changes of the handler are already undone.</summary>
     private async Task<CatgaResult<TResponse>> StoreRefusalAsync(
-        CatgaResult<TResponse> result, CancellationToken cancellationToken)
+        CatgaResult<TResponse> result, CatgaError error, CancellationToken cancellationToken)
     {
-        if (transaction.FindRefusal(result.Error) is { } reply)
-            await parts.Replies.AddAsync(_context, reply, cancellationToken).ConfigureAwait(false);
+        await transaction.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
         if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
-            || !FinalReplies.Contains(result.Error))
+            || !FinalReplies.Contains(error))
         {
             return result;
         }

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
@@ -10,7 +11,6 @@ internal sealed class HandlerCommit(
     HandlerTransaction transaction, TransactionParts parts, RunningCommand? command, bool canRepeat)
 {
     private readonly DbContext _context = transaction.Context;
-    private readonly List<TableRow> _rows = [];
 
     internal TransactionBoundary Boundary { get; } = new(transaction, parts);
 
@@ -21,14 +21,33 @@ internal sealed class HandlerCommit(
     internal Func<ValueTask<bool>>? EndRun { get; } =
         transaction.IsElsewhere || transaction.IsOfCaller ? null : command?.EndRun;
 
-    /// <summary>Runs the steps. Returns null if the transaction is committed.</summary>
-    internal async Task<CatgaError?> RunAsync(ReplyRow? reply, CancellationToken cancellationToken)
+    /// <summary>Commits the success of a handler. Returns null if the transaction is committed.</summary>
+    internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
+    {
+        transaction.NoteSuccess(transaction.Request, cancellationToken);
+        using FinishedWork work = parts.Finish(transaction.IsBrokenOff, cancellationToken);
+        try
+        {
+            // The last save would notice the cancellation, but Catga has saved the changes of nested commands before.
+            if (transaction is { IsBrokenOff: true, Nested.Exist: true })
+                cancellationToken.ThrowIfCancellationRequested();
+            return await RunStepsAsync(response, work.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (work.Token.IsCancellationRequested
+            && parts.Commands.Leadership?.Lost.IsCancellationRequested != true)
+        {
+            parts.Contexts.WarnOfBrokenOffWork(transaction.Request);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw;
+        }
+    }
+
+    private async Task<CatgaError?> RunStepsAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
         await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
         RequireNoFailedRequest();
         await Boundary.RequireOpenAsync().ConfigureAwait(false);
         ReplyRow? proof = canRepeat ? parts.Replies.CreateProof(transaction.Request.Name) : null;
-        await RecordRepliesAsync(proof, reply, cancellationToken).ConfigureAwait(false);
         bool isBatched = !transaction.IsOfCaller && BatchedCommit.IsPossible(_context);
 
         // An error now ends the transaction, so nothing returns to a savepoint.
@@ -36,13 +55,19 @@ internal sealed class HandlerCommit(
         {
             await RequireNoCaughtErrorAsync(isBatched, cancellationToken).ConfigureAwait(false);
             await transaction.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-            await StoreRowsAsync(isBatched, cancellationToken).ConfigureAwait(false);
+
+            // The handlers of domain events have run during the save, and can have caught an error too.
+            await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+
+            // Two transactions that change the same row wait for each other. Messages are stored after that, and so
+            // get the order of the commits.
+            OutboxRow[] messages =
+                await transaction.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
+            NameEmptyKeys(response, messages);
+            await StoreRowsAsync(proof, messages, isBatched, cancellationToken).ConfigureAwait(false);
         }
 
         transaction.Others.RequireNoChangesOutside();
-
-        // The handlers of domain events have run during the save, and can have caught an error too.
-        await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
         Proof = proof;
         return await PassFenceAsync().ConfigureAwait(false)
             ?? await EndRunAsync().ConfigureAwait(false)
@@ -64,36 +89,34 @@ internal sealed class HandlerCommit(
         }
     }
 
-    private async Task RecordRepliesAsync(ReplyRow? proof, ReplyRow? reply, CancellationToken cancellationToken)
-    {
-        if (proof is not null)
-            _rows.Add(proof);
-        if (reply is not null && command!.Recording is { IsFirst: true })
-            _rows.Add(reply);
-        else if (reply is not null)
-            await transaction.CompleteAsync(reply, isOwn: true, cancellationToken).ConfigureAwait(false);
-    }
-
     // A batch learns of such an error by itself.
     private Task RequireNoCaughtErrorAsync(bool isBatched, CancellationToken cancellationToken)
     {
-        transaction.HasWritten |= _rows.Count > 0 || transaction.IsOfCaller;
+        transaction.HasWritten |= canRepeat || transaction.Replies.Count > 0 || transaction.IsOfCaller;
         return isBatched ? Task.CompletedTask : BatchedCommit.RequireNoErrorAsync(transaction, cancellationToken);
     }
 
-    // Two transactions that change the same row wait for each other. Messages are stored after that, and so get the
-    // order of the commits.
-    private async Task StoreRowsAsync(bool isBatched, CancellationToken cancellationToken)
+    private void NameEmptyKeys<TResponse>(TResponse response, OutboxRow[] messages)
     {
-        OutboxRow[] messages = await transaction.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
-        _rows.AddRange(messages);
+        if (transaction.Others.Saves.Keys is not { Exist: true } keys)
+            return;
+
+        keys.NoteResponse(transaction.Request, response);
+        keys.Check(transaction.Request, messages);
+    }
+
+    private async Task StoreRowsAsync(
+        ReplyRow? proof, OutboxRow[] messages, bool isBatched, CancellationToken cancellationToken)
+    {
+        (ReplyRow[] added, ReplyRow[] begun) = transaction.Replies.Take();
+        TableRow[] rows = [.. proof is null ? added : [proof, .. added], .. messages];
         if (isBatched)
         {
-            transaction.Batch = new(transaction, _rows);
+            transaction.Batch = new(transaction, rows, begun);
             return;
         }
 
-        await transaction.WriteReplyAsync(cancellationToken).ConfigureAwait(false);
+        await transaction.Replies.CompleteAsync(begun, cancellationToken).ConfigureAwait(false);
 
         // If an older relay can wait for this transaction, and no other process would end it, the database has to.
         if (messages.Length > 0 && !transaction.IsOfCaller && _context.Dialect().LocksScannedRows
@@ -104,7 +127,7 @@ internal sealed class HandlerCommit(
             await _context.AskSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);
         }
 
-        await _context.InsertAsync(_rows, cancellationToken).ConfigureAwait(false);
+        await _context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<CatgaError?> PassFenceAsync() =>

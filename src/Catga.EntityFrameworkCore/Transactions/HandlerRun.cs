@@ -63,10 +63,14 @@ internal sealed class HandlerRun<TState, TResponse>(
             throw;
         }
 
-        if (result.IsSuccess && !isOfCaller)
-            command?.Reach(CommandProgress.Answered);
-        else if (result.Error?.Code == ClusterErrorCodes.OutcomeUnknown)
+        if (result.Error?.Code == ClusterErrorCodes.OutcomeUnknown)
             command?.Reach(CommandProgress.MayHaveChangedData);
+        if (result.FindError(requestType) is not null)
+            return result;
+
+        if (!isOfCaller)
+            command?.Reach(CommandProgress.Answered);
+        await parts.Actions.RunOrPassOnAsync(context, _attempt!.Actions).ConfigureAwait(false);
         return result;
     }
 
@@ -124,7 +128,6 @@ internal sealed class HandlerRun<TState, TResponse>(
         HandlerTransaction transaction = new(context, parts, services)
         {
             Request = requestType,
-            FirstRequest = requestType,
             IsOfCaller = isOfCaller,
             IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
         };

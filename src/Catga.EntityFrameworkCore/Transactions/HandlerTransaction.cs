@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
@@ -15,7 +16,10 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     : IEnqueueWatch
 {
     private volatile bool _hasEnded;
-    private (CatgaError Error, ReplyRow Reply)? _refusal;
+    private bool _hasEvents;
+
+    /// <summary>An error with which the server may have rolled the transaction back.</summary>
+    private Exception? _doubt;
 
     internal DbContext Context => context;
 
@@ -32,6 +36,16 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     internal bool IsOfCaller { get; init; }
 
     internal TransactionMessages Messages { get; } = new();
+
+    internal TransactionReplies Replies { get; } = new(context, parts);
+
+    internal NestedChanges Nested => field ??= new(this, parts);
+
+    /// <summary>What the handlers have given to <see cref="IAfterCommit"/>.</summary>
+    internal List<Func<Task>> Actions { get; } = [];
+
+    /// <summary>Whether a handler may have returned its success because of a cancellation.</summary>
+    internal bool IsBrokenOff { get; private set; }
 
     /// <summary>Begins the transaction in the database; null when that has been done.</summary>
     internal Func<CancellationToken, Task>? Beginning { get; set; }
@@ -56,8 +70,15 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     /// <summary>Calls the handlers of events in the scope of the handler.</summary>
     internal DomainEventPublisher Events => services.GetRequiredService<DomainEventPublisher>();
 
-    /// <summary>How often events were published in this transaction.</summary>
-    internal int EventRounds { get; set; }
+    /// <summary>How many domain events have caused each other, up to those that are being published.</summary>
+    internal int EventDepth
+    {
+        get;
+        set => (field, _hasEvents) = (value, true);
+    }
+
+    /// <summary>What the handlers of domain events have thrown last. The events are gone after that.</summary>
+    internal Exception? EventFailure { get; set; }
 
     /// <summary>Called after the transaction, with true when it is certain that it was committed.</summary>
     internal Action<bool>? Ended { get; set; }
@@ -72,15 +93,6 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
 
     /// <summary>A statement that <see cref="BatchedCommit"/> sends with the commit. It must change one row.</summary>
     internal Statement? ConditionOfCommit { get; set; }
-
-    /// <summary>The type of the message for which the transaction was begun.</summary>
-    internal Type? FirstRequest { get; init; }
-
-    /// <summary>The id of the reply to that message, once the inbox has begun it.</summary>
-    internal Guid? OwnReplyId { get; set; }
-
-    /// <summary>A success of that message, which is written into its row with the commit.</summary>
-    internal ReplyRow? Reply { get; set; }
 
     public void Enqueued(Guid messageId) => Messages.Note(messageId);
 
@@ -106,14 +118,25 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
             Ended?.Invoke(isCommitted);
     }
 
+    /// <summary>Follows the success of a handler.</summary>
+    internal void NoteSuccess(Type request, CancellationToken cancellationToken) =>
+        IsBrokenOff |= parts.Reach.MayBeBrokenOff(request, cancellationToken);
+
     /// <summary>Makes sure that the next statement belongs to the transaction.</summary>
-    internal Task RequireAsync(CancellationToken cancellationToken)
+    internal async Task RequireAsync(CancellationToken cancellationToken)
     {
+        (Exception? doubt, _doubt) = (_doubt, null);
+        if (Broken is null && IsInDatabase && !IsCommitting
+            && await TransactionEnd.HasComeAsync(context, asksServer: doubt is not null).ConfigureAwait(false))
+        {
+            Broken = doubt ?? TransactionEnd.Describe(Request, cause: null);
+        }
+
         if (Broken is not null)
             ExceptionDispatchInfo.Throw(Broken);
 
         (Func<CancellationToken, Task>? begin, Beginning) = (Beginning, null);
-        return begin?.Invoke(cancellationToken) ?? Task.CompletedTask;
+        await (begin?.Invoke(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     /// <summary>Takes note of an error of the database, which the handler may catch.</summary>
@@ -121,6 +144,8 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     {
         if (context.Dialect().EndsTransactionSilently(failure))
             Broken ??= failure;
+        else if (failure is DbException or { InnerException: DbException })
+            _doubt = failure;
     }
 
     internal void NoteCheckedId(string request) => parts.Contexts.CheckIsolation(context, request);
@@ -140,20 +165,6 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
             throw;
         }
     }
-
-    /// <summary>Completes the row of a reply, with the commit if no savepoint can come between.</summary>
-    internal Task CompleteAsync(ReplyRow reply, bool isOwn, CancellationToken cancellationToken)
-    {
-        if (!isOwn || IsOfCaller || Reply is not null || reply.Response is null || !BatchedCommit.IsPossible(context))
-            return ReplyStatements.CompleteAsync(context, reply, cancellationToken);
-
-        (Reply, HasWritten) = (reply, true);
-        return Task.CompletedTask;
-    }
-
-    /// <summary>Writes that reply now, because the commit cannot take it, or its row is about to be read.</summary>
-    internal Task WriteReplyAsync(CancellationToken cancellationToken) =>
-        Reply is null ? Task.CompletedTask : ReplyStatements.CompleteAsync(context, Reply, cancellationToken);
 
     /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
@@ -179,7 +190,7 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
     internal async Task SaveChangesAsync(CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
-        Others.Saves.HasEvents = Messages.Count > 0 || EventRounds > 0;
+        Others.Saves.HasEvents = Messages.Count > 0 || _hasEvents;
         OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
         try
         {
@@ -187,24 +198,28 @@ internal sealed class HandlerTransaction(DbContext context, TransactionParts par
             if (Others.AreInside)
                 await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
         }
+        catch (DbUpdateException) when (context.Database.AutoSavepointsEnabled && Broken is null)
+        {
+            // The changes wait for the next save, but an interceptor has taken their events by now.
+            await AppendAsync(session, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
         finally
         {
             session.Close();
         }
 
+        await AppendAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    internal void Fail(Type requestType) => FailedRequest ??= requestType;
+
+    private async Task AppendAsync(OutboxSession session, CancellationToken cancellationToken)
+    {
         if (session.TakeMessages() is { Count: > 0 } messages)
         {
             _ = (await services.GetRequiredService<IOutboxStore>().AppendAsync(messages, cancellationToken)
                 .ConfigureAwait(false)).GetValueOrThrow();
         }
     }
-
-    internal void Fail(Type requestType) => FailedRequest ??= requestType;
-
-    /// <summary>Remembers a refusal that must be stored although the transaction is undone.</summary>
-    internal void Remember(CatgaError error, ReplyRow reply) => _refusal = (error, reply);
-
-    /// <summary>Returns the reply to store when the handler has returned this error; null when there is none.</summary>
-    internal ReplyRow? FindRefusal(CatgaError? error) =>
-        _refusal is { } refusal && ReferenceEquals(refusal.Error, error) ? refusal.Reply : null;
 }

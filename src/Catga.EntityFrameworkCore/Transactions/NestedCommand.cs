@@ -11,6 +11,8 @@ internal sealed class NestedCommand(HandlerTransaction transaction, Type request
     private readonly CallerState _sender = transaction.CreateSenderState(request);
     private readonly Type _outerRequest = transaction.Request;
     private readonly int _messages = transaction.Messages.Count;
+    private readonly int _replies = transaction.Replies.Count;
+    private readonly int _actions = transaction.Actions.Count;
     private Savepoint? _savepoint;
 
     /// <summary>What the command has thrown.</summary>
@@ -48,6 +50,8 @@ internal sealed class NestedCommand(HandlerTransaction transaction, Type request
         try
         {
             transaction.Messages.DiscardAfter(_messages);
+            transaction.Replies.DiscardAfter(_replies);
+            transaction.Actions.RemoveRange(_actions, transaction.Actions.Count - _actions);
             _sender.Restore(Failure);
             await _savepoint.RollBackAsync().ConfigureAwait(false);
         }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -36,11 +37,22 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
         return result;
     }
 
-    public int SavedChanges(SaveChangesCompletedEventData eventData, int result) => Note(eventData, result);
+    public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
+    {
+        // The provider for SQL Server tells no interceptor that the savepoint of a save has ended.
+        if (result > 0 && Find(eventData) is { Messages.Savepoints: > 0 } own
+            && eventData.Context is { } context && context.Dialect() is SqlServerDialect
+            && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })
+        {
+            own.Messages.Savepoints--;
+        }
+
+        return Note(eventData, result);
+    }
 
     public ValueTask<int> SavedChangesAsync(
         SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default) =>
-        new(Note(eventData, result));
+        new(SavedChanges(eventData, result));
 
     public override int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result) =>
         Note(eventData, result);
@@ -60,8 +72,18 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
         return result;
     }
 
-    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) =>
-        Find(eventData)?.Note(eventData.Exception);
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData)
+    {
+        if (Find(eventData) is not { } own)
+            return;
+
+        own.Note(eventData.Exception);
+        if (eventData.Exception is NotSupportedException or InvalidCastException
+            && own.Others.Contains(eventData.Context))
+        {
+            rules.WarnOfUnmappedType(eventData.Context!.GetType(), own.Context.GetType());
+        }
+    }
 
     public override Task CommandFailedAsync(
         DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)

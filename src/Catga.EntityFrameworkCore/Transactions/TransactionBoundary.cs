@@ -13,6 +13,10 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </summary>
 internal sealed class TransactionBoundary(HandlerTransaction transaction, TransactionParts parts) : IAsyncDisposable
 {
+    // The drivers have no common type or code for this error.
+    private static readonly string[] BusyConnection =
+        ["Connection is busy", "already in progress", "already in use", "an open DataReader"];
+
     private readonly DbContext _context = transaction.Context;
     private SemaphoreSlim? _slot;
     private IDbContextTransaction? _own;
@@ -28,6 +32,25 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
     /// <param name="isNested">Whether a handler with a transaction in another scope waits for this one.</param>
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     internal async Task BeginAsync(bool isNested, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await OpenAsync(isNested, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (Array.Exists(
+            BusyConnection, text => failure.GetBaseException().Message.Contains(text, StringComparison.Ordinal)))
+        {
+            throw new InvalidOperationException(
+                $"{transaction.Request.Name} cannot begin its transaction, because its sender is still reading a query "
+                + $"of {_context.GetType().Name}. Read all rows first, or send the command in a service scope of its "
+                + $"own. {failure.Message}",
+                failure);
+        }
+
+        transaction.Others.Begin();
+    }
+
+    private async Task OpenAsync(bool isNested, CancellationToken cancellationToken)
     {
         if (transaction.IsOfCaller)
         {
@@ -51,8 +74,6 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
             if (parts.Defaults.NoticesLostTransactions && _context.Dialect().LosesTransactions)
                 _witness = await CreateSavepointAsync(cancellationToken).ConfigureAwait(false);
         }
-
-        transaction.Others.Begin();
     }
 
     /// <summary>Throws an exception if the transaction has ended in a way that no interceptor has seen.</summary>
@@ -71,12 +92,13 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
         }
         catch (Exception failure) when (failure is InvalidOperationException or DbException && IsConnected)
         {
-            throw new InvalidOperationException(
-                $"The transaction of {transaction.Request.Name} has ended before its handler, by a commit, a rollback, "
-                + "a deadlock or a change of the schema. Some statements of the handler may be committed. Catga stores "
-                + "nothing more, and does not repeat it. Let errors of the database pass, or use [NotTransactional].",
-                failure);
+            throw TransactionEnd.Describe(transaction.Request, failure);
         }
+
+        // The savepoint in the caller's transaction would show its end only after the save.
+        if (transaction.IsOfCaller
+            && await TransactionEnd.HasComeAsync(_context, asksServer: true).ConfigureAwait(false))
+            throw TransactionEnd.Describe(transaction.Request, cause: null);
     }
 
     internal async Task CommitAsync()

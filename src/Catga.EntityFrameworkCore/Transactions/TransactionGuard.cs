@@ -5,7 +5,8 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps a handler from ending the transaction around it, and follows its savepoints.</summary>
-internal sealed class TransactionGuard(CurrentTransaction current, CallerTransactions callers, ContextRules rules)
+internal sealed class TransactionGuard(
+    CurrentTransaction current, CallerTransactions callers, CommitActions actions, ContextRules rules)
     : DbTransactionInterceptor
 {
     public override InterceptionResult TransactionCommitting(
@@ -30,13 +31,13 @@ internal sealed class TransactionGuard(CurrentTransaction current, CallerTransac
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
-        callers.NoteCommit(eventData.Context, eventData.TransactionId);
+        TransactionCommittedAsync(transaction, eventData).GetAwaiter().GetResult();
 
     public override Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
-        TransactionCommitted(transaction, eventData);
-        return Task.CompletedTask;
+        callers.NoteCommit(eventData.Context, eventData.TransactionId);
+        return actions.RunWaitingAsync(eventData.Context);
     }
 
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
@@ -14,6 +15,7 @@ internal sealed record TransactionParts(
     ContextRules Contexts,
     ServedDatabase Served,
     CallerTransactions Callers,
+    CommitActions Actions,
     HandlerReach Reach,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null) : IRecordsAnswers
@@ -21,4 +23,8 @@ internal sealed record TransactionParts(
     internal TransactionSlots Slots { get; } = new();
 
     internal EntityFrameworkOptions Options => Contexts.Options;
+
+    /// <summary>Protects what follows the success of a handler from its cancellation.</summary>
+    internal FinishedWork Finish(bool isBrokenOff, CancellationToken cancellationToken) =>
+        new(isBrokenOff, Commands.Leadership?.Lost, cancellationToken);
 }

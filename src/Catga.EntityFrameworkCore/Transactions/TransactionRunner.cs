@@ -1,3 +1,4 @@
+using Catga.EntityFrameworkCore.Contexts;
 using Catga.Execution;
 using Microsoft.EntityFrameworkCore;
 
@@ -16,6 +17,13 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
 {
     private readonly Sender _scope = new(outer: null);
     private readonly AsyncLocal<Sender?> _sender = new();
+    private readonly AsyncLocal<int> _joinedAround = new();
+    private int _joined;
+
+    private bool HasSavepoints => parts.Defaults.NestsWithSavepoints && Savepoint.IsPossible(context);
+
+    /// <summary>Whether no command without a savepoint runs beside this one and its senders.</summary>
+    private bool IsAlone => Volatile.Read(ref _joined) == _joinedAround.Value;
 
     public async ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
         Type requestType,
@@ -23,7 +31,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         TState state,
         CancellationToken cancellationToken)
     {
-        if (FindOuter() is { } shared && !(parts.Defaults.NestsWithSavepoints && Savepoint.IsPossible(context)))
+        if (FindOuter() is { Nested.Exist: false } shared && !HasSavepoints)
             return await JoinAsync(shared, requestType, handler, state, cancellationToken).ConfigureAwait(false);
 
         // A context does one thing at a time, so the commands that one sender begins in parallel take turns.
@@ -33,7 +41,11 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         {
             await sender.Follow(own).WaitAsync(cancellationToken).ConfigureAwait(false);
             if (FindOuter() is { } outer)
-                return await NestAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false);
+            {
+                return HasSavepoints
+                    ? await NestAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false)
+                    : await JoinAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false);
+            }
 
             RunningCommand? command =
                 parts.Commands.FindOwn(requestType, isNested: parts.Current.Transaction is not null);
@@ -58,16 +70,42 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         TState state,
         CancellationToken cancellationToken)
     {
-        CatgaResult<TResponse> result = default;
+        bool hasFailed = true;
+        Interlocked.Increment(ref _joined);
+        _joinedAround.Value++;
         try
         {
             await outer.RequireAsync(cancellationToken).ConfigureAwait(false);
+            EntryValues[]? before = IsAlone && parts.Reach.UsesContext(requestType)
+                ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
+                : null;
             await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
-            return result = await handler(state, cancellationToken).ConfigureAwait(false);
+            int saved = outer.Others.Saves.Count;
+            CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
+            before = IsAlone ? before : null;
+            if (result.FindError(requestType) is not null)
+            {
+                // A sender has always been able to go on after a failure in a result type, so only changes count.
+                hasFailed = !result.IsSuccess || (before is not null
+                    && (outer.Others.Saves.Count > saved || outer.Nested.FindChangedSince(before).Length > 0));
+                return result;
+            }
+
+            // Such a command can have neighbours that have not begun yet, and would meet its save.
+            hasFailed = false;
+            outer.NoteSuccess(requestType, cancellationToken);
+            if (before is not null)
+            {
+                await outer.Nested.EndAsync(requestType, result.Value, before, savesNow: false, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
+            return result;
         }
         finally
         {
-            if (!result.IsSuccess)
+            Interlocked.Decrement(ref _joined);
+            if (hasFailed)
                 outer.Fail(requestType);
         }
     }
@@ -79,6 +117,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         TState state,
         CancellationToken cancellationToken)
     {
+        EntryValues[]? before = parts.Reach.UsesContext(requestType)
+            ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
+            : null;
+        int replies = outer.Replies.Count;
         CatgaResult<TResponse> result;
         NestedCommand nested = new(outer, requestType);
         await using (nested.ConfigureAwait(false))
@@ -95,12 +137,27 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
                 throw;
             }
 
-            if (result.IsSuccess)
+            if (result.FindError(requestType) is null)
                 await nested.CompleteAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        if (outer.FindRefusal(result.Error) is { } reply)
-            await parts.Replies.AddAsync(context, reply, cancellationToken).ConfigureAwait(false);
+        if (result.FindError(requestType) is not null)
+        {
+            await outer.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
+            return result;
+        }
+
+        outer.NoteSuccess(requestType, cancellationToken);
+        if (before is not null)
+        {
+            bool savesNow = before.Length == 0 || outer.Replies.Count > replies;
+            await outer.Nested.EndAsync(requestType, result.Value, before, savesNow, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        // The sender can change the response, so the reply does not wait for the commit.
+        await outer.Replies.CompleteAsync(outer.Replies.Take(replies).Begun, CancellationToken.None)
+            .ConfigureAwait(false);
         return result;
     }
 

@@ -21,6 +21,7 @@ internal static class DiagnosticIds
     internal const string ForgottenAddCatga = "CATGA016";
     internal const string Schedule = "CATGA017";
     internal const string DoubtfulSchedule = "CATGA018";
+    internal const string DynamicResult = "CATGA019";
 
     /// <summary>
     /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.

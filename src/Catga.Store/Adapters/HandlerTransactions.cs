@@ -39,7 +39,7 @@ internal sealed class HandlerTransactions(
 
         return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
             ? RunCommandAsync(command, handler, state, cancellationToken)
-            : runner.RunAsync((_, token) => handler(state, token), cancellationToken);
+            : runner.RunAsync(requestType, (_, token) => handler(state, token), cancellationToken);
     }
 
     private async ValueTask<CatgaResult<TResponse>> RunCommandAsync<TState, TResponse>(
@@ -62,6 +62,7 @@ internal sealed class HandlerTransactions(
 
         CatgaError? handlerError = null;
         CatgaResult<TResponse> result = await runner.RunAsync(
+            command.MessageType,
             async (transaction, token) =>
             {
                 CatgaResult<TResponse> answer = await FindOrHandleAsync(command, handler, state, transaction, token)
@@ -72,7 +73,7 @@ internal sealed class HandlerTransactions(
             cancellationToken).ConfigureAwait(false);
         if (ReferenceEquals(result.Error, handlerError))
         {
-            if (IsFinal(result.Error, mayHaveRun))
+            if (IsFinal(result.FindError(command.MessageType), mayHaveRun))
                 command.Reach(CommandProgress.Answered);
             return result;
         }
@@ -95,11 +96,11 @@ internal sealed class HandlerTransactions(
         async ValueTask<CatgaResult<TResponse>> HandleAsync()
         {
             CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
-            if (result.IsSuccess)
-                command.CheckSuccess?.Invoke();
-            return !result.IsSuccess || command.EndRun is not { } endRun || await endRun().ConfigureAwait(false)
-                ? result
-                : command.Withdraw();
+            if (result.FindError(command.MessageType) is not null)
+                return result;
+
+            command.CheckSuccess?.Invoke();
+            return command.EndRun is not { } end || await end().ConfigureAwait(false) ? result : command.Withdraw();
         }
 
         if (RecordingOf(command) is not { } recording)
@@ -116,7 +117,7 @@ internal sealed class HandlerTransactions(
             return refusal;
 
         CatgaResult<TResponse> answer = await HandleAsync().ConfigureAwait(false);
-        if (IsFinal(answer.Error, recording.MayHaveRun))
+        if (IsFinal(answer.FindError(command.MessageType), recording.MayHaveRun))
             transaction.RecordCommand(Write(recording, key, answer), recording.MayHaveRun || recording.IsOfEvent);
         return answer;
     }

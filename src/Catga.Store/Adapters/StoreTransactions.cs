@@ -17,8 +17,15 @@ internal sealed class StoreTransactions(
     CommandScope commands,
     IOptions<StoreOptions> options)
 {
+    internal ValueTask<CatgaResult<T>> RunAsync<T>(
+        Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
+        CancellationToken cancellationToken) => RunAsync(request: null, work, cancellationToken);
+
+    /// <summary>Runs the handler of a request, whose response can be a failure too.</summary>
     internal async ValueTask<CatgaResult<T>> RunAsync<T>(
-        Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work, CancellationToken cancellationToken)
+        Type? request,
+        Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
+        CancellationToken cancellationToken)
     {
         CatgaError? error = null;
         for (int attempt = 0; attempt < options.Value.MaxAttempts; attempt++)
@@ -31,11 +38,12 @@ internal sealed class StoreTransactions(
             try
             {
                 CatgaResult<T> result = await RunWorkAsync(work, transaction, cancellationToken).ConfigureAwait(false);
-                if (!result.IsSuccess)
+                bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
+                if (!hasSucceeded)
                     transaction.Undo();
                 CommitCommand command = transaction.Close(capacity);
                 error = command.WritesNothing
-                    ? await ConfirmAsync(command, result.IsSuccess, cancellationToken).ConfigureAwait(false)
+                    ? await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false)
                     : await CommitAsync(command, cancellationToken).ConfigureAwait(false);
                 if (error is null)
                     return result;

@@ -70,7 +70,7 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
             {
                 Subscriptions = Subscriptions, Whole = Route,
             };
-            await ((NotificationChain)Route.Route.CreateChain(part, scope))
+            await ((NotificationChain)Route.Route.CreateChain(part, new IsolatingPublisher(scope)))
                 .PublishUntypedAsync(message, cancellationToken).ConfigureAwait(false);
             return;
         }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Catga.Dispatch;
 using Catga.Messaging;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -27,6 +28,7 @@ public static class CatgaRegistrationExtensions
         services.TryAdd(new ServiceDescriptor(
             typeof(IRequestRegistry), typeof(RequestRegistry), ServiceLifetime.Singleton));
         services.TryAddScoped<ReceivedMessage>();
+        services.TryAdd(new ServiceDescriptor(typeof(Pitfalls), typeof(Pitfalls), ServiceLifetime.Singleton));
         return services;
     }
 

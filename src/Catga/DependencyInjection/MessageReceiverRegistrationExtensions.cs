@@ -56,6 +56,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, DeliveryCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, EventOptionsCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, KeyOwnerCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, ResultTypeCheck>());
         SettingsSection.AddTo<EventOptions>(services, "Events");
     }
 }

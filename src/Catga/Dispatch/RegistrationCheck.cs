@@ -29,7 +29,8 @@ internal static class RegistrationCheck
     private static void Check(Type service, RouteCatalog catalog)
     {
         Type definition = service.GetGenericTypeDefinition();
-        if (definition == typeof(IRequestHandler<>))
+        if (definition == typeof(IRequestHandler<>) && !catalog.Services.Any(other =>
+            other.ServiceType.GenericTypeArguments.Length == 2 && other.ServiceType.IsAssignableFrom(service)))
         {
             throw new InvalidOperationException(
                 $"A handler is registered as {service}, but Catga does not use this service type. Register it as "

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Messaging;
@@ -62,8 +63,10 @@ internal sealed class CommandExecutor(
                 return await RunAsync(command, send, services, limit.Token).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (limit.HasPassed)
+        catch (Exception failure) when (limit.HasPassed
+            && failure is OperationCanceledException or DbException or { InnerException: DbException })
         {
+            // The client for SQL Server reports a cancelled statement as an error of the database.
             return new(CommandEnd.TimedOut, limit.Error, command.HasCertainAnswer);
         }
         catch (Exception failure)

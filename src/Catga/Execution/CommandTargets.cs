@@ -63,18 +63,24 @@ internal sealed class CommandTargets
         where TRequest : IRequest<TResponse>
     {
         internal override async ValueTask<CatgaResult<object?>> SendAsync(
-            IServiceProvider scope, object command, CancellationToken cancellationToken) =>
-            Box(await scope.GetRequiredService<ISender>()
-                .SendAsync<TRequest, TResponse>((TRequest)command, cancellationToken).ConfigureAwait(false));
+            IServiceProvider scope, object command, CancellationToken cancellationToken)
+        {
+            CatgaResult<TResponse> result = await scope.GetRequiredService<ISender>()
+                .SendAsync<TRequest, TResponse>((TRequest)command, cancellationToken).ConfigureAwait(false);
+
+            // A caller on another node gets a failed response as it is. A queue or a bus only needs to know the error.
+            return result.IsSuccess && scope.GetService<CommandScope>()?.Context.IsDelivery != true
+                ? CatgaResult<object?>.Success(result.Value)
+                : Box(result);
+        }
 
         internal override async ValueTask<CatgaResult<object?>> HandInAsync(
             ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken) =>
             Box(await receiver.ReceiveAsync((IRequest<TResponse>)command, context, cancellationToken)
                 .ConfigureAwait(false));
 
-        private static CatgaResult<object?> Box(CatgaResult<TResponse> result) => result.IsSuccess
-            ? CatgaResult<object?>.Success(result.Value)
-            : CatgaResult<object?>.Failure(result.Error);
+        private static CatgaResult<object?> Box(CatgaResult<TResponse> result) =>
+            result.FindError(typeof(TRequest)) ?? CatgaResult<object?>.Success(result.Value);
     }
 }
 

@@ -10,17 +10,20 @@ namespace Catga.Execution;
 /// token has always finished.
 /// </remarks>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = InDoubt)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = InDoubt)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = InDoubt)]
 internal static class TokenUse
 {
     private const string InDoubt = "Trimming removes no code that runs. Without the code, the answer is yes.";
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    internal static bool MayRead(CommandTarget target)
+    internal static bool MayRead(CommandTarget target) => MayRead(target.HandlerType, target.Type);
+
+    internal static bool MayRead(Type handler, Type messageType)
     {
-        MethodInfo[] methods = Array.FindAll(target.HandlerType.GetMethods(Members), method =>
+        MethodInfo[] methods = Array.FindAll(handler.GetMethods(Members), method =>
             method.Name.EndsWith("HandleAsync", StringComparison.Ordinal)
-            && method.GetParameters() is [var message, _] && message.ParameterType.IsAssignableFrom(target.Type));
+            && method.GetParameters() is [var message, _] && message.ParameterType.IsAssignableFrom(messageType));
         return !RuntimeFeature.IsDynamicCodeSupported || methods.Length == 0 || Array.Exists(methods, MayRead);
     }
 

@@ -75,8 +75,8 @@ public sealed class InboxBehavior<TRequest, TResponse>(
             }
 
             CatgaResult<TResponse> reply = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-            if (reply.IsSuccess
-                || (FinalReplies.Contains(reply.Error) && keys is not IKnowsDelivery { IsDelivery: true }))
+            if (reply.FindError(typeof(TRequest)) is not { } error
+                || (FinalReplies.Contains(error) && keys is not IKnowsDelivery { IsDelivery: true }))
             {
                 await store.RecordAsync(key, reply, cancellationToken).ConfigureAwait(false);
                 isRecorded = true;

@@ -6,6 +6,9 @@ internal interface IUnsavedChanges
     /// <summary>Whether there are such changes, or a transaction that is not committed.</summary>
     bool Exist { get; }
 
+    /// <summary>Returns a function that takes back the unsaved changes of entities that have none now.</summary>
+    Action PrepareDiscard();
+
     /// <summary>Reports the changes that the handlers of an event have left, because its scope ends now.</summary>
     /// <exception cref="InvalidOperationException">There are such changes, and the service refuses that.</exception>
     void CheckEvent(Type eventType);

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Catga.ResultTypes;
 
 namespace Catga.Messaging;
 
@@ -37,6 +38,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         // The chain is copied, because the options replace its content when they get another resolver.
         IJsonTypeInfoResolver inner = JsonTypeInfoResolver.Combine([.. json.TypeInfoResolverChain]);
         CommonValueConverters.AddTo(json.Converters);
+        json.Converters.Add(new OneOfConverter());
         json.TypeInfoResolver = new RoundTripResolver(inner, new(() => new(json)
         {
             TypeInfoResolver = new RoundTripResolver(inner, copying: null),
@@ -53,7 +55,11 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
             return contract;
 
         if (contract.Kind == JsonTypeInfoKind.Object && JsonSerializer.IsReflectionEnabledByDefault)
+        {
             AddFields(contract);
+            ResultContracts.Complete(contract);
+        }
+
         StoredState state = contract.Kind == JsonTypeInfoKind.Object
             ? StoredState.Restore(contract)
             : StoredState.OfCollection(contract.Type);

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Dispatch;
 
 namespace Catga.Outbox;
@@ -35,10 +36,12 @@ public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOu
         {
             CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
             session.Close();
-            if (!result.IsSuccess || session.TakeMessages() is not { Count: > 0 } messages)
+            if (result.FindError(typeof(TRequest)) is not null || session.TakeMessages() is not [_, ..] messages)
                 return result;
 
-            CatgaResult<Unit> stored = await store.AppendAsync(messages, cancellationToken).ConfigureAwait(false);
+            // A handler without a transaction has saved its changes, so its messages must follow whoever has left.
+            using FinishedWork work = new(isBrokenOff: false, leadershipLost: null, cancellationToken);
+            CatgaResult<Unit> stored = await store.AppendAsync(messages, work.Token).ConfigureAwait(false);
             return stored.IsSuccess ? result : stored.Error;
         }
         finally

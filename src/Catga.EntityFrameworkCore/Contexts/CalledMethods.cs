@@ -1,9 +1,10 @@
 using System.Data;
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 using System.Transactions;
 
-namespace Catga.EntityFrameworkCore.Starting;
+namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Finds the methods that a class calls, also in lambdas and async methods.</summary>
 /// <remarks>
@@ -11,6 +12,12 @@ namespace Catga.EntityFrameworkCore.Starting;
 /// </remarks>
 internal static class CalledMethods
 {
+    /// <summary>Stands among the names for a <c>catch</c> of an <see cref="OperationCanceledException"/>.</summary>
+    internal const string CatchesCancellation = "catch (OperationCanceledException)";
+
+    /// <summary>Stands for a <c>catch</c> of all exceptions, or one with a filter.</summary>
+    internal const string CatchesAll = "catch (Exception)";
+
     private const byte MethodDefinitions = 0x06;
     private const byte MemberReferences = 0x0A;
     private const byte GenericMethods = 0x2B;
@@ -26,7 +33,7 @@ internal static class CalledMethods
     private static IEnumerable<string> Of(MethodInfo method)
     {
         byte[] code = Try(() => method.GetMethodBody()?.GetILAsByteArray()) ?? [];
-        return
+        IEnumerable<string> calls =
             from at in Enumerable.Range(0, int.Max(0, code.Length - CallLength))
             where code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value
             where code[at + CallLength - 1] is MethodDefinitions or MemberReferences or GenericMethods
@@ -39,7 +46,18 @@ internal static class CalledMethods
                 : typeof(IDbConnection).IsAssignableFrom(called.DeclaringType) && IsAboutState(called.Name)
                     ? $"Connection.{called.Name}"
                 : called.Name;
+        return calls.Concat(Try(() => FindCatches(method).ToArray()) ?? []);
     }
+
+    // The compiler ends an async method with a catch of all exceptions, and uses one of object for each finally.
+    private static IEnumerable<string> FindCatches(MethodInfo method) =>
+        from clause in method.GetMethodBody()?.ExceptionHandlingClauses.SkipLast(IsAsync(method) ? 1 : 0) ?? []
+        where clause.Flags is ExceptionHandlingClauseOptions.Clause or ExceptionHandlingClauseOptions.Filter
+        let caught = clause.Flags == ExceptionHandlingClauseOptions.Filter ? typeof(Exception) : clause.CatchType
+        where caught == typeof(Exception) || typeof(OperationCanceledException).IsAssignableFrom(caught)
+        select caught == typeof(Exception) ? CatchesAll : CatchesCancellation;
+
+    private static bool IsAsync(MethodInfo method) => method.DeclaringType!.IsAssignableTo(typeof(IAsyncStateMachine));
 
     // Many other classes have methods with these names.
     private static bool IsAboutState(string name) =>

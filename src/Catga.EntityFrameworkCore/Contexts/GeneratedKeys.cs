@@ -1,0 +1,65 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.RegularExpressions;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.ResultTypes;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Catga.EntityFrameworkCore.Contexts;
+
+/// <summary>Names a handler that has copied the key of a new entity before the save has generated it.</summary>
+/// <remarks>Nothing shows where a number comes from, so an empty id beside a generated key is its copy.</remarks>
+internal sealed partial class GeneratedKeys(ContextRules rules)
+{
+    private readonly Dictionary<Type, Type> _entityByKey = [];
+    private readonly List<(Type Request, Type Key)> _empty = [];
+
+    internal bool Exist => _entityByKey.Count > 0;
+
+    [GeneratedRegex(
+        """
+        ("id|Id|ID|_id)":(\{"[vV]alue":)?(0|"00000000-0000-0000-0000-000000000000")[,}]
+        """,
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite)]
+    private static partial Regex EmptyId { get; }
+
+    /// <summary>Follows the entities during a save of Catga.</summary>
+    internal void Note(object? sender, EntityStateChangedEventArgs change)
+    {
+        if (change is { OldState: EntityState.Added, NewState: EntityState.Unchanged }
+            && change.Entry.Metadata.FindPrimaryKey()?.Properties is [{ ValueGenerated: ValueGenerated.OnAdd } key])
+        {
+            _entityByKey.TryAdd(key.ClrType, change.Entry.Metadata.ClrType);
+        }
+    }
+
+    /// <summary>Notes the empty ids in a response, as its receiver gets it.</summary>
+    internal void NoteResponse<TResponse>(Type request, TResponse response)
+    {
+        object? value = response is not null && ResultType.For<TResponse>.Type is { } kind
+            ? kind.FindError(response) ?? kind.ValueOf(response)
+            : response;
+        IEnumerable<object?> ids = value?.GetType().GetProperties().Where(IsId).Select(id => id.GetValue(value)) ?? [];
+        _empty.AddRange(ids.Append(value).Where(IsEmpty).Select(id => (request, id!.GetType())));
+    }
+
+    internal void Check(Type request, OutboxRow[] messages)
+    {
+        foreach ((Type answering, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
+            rules.WarnOfEmptyKey(answering, _entityByKey[key], "its response");
+        if (Exist && Array.Find(messages, each => EmptyId.IsMatch(Encoding.UTF8.GetString(each.Payload))) is { } empty)
+            rules.WarnOfEmptyKey(request, _entityByKey.Values.First(), $"the event {empty.Name}");
+    }
+
+    // A getter of the application can throw, or load something.
+    private static bool IsId(PropertyInfo member) =>
+        member.Name.EndsWith("Id", StringComparison.OrdinalIgnoreCase) && member.GetMethod is { IsStatic: false } getter
+        && getter.IsDefined(typeof(CompilerGeneratedAttribute));
+
+    private static bool IsEmpty(object? id) =>
+        id is ValueType && id.Equals(RuntimeHelpers.GetUninitializedObject(id.GetType()));
+}

@@ -1,0 +1,101 @@
+using Catga.Background;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Saves what the commands of a handler have changed, so that the queries of the next one find it.</summary>
+/// <remarks>
+/// A save also writes the entities of the sender, which may be incomplete. So if there are some, it waits until another
+/// command begins, and if the database refuses it, the commit tries again.
+/// </remarks>
+internal sealed class NestedChanges(HandlerTransaction transaction, TransactionParts parts)
+{
+    private readonly List<EntityEntry> _left = [];
+
+    /// <summary>Whether a command has left changes. Further ones then take turns, because of the save.</summary>
+    internal bool Exist { get; private set; }
+
+    /// <summary>Saves the changes of earlier commands. Returns the entries that are still unsaved.</summary>
+    internal async Task<EntryValues[]> BeginAsync(Type request, CancellationToken cancellationToken)
+    {
+        if (AreLeft() && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
+            parts.Contexts.WarnOfHiddenChanges(transaction.Request, request);
+        return [.. FindChanged().SelectMany(EntryValues.OfUnsaved)];
+    }
+
+    /// <summary>Follows the success of a command.</summary>
+    /// <param name="request">The type of the command.</param>
+    /// <param name="response">What its sender gets.</param>
+    /// <param name="before">What <see cref="BeginAsync"/> has returned.</param>
+    /// <param name="savesNow">False if the save must wait for the next command, or for the commit.</param>
+    /// <param name="cancellationToken">The token of the command.</param>
+    internal async Task EndAsync<TResponse>(
+        Type request, TResponse response, EntryValues[] before, bool savesNow, CancellationToken cancellationToken)
+    {
+        EntityEntry[] changed = FindChangedSince(before);
+        if (changed.Length == 0)
+            return;
+
+        _left.AddRange(changed);
+        Exist = true;
+        if (savesNow)
+            await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
+        transaction.Others.Saves.Keys.NoteResponse(request, response);
+    }
+
+    /// <summary>Lists the unsaved entries that are not as <see cref="BeginAsync"/> has returned them.</summary>
+    internal EntityEntry[] FindChangedSince(EntryValues[] before) =>
+    [
+        .. from context in FindChanged()
+           let now = new TrackedEntries(context)
+           let ofSender = before.Where(each => each.IsSame(now)).Select(each => each.Entry.Entity)
+               .ToHashSet(ReferenceEqualityComparer.Instance)
+           from entry in now.Unsaved
+           where !ofSender.Contains(entry.Entity)
+           select entry,
+    ];
+
+    private IEnumerable<DbContext> FindChanged() => transaction.Others.Members.Where(UnsavedChanges.HasChanges);
+
+    private bool AreLeft()
+    {
+        TrackedEntries[] now = [.. transaction.Others.Members.Select(context => new TrackedEntries(context))];
+        _left.RemoveAll(entry => !Array.Exists(now, each => TrackedEntries.IsUnsaved(each.FindNewest(entry))));
+        return _left.Count > 0;
+    }
+
+    private async Task<bool> TrySaveAsync(bool hasOthers, CancellationToken cancellationToken)
+    {
+        // An interceptor that publishes events would do so again. And a rollback to a savepoint of the application
+        // would take the earlier changes of the sender along.
+        if ((transaction.Others.Saves.IsRunning && transaction.EventDepth == 0)
+            || (hasOthers && transaction.Messages.Savepoints > 0) || !Savepoint.IsPossible(transaction.Context))
+        {
+            return false;
+        }
+
+        try
+        {
+            using SavepointScope savepoints = new(transaction.Context, isEnabled: true);
+            using FinishedWork work = parts.Finish(isBrokenOff: false, cancellationToken);
+            await transaction.SaveChangesAsync(work.Token).ConfigureAwait(false);
+            _left.Clear();
+            return true;
+        }
+        catch (DbUpdateException failure) when (transaction.Broken is null && failure != transaction.EventFailure)
+        {
+            // The handler has not seen this error, so it has not given these changes up.
+            transaction.Others.Saves.Forget();
+            return false;
+        }
+        catch (Exception failure)
+        {
+            // The entities have lost their domain events, so the sender must not go on without them.
+            transaction.Broken ??= failure;
+            throw;
+        }
+    }
+}

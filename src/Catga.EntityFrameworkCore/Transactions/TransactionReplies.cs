@@ -1,0 +1,89 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>The replies of a transaction. They wait for the save, which generates keys and versions.</summary>
+internal sealed class TransactionReplies(DbContext context, TransactionParts parts)
+{
+    private readonly List<Reply> _waiting = [];
+    private (object Result, ReplyRow Row)? _refusal;
+
+    internal int Count => _waiting.Count;
+
+    /// <summary>Adds the reply to a success.</summary>
+    /// <param name="key">The message.</param>
+    /// <param name="result">What its handler has returned.</param>
+    /// <param name="isNew">Whether no row was begun for it.</param>
+    internal void Add<TResponse>(ReplyKey key, CatgaResult<TResponse> result, bool isNew = false)
+    {
+        ReplyRow before = parts.Replies.Write(key, result);
+        _waiting.Add(new(before, isNew, RuntimeHelpers.IsReferenceOrContainsReferences<TResponse>() ? Again : null));
+
+        ReplyRow Again()
+        {
+            try
+            {
+                return parts.Replies.Write(key, result);
+            }
+            catch (Exception failure) when (failure is JsonException or NotSupportedException)
+            {
+                // The save has set navigations, which can form a cycle.
+                parts.Contexts.WarnOfEarlyReply(typeof(TResponse), failure);
+                return before;
+            }
+        }
+    }
+
+    /// <summary>Takes the replies after the first ones, with the values that they have now.</summary>
+    internal (ReplyRow[] New, ReplyRow[] Begun) Take(int after = 0)
+    {
+        ILookup<bool, ReplyRow> taken = _waiting.Skip(after).ToLookup(each => each.IsNew, each => each.Current);
+        DiscardAfter(after);
+        return ([.. taken[true]], [.. taken[false]]);
+    }
+
+    internal void DiscardAfter(int count)
+    {
+        if (count < Count)
+            _waiting.RemoveRange(count, Count - count);
+    }
+
+    internal async Task CompleteAsync(IEnumerable<ReplyRow> begun, CancellationToken cancellationToken)
+    {
+        foreach (ReplyRow row in begun)
+            await ReplyStatements.CompleteAsync(context, row, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Begins the row of a message. Returns its earlier reply, also one of this transaction.</summary>
+    internal async Task<ReplyRow?> BeginAsync(ReplyKey key, CancellationToken cancellationToken)
+    {
+        ReplyRow[] own = [.. _waiting.Where(each => each.Row.Id == key.Id && !each.IsNew).Select(each => each.Current)];
+        await CompleteAsync(own, cancellationToken).ConfigureAwait(false);
+        ReplyRow? earlier = await parts.Replies.BeginAsync(context, parts.Replies.CreateRow(key), cancellationToken)
+            .ConfigureAwait(false);
+
+        // A behavior has returned to a savepoint, and tries again.
+        if (earlier is null)
+            _waiting.RemoveAll(each => each.Row.Id == key.Id && !each.IsNew);
+        return earlier;
+    }
+
+    /// <summary>Remembers a refusal that must be stored although the transaction is undone.</summary>
+    internal void Remember<TResponse>(ReplyKey key, CatgaResult<TResponse> refusal) =>
+        _refusal = (refusal.Error ?? (object)refusal, parts.Replies.Write(key, refusal));
+
+    /// <summary>Stores the refusal after the rollback, if it is what the handler has returned.</summary>
+    internal Task StoreRefusalAsync<TResponse>(CatgaResult<TResponse> result, CancellationToken cancellationToken) =>
+        _refusal is var (refusal, row)
+        && (result.IsSuccess ? result.Equals(refusal) : ReferenceEquals(result.Error, refusal))
+            ? parts.Replies.AddAsync(context, row, cancellationToken)
+            : Task.CompletedTask;
+
+    private sealed record Reply(ReplyRow Row, bool IsNew, Func<ReplyRow>? WriteAgain)
+    {
+        internal ReplyRow Current => WriteAgain?.Invoke() ?? Row;
+    }
+}

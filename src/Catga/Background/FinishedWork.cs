@@ -1,0 +1,39 @@
+namespace Catga.Background;
+
+/// <summary>Lets Catga store the work of a handler that has finished, whoever has stopped waiting.</summary>
+/// <remarks>The handler can have charged a card. Without its record, the repeat would do that again.</remarks>
+internal sealed class FinishedWork : IDisposable
+{
+    // A save can wait for a lock, and the handler of a domain event can hang. The clock of a test can stand.
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    private readonly CancellationTokenSource? _end;
+    private readonly CancellationTokenRegistration _left;
+    private readonly CancellationTokenRegistration _lost;
+
+    /// <summary>Begins when the handler has returned a success.</summary>
+    /// <param name="isBrokenOff">Whether the handler may have returned because of its cancellation.</param>
+    /// <param name="leadershipLost">Cancelled when the next leader must run the command; null without leaders.</param>
+    /// <param name="cancellationToken">The token of the handler.</param>
+    internal FinishedWork(bool isBrokenOff, CancellationToken? leadershipLost, CancellationToken cancellationToken)
+    {
+        Token = cancellationToken;
+        if (isBrokenOff || !cancellationToken.CanBeCanceled)
+            return;
+
+        CancellationTokenSource end = _end = new(Timeout.InfiniteTimeSpan, TimeProvider.System);
+        Token = end.Token;
+        _left = cancellationToken.Register(() => end.CancelAfter(Grace));
+        _lost = leadershipLost?.Register(end.Cancel) ?? default;
+    }
+
+    /// <summary>The token for all that follows the handler.</summary>
+    internal CancellationToken Token { get; }
+
+    public void Dispose()
+    {
+        _left.Dispose();
+        _lost.Dispose();
+        _end?.Dispose();
+    }
+}

@@ -1,0 +1,44 @@
+using Catga.Messaging;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Delivering;
+
+/// <summary>Keeps the handlers that share a scope from saving what a failed one has left in its contexts.</summary>
+/// <remarks>It stands for the default publisher. One of the application can depend on the handlers' classes.</remarks>
+internal sealed class IsolatingPublisher(IServiceProvider scope) : IServiceProvider, INotificationPublisher
+{
+    public object? GetService(Type serviceType) =>
+        scope.GetService(serviceType) is var service && service is SequentialPublisher ? this : service;
+
+    public ValueTask PublishAsync<TNotification>(
+        IReadOnlyList<INotificationHandler<TNotification>> handlers,
+        TNotification notification,
+        CancellationToken cancellationToken)
+        where TNotification : INotification => new SequentialPublisher().PublishAsync(
+        scope.GetService<IUnsavedChanges>() is { } changes
+            ? [.. handlers.Select(handler => new Isolated<TNotification>(handler, changes))]
+            : handlers,
+        notification,
+        cancellationToken);
+
+    private sealed class Isolated<TNotification>(INotificationHandler<TNotification> handler, IUnsavedChanges changes)
+        : INotificationHandler<TNotification>
+        where TNotification : INotification
+    {
+        public ValueTask HandleAsync(TNotification notification, CancellationToken cancellationToken) =>
+            AwaitAsync(changes.PrepareDiscard(), HandlerStart.Run(handler, notification, cancellationToken));
+
+        private static async ValueTask AwaitAsync(Action discard, ValueTask running)
+        {
+            try
+            {
+                await running.ConfigureAwait(false);
+            }
+            catch
+            {
+                discard();
+                throw;
+            }
+        }
+    }
+}

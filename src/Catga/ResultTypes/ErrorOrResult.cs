@@ -1,0 +1,34 @@
+using System.Reflection;
+
+namespace Catga.ResultTypes;
+
+/// <summary>The results of the package ErrorOr.</summary>
+internal sealed class ErrorOrResult(Type type) : ResultType(type)
+{
+    internal override bool HasOwnJson => true;
+
+    internal override bool Lacks(object result, PropertyInfo member) =>
+        Read(result, "IsError") is true ? member.Name is "Value" : member.Name is "Errors" or "FirstError";
+
+    protected override CatgaError? ReadError(object result)
+    {
+        if (Read(result, "IsError") is not true)
+            return null;
+
+        object[] errors = ReadAll(result, "Errors");
+        string[] kinds = Array.ConvertAll(errors, error => $"{Read(error, "Type")}");
+        string? code = Array.Find(kinds, kind => kind != "Validation") switch
+        {
+            null => null,
+            "NotFound" => CatgaErrorCodes.NotFound,
+            "Conflict" => CatgaErrorCodes.Conflict,
+            "Unauthorized" => CatgaErrorCodes.Unauthorized,
+            "Forbidden" => CatgaErrorCodes.Forbidden,
+            "Unexpected" => CatgaErrorCodes.HandlerFailed,
+            _ => CatgaErrorCodes.Refused,
+        };
+        return code is null
+            ? CreateInvalid(errors, "Code", "Description")
+            : Create(code, errors.Select(error => Read(error, "Description")));
+    }
+}

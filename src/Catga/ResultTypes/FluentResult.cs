@@ -1,0 +1,62 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Catga.ResultTypes;
+
+/// <summary>The results of the package FluentResults.</summary>
+internal sealed class FluentResult(Type type) : ResultType(type)
+{
+    /// <summary>The metadata that keeps the code of an error whose class has stayed behind.</summary>
+    private const string CodeKey = "Catga.Code";
+
+    internal override bool HasOwnJson => true;
+
+    // These two lists are parts of the reasons.
+    internal override bool Lacks(object result, PropertyInfo member) =>
+        member.Name is "Errors" or "Successes" || (member.Name is "Value" && Read(result, "IsFailed") is true);
+
+    /// <summary>Lists the reasons without their classes, because no JSON may name a type to create.</summary>
+    internal static Reason[] GetReasons(object result)
+    {
+        object[] errors = ReadAll(result, "Errors");
+        return Array.ConvertAll(ReadAll(result, "Reasons"), reason =>
+        {
+            Dictionary<string, object> metadata = new(MetadataOf(reason), StringComparer.Ordinal);
+            if ((reason as IResultType)?.ToError() is { } declared)
+                metadata[CodeKey] = declared.Code;
+            return new Reason(errors.Contains(reason), $"{Read(reason, "Message")}", metadata);
+        });
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only where the program allows reflection.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "Only where the program allows reflection.")]
+    internal static void AddReasons(object result, Reason[] reasons)
+    {
+        var list = (IList)Read(result, "Reasons")!;
+        Assembly library = list.GetType().GenericTypeArguments[0].Assembly;
+        foreach (Reason reason in reasons)
+        {
+            Type plain = library.GetType($"FluentResults.{(reason.IsError ? "Error" : "Success")}", true)!;
+            object created = Activator.CreateInstance(plain, reason.Message)!;
+            foreach ((string key, object value) in reason.Metadata)
+                MetadataOf(created)[key] = value;
+            list.Add(created);
+        }
+    }
+
+    protected override CatgaError? ReadError(object result) => ReadAll(result, "Errors") switch
+    {
+        [] => null,
+        [IResultType first, ..] => Describe(first),
+        var errors => Create(
+            MetadataOf(errors[0]).GetValueOrDefault(CodeKey)?.ToString() ?? CatgaErrorCodes.Refused,
+            errors.Select(error => Read(error, "Message"))),
+    };
+
+    private static Dictionary<string, object> MetadataOf(object reason) =>
+        Read(reason, "Metadata") as Dictionary<string, object> ?? [];
+
+    /// <summary>An error or a success, as it is stored and forwarded.</summary>
+    internal sealed record Reason(bool IsError, string Message, Dictionary<string, object> Metadata);
+}

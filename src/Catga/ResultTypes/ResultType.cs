@@ -1,0 +1,117 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Catga.ResultTypes;
+
+/// <summary>Reads a response that is a success or a failure itself. This class serves the application's own.</summary>
+/// <remarks>The derived classes know their libraries only by the names of public members.</remarks>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = IsNamed)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = IsNamed)]
+internal class ResultType(Type type)
+{
+    internal const string IsNamed = "A type without these members is not recognized, and the start names it.";
+
+    /// <summary>Whether the application has implemented <see cref="IResultType"/>.</summary>
+    internal bool IsDeclared => type.IsAssignableTo(typeof(IResultType));
+
+    /// <summary>Whether a success can be written as JSON without Catga, so that clients may know that form.</summary>
+    internal virtual bool HasOwnJson => false;
+
+    /// <summary>Whether each value is known to be a success or a failure.</summary>
+    internal virtual bool IsCertain => true;
+
+    /// <summary>The type of what <see cref="ValueOf"/> returns.</summary>
+    internal virtual Type ValueType => FindProperty(type, "Value")?.PropertyType is not { } value
+        ? IsDeclared ? type : typeof(Unit)
+        : value == type || IsEmpty(value) ? typeof(Unit) : value;
+
+    /// <summary>Returns null if a type is no result type, or one that nobody has declared.</summary>
+    internal static ResultType? Of(Type type)
+    {
+        foreach (Type each in type.GetInterfaces().Append(type))
+        {
+            (ResultType? known, string member) = each.FullName switch
+            {
+                "ErrorOr.IErrorOr" => (new ErrorOrResult(type), "Errors"),
+                "Ardalis.Result.IResult" => (new ArdalisResult(type), "Status"),
+                "FluentResults.IResultBase" => (new FluentResult(type), "Errors"),
+                "OneOf.IOneOf" => (new OneOfResult(type), "Value"),
+                "CSharpFunctionalExtensions.IResult" => (new FunctionalResult(type), "IsFailure"),
+                _ => ((ResultType?)null, ""),
+            };
+            if (known is not null && (type.IsInterface || FindProperty(type, member) is not null))
+                return known;
+        }
+
+        return type.IsAssignableTo(typeof(IResultType)) ? new(type) : null;
+    }
+
+    /// <summary>Returns what <see cref="RecognizeResultTypeAttribute"/> says; null if there is none.</summary>
+    internal static bool? FindChoice(Type? request) => request is null
+        ? null
+        : (Attributes.Find<RecognizeResultTypeAttribute>(request)
+            ?? Attributes.Find<RecognizeResultTypeAttribute>(request.Assembly))?.IsRecognized;
+
+    /// <summary>Whether a type has the members of a result type, so that Catga may be missing its failures.</summary>
+    internal static bool LooksLikeOne(Type type) =>
+        Array.Exists(type.GetProperties(), static member => member.PropertyType == typeof(bool) && member.Name
+            is "IsSuccess" or "IsSuccessful" or "Success" or "Succeeded" or "IsOk" or "IsSucc" or "IsRight"
+            or "IsFailure" or "IsFailed" or "Failed" or "IsError" or "HasError" or "HasErrors")
+        || (type.Namespace is "ErrorOr" or "Ardalis.Result" or "FluentResults" or "OneOf" && !type.IsEnum);
+
+    internal CatgaError? FindError(object? result) =>
+        result is IResultType declared ? declared.ToError() : result is null ? null : ReadError(result);
+
+    /// <summary>Returns the content of a success, or <see cref="Unit"/> if it has none.</summary>
+    internal virtual object? ValueOf(object result) => ValueType == typeof(Unit) ? Unit.Value
+        : ValueType == type ? result : Read(result, "Value");
+
+    /// <summary>Whether a property has no value for this result. Its getter would throw, or return a dummy.</summary>
+    internal virtual bool Lacks(object result, PropertyInfo member)
+    {
+        try
+        {
+            _ = member.GetValue(result);
+            return false;
+        }
+        catch (TargetInvocationException)
+        {
+            return true;
+        }
+    }
+
+    internal static object? Read(object source, string name) => FindProperty(source.GetType(), name)?.GetValue(source);
+
+    protected virtual CatgaError? ReadError(object result) => null;
+
+    /// <summary>Describes the error of a library that leaves its type to the application.</summary>
+    protected static CatgaError Describe(object? error) => error as CatgaError
+        ?? (error as IResultType)?.ToError()
+        ?? Create(CatgaErrorCodes.Refused, [error is null ? null : Read(error, "Message") ?? error]);
+
+    protected static CatgaError Create(string code, IEnumerable<object?> messages) =>
+        new(code, string.Join(' ', messages).Trim() is { Length: > 0 } text ? text : "The request has failed.");
+
+    protected static CatgaError CreateInvalid(IEnumerable<object> errors, string field, string message) =>
+        CatgaError.Invalid(errors.GroupBy(error => $"{Read(error, field)}", StringComparer.Ordinal).ToDictionary(
+            group => group.Key,
+            IReadOnlyList<string> (group) => [.. group.Select(error => $"{Read(error, message)}")],
+            StringComparer.Ordinal));
+
+    protected static object[] ReadAll(object source, string name) =>
+        [.. (Read(source, name) as System.Collections.IEnumerable)?.Cast<object>() ?? []];
+
+    /// <summary>Whether a type only marks a success.</summary>
+    protected static bool IsEmpty(Type value) => value.FullName
+        is "ErrorOr.Success" or "ErrorOr.Created" or "ErrorOr.Updated" or "ErrorOr.Deleted" or "OneOf.Types.Success";
+
+    // GetProperty throws if a derived class hides a property of its base class.
+    private static PropertyInfo? FindProperty(Type owner, string name) =>
+        Array.Find(owner.GetProperties(), member => member.Name == name);
+
+    /// <summary>Looks at each type of responses once.</summary>
+    internal static class For<TResponse>
+    {
+        internal static readonly ResultType? Type = Of(typeof(TResponse));
+    }
+}
