@@ -1,4 +1,6 @@
+using Catga.Background;
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Store.Machine;
 using Catga.Store.State;
@@ -15,6 +17,7 @@ internal sealed class StoreTransactions(
     StoreCapacity capacity,
     IStoreSerializer serializer,
     CommandScope commands,
+    RouteCatalog catalog,
     IOptions<StoreOptions> options)
 {
     internal ValueTask<CatgaResult<T>> RunAsync<T>(
@@ -42,9 +45,13 @@ internal sealed class StoreTransactions(
                 if (!hasSucceeded)
                     transaction.Undo();
                 CommitCommand command = transaction.Close(capacity);
+                using FinishedWork finished = new(
+                    !hasSucceeded || !HasFinished(request, cancellationToken),
+                    commands.Leadership?.Lost,
+                    cancellationToken);
                 error = command.WritesNothing
                     ? await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false)
-                    : await CommitAsync(command, cancellationToken).ConfigureAwait(false);
+                    : await CommitAsync(command, finished.Token).ConfigureAwait(false);
                 if (error is null)
                     return result;
                 if (error.Code == CatgaErrorCodes.Invalid)
@@ -64,6 +71,12 @@ internal sealed class StoreTransactions(
 
         return error!;
     }
+
+    // A handler that may have returned because of its token is rolled back. After a later cancellation, the entry is
+    // proposed already.
+    private bool HasFinished(Type? request, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested && request is not null && catalog.Find(request) is HandlerRoute route
+        && !catalog.HandlersOf(route).Any(handler => TokenUse.MayRead(handler.Type, request));
 
     // This is a separate method because the value of StoreOfHandler ends with the method that sets it.
     private async ValueTask<CatgaResult<T>> RunWorkAsync<T>(

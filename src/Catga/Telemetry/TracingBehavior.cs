@@ -38,7 +38,7 @@ public sealed class TracingBehavior<TRequest, TResponse> : IPipelineBehavior<TRe
         try
         {
             CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-            observation.Complete(result.Error);
+            observation.Complete(result.FindError(typeof(TRequest)));
             return result;
         }
         catch (Exception failure)
