@@ -1,18 +1,22 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Reflection;
+using Catga.Migration.Tests.Moving;
 using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Migration.Tests;
 
 /// <summary>What the application does before and after the migration.</summary>
-public abstract class ShopContract(WebApplication app) : IAsyncLifetime
+public abstract class ShopContract(Func<Task<WebApplication>> create) : IAsyncLifetime
 {
     private readonly HttpClient _client = new();
+    private WebApplication? _app;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
+        WebApplication app = _app = await create();
         app.Urls.Add("http://127.0.0.1:0");
         await app.StartAsync();
         _client.BaseAddress = new Uri(app.Urls.Single());
@@ -21,7 +25,7 @@ public abstract class ShopContract(WebApplication app) : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
-        await app.DisposeAsync();
+        await (_app?.DisposeAsync() ?? default);
         GC.SuppressFinalize(this);
     }
 
@@ -92,6 +96,14 @@ public abstract class ShopContract(WebApplication app) : IAsyncLifetime
     private sealed record PlacedOrder(int Id, string Customer, decimal Total);
 }
 
-public sealed class BeforeTheMigration() : ShopContract(MediatRShop.ShopApplication.Create());
+public sealed class BeforeTheMigration() : ShopContract(() => Task.FromResult(MediatRShop.ShopApplication.Create()));
 
-public sealed class AfterTheMigration() : ShopContract(MigratedShop.ShopApplication.Create());
+public sealed class AfterTheMigration() : ShopContract(() => Task.FromResult(MigratedShop.ShopApplication.Create()));
+
+[Trait("Kind", "Slow")]
+public sealed class AfterTheCodeFixes() : ShopContract(async () =>
+    (WebApplication)(await Moved.Value).GetType("MediatRShop.ShopApplication")!.GetMethod("Create")!.Invoke(obj: null, [])!)
+{
+    private static readonly Lazy<Task<Assembly>> Moved =
+        new(async () => await (await Application.Read("Fixtures/MediatRShop").MoveAsync()).LoadAsync(isMoved: true));
+}

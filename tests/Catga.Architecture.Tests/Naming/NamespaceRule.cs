@@ -25,7 +25,7 @@ internal static class NamespaceRule
         || (file.Project == "Catga.OpenTelemetry" && name is "OpenTelemetry.Trace" or "OpenTelemetry.Metrics");
 
     // The compiler looks for these types by their full names, and older frameworks do not have them.
-    private static bool IsForTheCompiler(string name) => name == "System.Runtime.CompilerServices";
+    private static bool IsForTheCompiler(string name) => name is "System" or "System.Runtime.CompilerServices";
 
     // In a test, a namespace with braces is part of the tested code.
     private static bool IsUnderTest(SourceFile file, BaseNamespaceDeclarationSyntax declaration) =>

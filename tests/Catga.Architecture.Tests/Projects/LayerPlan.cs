@@ -50,6 +50,7 @@ internal sealed partial class LayerPlan
                   Catga.SourceGen            -> Microsoft.CodeAnalysis.CSharp
                   Catga.CodeFixes            -> Microsoft.CodeAnalysis.CSharp.Workspaces
                   Catga.Cluster.Analyzers    -> Microsoft.CodeAnalysis.CSharp
+                  Catga.FromMediatR          -> Microsoft.CodeAnalysis.CSharp.Workspaces
 
         layer 0   Catga.Abstractions         -> nothing
         """);

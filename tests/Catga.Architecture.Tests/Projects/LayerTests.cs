@@ -24,7 +24,7 @@ public sealed class LayerTests
         Assert.Empty(raft!.Knows);
         Assert.Equal(3, cluster!.Layer);
         Assert.Contains("Catga.Raft.Hosting", cluster.Knows);
-        Assert.Equal(25, LayerPlan.Catga.Places.Count);
+        Assert.Equal(26, LayerPlan.Catga.Places.Count);
     }
 
     [Theory]

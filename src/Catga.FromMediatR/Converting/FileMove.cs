@@ -1,0 +1,86 @@
+namespace Catga.FromMediatR.Converting;
+
+/// <summary>The move of one file: its changes, and what is left for a person.</summary>
+internal sealed class FileMove(SemanticModel model, ProjectFacts project)
+{
+    internal const string Guide = "https://github.com/catga/catga/blob/main/docs/guides/migration-from-mediatr.md";
+    internal const string Section = "#what-is-left-for-you";
+
+    internal SemanticModel Model => model;
+
+    internal ProjectFacts Project => project;
+
+    internal SourceText Text { get; } = model.SyntaxTree.GetText();
+
+    internal TextEdits Edits { get; } = new();
+
+    internal List<(SyntaxNode Place, string Advice)> LeftOver { get; } = [];
+
+    /// <summary>The namespaces that the new code needs.</summary>
+    internal SortedSet<string> Imports { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The nodes that a conversion of their surroundings has dealt with.</summary>
+    internal HashSet<SyntaxNode> Done { get; } = [];
+
+    /// <summary>The names of called methods that have been dealt with. Their type arguments have not.</summary>
+    internal HashSet<SyntaxNode> Renamed { get; } = [];
+
+    internal string NewLine => Text.Lines is [var first, _, ..]
+        ? Text.ToString(TextSpan.FromBounds(first.End, first.EndIncludingLineBreak))
+        : "\n";
+
+    internal ISymbol? SymbolOf(SyntaxNode node) => model.GetSymbolInfo(node).Symbol;
+
+    /// <summary>Returns a line break with the indentation of the line of a position, and some more levels.</summary>
+    internal string Break(int position, int levels = 0)
+    {
+        string indent = new([.. Text.Lines.GetLineFromPosition(position).ToString().TakeWhile(char.IsWhiteSpace)]);
+        bool hasTabs = Text.Lines.Any(line => line.Span.Length > 0 && Text[line.Start] == '\t');
+        return NewLine + indent + (hasTabs ? new string('\t', levels) : new string(' ', levels * 4));
+    }
+
+    /// <summary>Returns code of Catga, whose namespace the file then imports.</summary>
+    internal string OfCatga(string code)
+    {
+        Imports.Add("Catga");
+        return code;
+    }
+
+    /// <summary>Returns the name of a type, and imports its namespace if the place does not see it.</summary>
+    internal string Named(string space, string type, SyntaxNode place)
+    {
+        if (!model.LookupNamespacesAndTypes(place.SpanStart, name: type)
+            .Any(symbol => symbol.ContainingNamespace.ToDisplayString() == space))
+        {
+            Imports.Add(space);
+        }
+
+        return type;
+    }
+
+    internal string Unit(SyntaxNode place) =>
+        model.LookupNamespacesAndTypes(place.SpanStart, name: "Unit").All(MediatRSymbols.IsOfMediatR)
+            ? OfCatga("Unit")
+            : "Catga.Unit";
+
+    internal string Display(ITypeSymbol type, SyntaxNode place) =>
+        type.Is("Unit") ? Unit(place) : type.ToMinimalDisplayString(model, place.SpanStart);
+
+    internal string Lifetime(string name, SyntaxNode place) =>
+        $"{Named("Microsoft.Extensions.DependencyInjection", "ServiceLifetime", place)}.{name}";
+
+    /// <summary>Reports a place. The warning above it stays until a person removes it.</summary>
+    internal void Leave(SyntaxNode place, string advice)
+    {
+        TextLine line = Text.Lines.GetLineFromPosition(place.SpanStart);
+        if (LeftOver.Exists(other => other.Advice == advice && line.Span.Contains(other.Place.SpanStart)))
+            return;
+
+        LeftOver.Add((place, advice));
+        string warning = $"#warning CATGA202: {advice} See {Guide}{Section}";
+        IEnumerable<string> above = Text.Lines.Take(line.LineNumber).Reverse().Select(each => each.ToString())
+            .TakeWhile(each => each.StartsWith("#warning", StringComparison.Ordinal));
+        if (!above.Contains(warning, StringComparer.Ordinal))
+            Edits.After(line.Start, warning + NewLine);
+    }
+}

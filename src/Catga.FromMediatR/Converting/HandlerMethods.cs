@@ -1,0 +1,39 @@
+namespace Catga.FromMediatR.Converting;
+
+/// <summary>Converts the method <c>Handle</c> of a handler or a behavior.</summary>
+internal static class HandlerMethods
+{
+    internal static void Convert(FileMove move, MethodDeclarationSyntax declaration)
+    {
+        IMethodSymbol? method = move.Model.GetDeclaredSymbol(declaration);
+        HandlerKind kind = MediatRSymbols.KindOf(method);
+        if (kind == HandlerKind.None)
+            return;
+
+        bool isBehavior = kind is HandlerKind.Behavior or HandlerKind.StreamBehavior;
+        move.Edits.Replace(declaration.Identifier.Span, move.OfCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
+        NextCalls? next = isBehavior ? new(move, declaration, method!) : null;
+        if (kind is not (HandlerKind.Stream or HandlerKind.StreamBehavior))
+        {
+            new Returns(move, declaration, method!, kind, next).Convert();
+            ConvertReturnType(move, declaration, kind);
+        }
+
+        next?.Convert(kind);
+    }
+
+    private static void ConvertReturnType(FileMove move, MethodDeclarationSyntax declaration, HandlerKind kind)
+    {
+        TypeSyntax type = declaration.ReturnType;
+        if (type.DescendantNodesAndSelf().OfType<TypeArgumentListSyntax>().FirstOrDefault() is { } response)
+        {
+            move.Edits.Replace(type.SpanStart, response.SpanStart, "ValueTask<CatgaResult");
+            move.Edits.After(type.Span.End, ">");
+        }
+        else
+        {
+            string result = kind == HandlerKind.Notification ? "" : $"<CatgaResult<{move.Unit(type)}>>";
+            move.Edits.Replace(type.Span, $"ValueTask{result}");
+        }
+    }
+}

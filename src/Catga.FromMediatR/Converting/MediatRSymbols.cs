@@ -1,0 +1,76 @@
+namespace Catga.FromMediatR.Converting;
+
+/// <summary>Recognizes the types and methods of MediatR.</summary>
+internal static class MediatRSymbols
+{
+    internal static bool IsOfMediatR(this ISymbol? symbol) =>
+        symbol?.ContainingAssembly?.Name
+            is "MediatR" or "MediatR.Contracts" or "MediatR.Extensions.Microsoft.DependencyInjection";
+
+    internal static bool Is(this ISymbol? symbol, string name) => symbol?.Name == name && symbol.IsOfMediatR();
+
+    internal static bool IsQualified(this SimpleNameSyntax name) =>
+        name.Parent is MemberBindingExpressionSyntax or AliasQualifiedNameSyntax
+        || (name.Parent as QualifiedNameSyntax)?.Right == name
+        || (name.Parent as MemberAccessExpressionSyntax)?.Name == name;
+
+    internal static SimpleNameSyntax? NameOf(this InvocationExpressionSyntax call) => call.Expression switch
+    {
+        MemberAccessExpressionSyntax access => access.Name,
+        MemberBindingExpressionSyntax access => access.Name,
+        var other => other as SimpleNameSyntax,
+    };
+
+    /// <summary>Returns the call whose receiver an expression is; null if there is none.</summary>
+    internal static InvocationExpressionSyntax? NextCall(this ExpressionSyntax receiver) =>
+        (receiver.Parent as MemberAccessExpressionSyntax)?.Expression == receiver
+            ? receiver.Parent!.Parent as InvocationExpressionSyntax
+            : null;
+
+    internal static HandlerKind KindOf(INamedTypeSymbol contract) => !contract.IsOfMediatR()
+        ? HandlerKind.None
+        : contract.MetadataName switch
+        {
+            "IRequestHandler`2" => HandlerKind.Request,
+            "IRequestHandler`1" => HandlerKind.VoidRequest,
+            "INotificationHandler`1" => HandlerKind.Notification,
+            "IStreamRequestHandler`2" => HandlerKind.Stream,
+            "IPipelineBehavior`2" => HandlerKind.Behavior,
+            "IStreamPipelineBehavior`2" => HandlerKind.StreamBehavior,
+            _ => HandlerKind.None,
+        };
+
+    /// <summary>Says which method <c>Handle</c> of MediatR a method is, implements or overrides.</summary>
+    internal static HandlerKind KindOf(IMethodSymbol? method)
+    {
+        if (method?.Name.EndsWith("Handle", StringComparison.Ordinal) != true)
+            return HandlerKind.None;
+
+        method = method.OriginalDefinition;
+        INamedTypeSymbol owner = method.ContainingType;
+        IEnumerable<INamedTypeSymbol> contracts = owner.IsOfMediatR()
+            ? [owner]
+            : owner.AllInterfaces.Where(contract => contract.GetMembers("Handle").Any(member =>
+                SymbolEqualityComparer.Default.Equals(owner.FindImplementationForInterfaceMember(member), method)));
+        HandlerKind kind = contracts.Select(KindOf).FirstOrDefault(each => each != HandlerKind.None);
+        return kind == HandlerKind.None ? KindOf(method.OverriddenMethod) : kind;
+    }
+
+    internal static bool IsNext(this ITypeSymbol? type) =>
+        type.Is("RequestHandlerDelegate") || type.Is("StreamHandlerDelegate");
+
+    /// <summary>The <c>T</c> of a <c>Task&lt;T&gt;</c>; null for a <c>Task</c>.</summary>
+    internal static ITypeSymbol? ResponseOf(IMethodSymbol method) =>
+        (method.ReturnType as INamedTypeSymbol)?.TypeArguments.FirstOrDefault();
+}
+
+internal enum HandlerKind
+{
+    None,
+    Request,
+    VoidRequest,
+    Notification,
+    Stream,
+    Behavior,
+    StreamBehavior,
+}

@@ -1,0 +1,66 @@
+namespace Catga.FromMediatR.Converting;
+
+/// <summary>Gives each processor a nested behavior that calls it. Its own code stays as it is.</summary>
+internal static class Processors
+{
+    internal const string Before = "IRequestPreProcessor";
+    internal const string After = "IRequestPostProcessor";
+
+    /// <summary>Names the behavior of a processor, as <c>typeof</c> needs it.</summary>
+    internal static string BehaviorOf(string processor, string contract) =>
+        contract == After ? $"{processor}.AfterHandler" : $"{processor}.BeforeHandler<>";
+
+    internal static void Convert(FileMove move, TypeDeclarationSyntax declaration, INamedTypeSymbol type)
+    {
+        // Anything but a plain class with one such interface is reported with the name of the interface.
+        SeparatedSyntaxList<BaseTypeSyntax> bases = declaration.BaseList!.Types;
+        if (type.IsAbstract || type.AllInterfaces.Count(IsContract) != 1 || declaration.CloseBraceToken.RawKind == 0
+            || bases.FirstOrDefault(each => IsContract(move.SymbolOf(each.Type))) is not { } listed
+            || type.GetMembers("Process").IsEmpty)
+        {
+            return;
+        }
+
+        move.Done.Add(listed);
+        int index = bases.IndexOf(listed);
+        SyntaxToken separator = listed.GetFirstToken().GetPreviousToken();
+        if (index + 1 < bases.Count)
+            move.Edits.Replace(listed.SpanStart, bases[index + 1].SpanStart, "");
+        else
+            move.Edits.Replace(separator.GetPreviousToken().Span.End, listed.Span.End, "");
+
+        var contract = (INamedTypeSymbol)move.SymbolOf(listed.Type)!;
+        string owner = $"{declaration.Identifier}{declaration.TypeParameterList}";
+        string[] arguments = [.. contract.TypeArguments.Select(argument => move.Display(argument, listed))];
+        string[] lines = contract.Name == Before
+            ? Write(owner, "BeforeHandler<TResult>", arguments[0], "TResult",
+                "await processor.Process(request, cancellationToken);",
+                "return await next.InvokeAsync(request, cancellationToken);")
+            : Write(owner, "AfterHandler", arguments[0], arguments[1],
+                "var result = await next.InvokeAsync(request, cancellationToken);",
+                "if (result.IsSuccess)",
+                "\tawait processor.Process(request, result.Value, cancellationToken);",
+                "return result;");
+        int end = declaration.CloseBraceToken.GetPreviousToken().FullSpan.End;
+        move.Edits.Before(end, move.OfCatga(string.Concat(lines.Select(line =>
+            move.Break(declaration.SpanStart, 1 + line.Count(letter => letter == '\t')) + line.TrimStart('\t'))))
+            + move.NewLine);
+    }
+
+    private static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);
+
+    private static string[] Write(string owner, string name, string request, string response, params string[] body) =>
+    [
+        "/// <summary>Calls this processor in the chain of a request.</summary>",
+        $"public sealed class {name}({owner} processor) : IPipelineBehavior<{request}, {response}>",
+        "{",
+        "\t/// <inheritdoc/>",
+        $"\tpublic async ValueTask<CatgaResult<{response}>> HandleAsync<TNext>(",
+        $"\t\t{request} request, TNext next, CancellationToken cancellationToken)",
+        $"\t\twhere TNext : struct, INext<{request}, {response}>",
+        "\t{",
+        .. body.Select(line => "\t\t" + line),
+        "\t}",
+        "}",
+    ];
+}

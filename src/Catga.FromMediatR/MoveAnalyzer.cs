@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Catga.FromMediatR.Converting;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Catga.FromMediatR;
+
+/// <summary>Reports each file that the fix would change, and each place that it cannot convert.</summary>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+internal sealed class MoveAnalyzer : DiagnosticAnalyzer
+{
+    internal const string Movable = "CATGA201";
+
+    private static readonly DiagnosticDescriptor CanMove = new(
+        Movable,
+        "A file uses MediatR",
+        "This file uses MediatR. \"dotnet format analyzers --diagnostics CATGA201\" moves the solution to Catga.",
+        "Catga.FromMediatR",
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        helpLinkUri: FileMove.Guide);
+
+    private static readonly DiagnosticDescriptor NeedsHand = new(
+        "CATGA202",
+        "A use of MediatR needs a change by hand",
+        "{0}",
+        "Catga.FromMediatR",
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        helpLinkUri: FileMove.Guide + FileMove.Section);
+
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [CanMove, NeedsHand];
+
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(static start =>
+        {
+            if (ProjectFacts.From(start.Compilation) is { } project)
+                start.RegisterSemanticModelAction(file => Report(file, project));
+        });
+    }
+
+    private static void Report(SemanticModelAnalysisContext context, ProjectFacts project)
+    {
+        FileMove move = MovePlanner.Plan(context.SemanticModel, project, context.CancellationToken);
+        SyntaxTree file = context.SemanticModel.SyntaxTree;
+        if (move.Edits.ToChanges() is [var first, ..])
+            context.ReportDiagnostic(Diagnostic.Create(CanMove, file.GetLocation(first.Span)));
+        foreach ((SyntaxNode place, string advice) in move.LeftOver)
+            context.ReportDiagnostic(Diagnostic.Create(NeedsHand, place.GetLocation(), advice));
+    }
+}
