@@ -48,8 +48,12 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
         // Behaviors end in the reverse order of their registration.
         .. _processors.Where(each => each.Contract == Processors.Before)
             .Concat(_processors.Where(each => each.Contract == Processors.After).Reverse()).Distinct()
-            .Select(each => $".AddTransient(typeof({each.Type})).AddPipelineBehavior(typeof("
-                + $"{Processors.BehaviorOf(each.Type, each.Contract)}), lifetime: {move.Lifetime("Transient", call)})"),
+            .SelectMany(each => new[]
+            {
+                $".AddTransient(typeof({each.Type}))",
+                $".AddPipelineBehavior(typeof({Processors.BehaviorOf(each.Type, each.Contract)}), "
+                    + $"lifetime: {move.Lifetime("Transient", call)})",
+            }),
         .. _behaviors,
     ];
 

@@ -1,0 +1,78 @@
+- name: Settings
+  href: ../docs/settings.md
+- name: Limits
+  href: ../docs/limits.md
+- name: Error codes
+  href: ../docs/error-codes.md
+- name: Performance
+  href: ../docs/performance.md
+- name: Glossary
+  href: ../docs/glossary.md
+- name: API
+  href: ../api/toc.yml
+- name: Diagnostics
+  items:
+  - name: Overview
+    href: ../docs/diagnostics/README.md
+  - name: CATGA001
+    href: ../docs/diagnostics/CATGA001.md
+  - name: CATGA002
+    href: ../docs/diagnostics/CATGA002.md
+  - name: CATGA003
+    href: ../docs/diagnostics/CATGA003.md
+  - name: CATGA004
+    href: ../docs/diagnostics/CATGA004.md
+  - name: CATGA005
+    href: ../docs/diagnostics/CATGA005.md
+  - name: CATGA006
+    href: ../docs/diagnostics/CATGA006.md
+  - name: CATGA007
+    href: ../docs/diagnostics/CATGA007.md
+  - name: CATGA008
+    href: ../docs/diagnostics/CATGA008.md
+  - name: CATGA009
+    href: ../docs/diagnostics/CATGA009.md
+  - name: CATGA010
+    href: ../docs/diagnostics/CATGA010.md
+  - name: CATGA011
+    href: ../docs/diagnostics/CATGA011.md
+  - name: CATGA012
+    href: ../docs/diagnostics/CATGA012.md
+  - name: CATGA013
+    href: ../docs/diagnostics/CATGA013.md
+  - name: CATGA014
+    href: ../docs/diagnostics/CATGA014.md
+  - name: CATGA015
+    href: ../docs/diagnostics/CATGA015.md
+  - name: CATGA016
+    href: ../docs/diagnostics/CATGA016.md
+  - name: CATGA017
+    href: ../docs/diagnostics/CATGA017.md
+  - name: CATGA018
+    href: ../docs/diagnostics/CATGA018.md
+  - name: CATGA101
+    href: ../docs/diagnostics/CATGA101.md
+  - name: CATGA102
+    href: ../docs/diagnostics/CATGA102.md
+  - name: CATGA103
+    href: ../docs/diagnostics/CATGA103.md
+  - name: CATGA104
+    href: ../docs/diagnostics/CATGA104.md
+  - name: CATGA105
+    href: ../docs/diagnostics/CATGA105.md
+- name: Design
+  items:
+  - name: Architecture
+    href: ../ARCHITECTURE.md
+  - name: Walks
+    href: ../docs/walks.md
+  - name: How a cluster forms and survives
+    href: ../docs/design/cluster.md
+  - name: How a command travels
+    href: ../docs/design/commands.md
+  - name: How the mediator finds a chain
+    href: ../docs/design/mediator.md
+  - name: Who owns the context
+    href: ../docs/design/ownership.md
+  - name: Contributing
+    href: ../CONTRIBUTING.md

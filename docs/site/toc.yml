@@ -1,0 +1,8 @@
+- name: Start
+  href: start/
+- name: Guides
+  href: guides/
+- name: Reference
+  href: reference/
+- name: Older programs
+  href: older/
