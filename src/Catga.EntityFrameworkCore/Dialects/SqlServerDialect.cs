@@ -1,11 +1,12 @@
 using System.Data.Common;
 using System.Linq.Expressions;
+using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Dialects;
 
 /// <summary>SQL Server.</summary>
-internal sealed class SqlServerDialect : Dialect
+internal sealed partial class SqlServerDialect : Dialect
 {
     private const string ErrorNumber = "HelpLink.EvtID";
 
@@ -33,6 +34,11 @@ internal sealed class SqlServerDialect : Dialect
 
     // The server prefers to scan a small table, and would meet each row that is not committed.
     internal override string SeekOnly => "WITH (FORCESEEK)";
+
+    [GeneratedRegex(@"FROM [^\r\n]*?\] AS \[\w+\]", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex ChangedTable { get; }
+
+    internal override string ForcePrimaryKey(string change) => ChangedTable.Replace(change, $"$0 {SeekOnly}", count: 1);
 
     // After a deadlock or a conflict of snapshots, the driver runs further commands without a transaction.
     internal override bool EndsTransactionSilently(Exception failure) =>

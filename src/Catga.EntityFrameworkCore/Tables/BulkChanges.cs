@@ -7,8 +7,9 @@ namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>Changes rows without waiting for others that an open transaction has inserted beside them.</summary>
 /// <remarks>
-/// InnoDB locks each row that a change reads, and prefers to scan a small table. So a query, which takes no locks,
-/// finds the primary keys first, and the change gets an index hint. It keeps its conditions.
+/// InnoDB and SQL Server lock each row that a change reads, and prefer to scan a small table. So a query, which takes
+/// no locks, finds the primary keys first, and the change gets an index hint. It keeps its conditions. Its parts stay
+/// far below the 5,000 locks at which SQL Server locks the whole table.
 /// </remarks>
 internal static class BulkChanges
 {
@@ -47,7 +48,7 @@ internal static class BulkChanges
         where TRow : TableRow
     {
         // This becomes a parameter by which AddHint knows the statement. The providers drop the tags of an update.
-        bool catgaByPrimaryKey = context.Dialect().LocksScannedRows;
+        bool catgaByPrimaryKey = context.Dialect() is { LocksScannedRows: true } or { SeekOnly: not null };
         if (!catgaByPrimaryKey)
             return await change(rows).ConfigureAwait(false);
 

@@ -90,6 +90,26 @@ public sealed class SqlServerTests(TestServers servers)
     }
 
     [Fact]
+    public async Task The_relay_seeks_the_rows_that_it_changes_in_parts_that_lock_no_table()
+    {
+        using IHost host = await CreateAsync(clock: new FakeTimeProvider());
+        IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
+        MessageEnvelope[] mails =
+            [.. Enumerable.Range(0, 501).Select(_ => new MessageEnvelope { Id = Guid.NewGuid(), Name = "mail", Payload = "1"u8.ToArray() })];
+        await outbox.AppendAsync([.. mails.Select(mail => new EnqueuedMessage(mail, TimeSpan.Zero))], Cancelled);
+
+        await outbox.ClaimAsync(new(1), mails.Length, Cancelled);
+        await outbox.CompleteAsync(new(1), [.. mails.Select(mail => mail.Id)], Cancelled);
+
+        Assert.Empty((await outbox.ClaimAsync(new(1), 10, Cancelled)).Value);
+        if (SqlServerDatabases.Server is not null)
+            return;
+        string[] changes = [.. SqlServerStandIn.StatementsOf(_database).Where(text => text.Contains("catgaByPrimaryKey"))];
+        Assert.Equal((2, 2), (changes.Count(text => text.Contains("UPDATE")), changes.Count(text => text.Contains("DELETE"))));
+        Assert.All(changes, text => Assert.Contains("FROM [CatgaOutbox] AS [c] WITH (FORCESEEK)", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_searches_for_runs_and_jobs_make_no_dirty_reads_on_a_pooled_session()
     {
         using IHost host = await CreateAsync();
