@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using Catga.TestKit.Network;
-using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Proxies;
@@ -25,20 +23,10 @@ internal sealed class Nginx : IAsyncDisposable
     // The first one is nothing but proxy_pass: such a proxy leaves no trace on a request.
     private static readonly string[] WaysToPass = ["", WebSockets, ForwardedHeaders];
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("catga-nginx-").FullName;
-    private readonly Process _process;
+    private readonly NginxServer _server;
 
-    private Nginx(IEnumerable<int> nodes)
-    {
-        IReadOnlyList<int> ports = FreePorts.Choose(WaysToPass.Length);
-        Addresses = [.. ports.Select(port => new Uri($"http://127.0.0.1:{port}"))];
-        string configuration = Path.Combine(_folder, "nginx.conf");
-        File.WriteAllText(configuration, Configure(nodes, ports));
-
-        // One process in the foreground: its id is the id to end.
-        _process = Process.Start(new ProcessStartInfo(
-            "nginx", ["-p", _folder, "-c", configuration, "-g", "daemon off; master_process off;"]))!;
-    }
+    private Nginx(NginxServer server, IReadOnlyList<int> ports) =>
+        (_server, Addresses) = (server, [.. ports.Select(port => new Uri($"http://127.0.0.1:{port}"))]);
 
     /// <summary>Where clients reach the nodes: plainly, with WebSockets, and with forwarded headers too.</summary>
     public IReadOnlyList<Uri> Addresses { get; }
@@ -46,12 +34,11 @@ internal sealed class Nginx : IAsyncDisposable
     /// <summary>Starts nginx in front of the nodes that listen on these ports of 127.0.0.1.</summary>
     public static async Task<Nginx> StartAsync(params IEnumerable<int> nodes)
     {
-        Assert.SkipUnless(Command.Exists("nginx"), "nginx: eng/install-test-servers.");
-        Nginx nginx = new(nodes);
+        IReadOnlyList<int> ports = FreePorts.Choose(WaysToPass.Length);
+        Nginx nginx = new(await NginxServer.StartAsync(Configure(nodes, ports)), ports);
         using HttpClient http = new();
         await Poll.UntilAsync("nginx passes requests on", async () =>
         {
-            Assert.False(nginx._process.HasExited, "nginx has ended.");
             try
             {
                 using HttpResponseMessage response = await http.GetAsync(new Uri(nginx.Addresses[^1], "/health"));
@@ -65,15 +52,9 @@ internal sealed class Nginx : IAsyncDisposable
         return nginx;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    private string Configure(IEnumerable<int> nodes, IReadOnlyList<int> ports)
+    private static string Configure(IEnumerable<int> nodes, IReadOnlyList<int> ports)
     {
         string upstream = string.Concat(nodes.Select(port => $"server 127.0.0.1:{port};"));
         string servers = string.Join('\n', ports.Zip(WaysToPass, (port, settings) => $$"""
@@ -85,19 +66,6 @@ internal sealed class Nginx : IAsyncDisposable
               }
             }
             """));
-        string folders = string.Concat(
-            new[] { "client_body", "proxy", "fastcgi", "uwsgi", "scgi" }
-                .Select(use => $"{use}_temp_path {Path.Combine(_folder, use)};"));
-        return $$"""
-            pid {{Path.Combine(_folder, "nginx.pid")}};
-            error_log {{Path.Combine(_folder, "error.log")}};
-            events {}
-            http {
-              access_log off;
-              {{folders}}
-              upstream nodes { {{upstream}} }
-              {{servers}}
-            }
-            """;
+        return $"upstream nodes {{ {upstream} }}\n{servers}";
     }
 }
