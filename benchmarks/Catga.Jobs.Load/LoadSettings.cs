@@ -15,7 +15,7 @@ internal sealed record LoadSettings(
 {
     private const string AllQueues =
         "catga,loop,wolverine,hangfire,long-transaction,other-replica,replicas-1,replicas-4,"
-        + "backlog-30000,backlog-300000,key-1000,key-10000,search-1000000";
+        + "backlog-30000,backlog-300000,key-1000,key-10000,search-1000000,many-10000";
 
     /// <summary>Which cases of the queues are measured. Default: all.</summary>
     public required IReadOnlyList<string> Queues { get; init; }

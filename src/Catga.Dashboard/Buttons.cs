@@ -6,7 +6,7 @@ using Catga.Messaging;
 
 namespace Catga.Dashboard;
 
-/// <summary>Maps the buttons of jobs and runs, and the released routes that retry or discard dead letters.</summary>
+/// <summary>Maps the buttons of jobs, queues and runs, and the released routes for dead letters.</summary>
 internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
 {
     public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
@@ -16,6 +16,8 @@ internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
         Map("jobs/run", (context, token) => jobs.RunNowAsync(NameIn(context), token));
         Map("jobs/pause", (context, token) => jobs.PauseAsync(NameIn(context), token));
         Map("jobs/resume", (context, token) => jobs.ResumeAsync(NameIn(context), token));
+        Map("queues/pause", (context, token) => jobs.PauseQueueAsync(NameIn(context), token));
+        Map("queues/resume", (context, token) => jobs.ResumeQueueAsync(NameIn(context), token));
         Map("runs/{id:guid}/retry", (context, token) => jobs.RetryRunAsync(IdIn(context), token));
         Map("runs/{id:guid}/discard", (context, token) => jobs.DiscardRunAsync(IdIn(context), token));
         Map("runs/{id:guid}/start", (context, token) => jobs.StartRunAsync(IdIn(context), token));

@@ -7,6 +7,9 @@ namespace Catga.Dashboard;
 internal sealed class DashboardGuard(
     IHostEnvironment environment, ILogger<DashboardGuard> logger, IClusterCoordinator? coordinator = null)
 {
+    private const string Forged = "Another website has sent this request, so it was refused. If it was this page "
+        + "behind a proxy, let the proxy pass on the header Host with its port.";
+
     private int _refusals;
 
     public void Protect(EndpointBuilder endpoint)
@@ -22,7 +25,7 @@ internal sealed class DashboardGuard(
             }
 
             return IsForged(context.Request)
-                ? RefuseAsync(context, "Another website has sent this request, so it was refused.")
+                ? RefuseAsync(context, Forged)
                 : next(context);
         };
     }

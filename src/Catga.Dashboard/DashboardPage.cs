@@ -1,5 +1,6 @@
 using System.Net;
 using Catga.Cluster;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Catga.Dashboard;
 
@@ -21,7 +22,7 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
         headers.CacheControl = "no-cache";
         context.Response.ContentType = "text/html; charset=utf-8";
 
-        string path = (context.Request.PathBase + context.Request.Path).Value!.TrimEnd('/');
+        string path = FindPath(context);
         bool mayChange = await ChangePolicy.AllowsAsync(context).ConfigureAwait(false);
         await context.Response.WriteAsync(
             _page.Replace("{{access}}", mayChange ? "change" : "read", StringComparison.Ordinal)
@@ -52,6 +53,17 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
         context.Response.ContentType = type;
         context.Response.Headers.CacheControl = "no-cache";
         await file.CopyToAsync(context.Response.Body, context.RequestAborted).ConfigureAwait(false);
+    }
+
+    // A proxy can put a prefix before the path without saying so. So the browser begins at the address that it knows,
+    // unless the application itself has rewritten that.
+    private static string FindPath(HttpContext context)
+    {
+        string path = (context.Request.PathBase + context.Request.Path).ToUriComponent();
+        string asked = context.Features.Get<IHttpRequestFeature>()?.RawTarget.Split('?')[0] ?? "";
+        return asked.Length > 0 && path.EndsWith(asked, StringComparison.Ordinal)
+            ? $".{path[path.LastIndexOf('/')..]}".TrimEnd('/')
+            : path.TrimEnd('/');
     }
 
     private static string ReadPage()

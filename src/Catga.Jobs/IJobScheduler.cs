@@ -30,6 +30,24 @@ public interface IJobScheduler
         IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
+    /// <summary>Puts many commands into their queues in one step: all of them, or none.</summary>
+    /// <remarks>Each command has the rules and the limits of <see cref="EnqueueAsync"/>.</remarks>
+    /// <typeparam name="TResponse">The type of the responses, which nobody receives.</typeparam>
+    /// <param name="commands">The commands, in their order. They can have different types and queues.</param>
+    /// <param name="ids">One id for each command. Default: new ids.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>
+    /// The ids of the runs, in the order of the commands; or an error of <see cref="EnqueueAsync"/>. The replicated
+    /// store answers <c>catga.too_large</c> if the commands do not fit into one of its transactions.
+    /// </returns>
+    /// <exception cref="ArgumentException">There are more or fewer ids than commands.</exception>
+    /// <exception cref="InvalidOperationException">A command has no handler, or the store has no queues.</exception>
+    ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
+        IEnumerable<IRequest<TResponse>> commands,
+        IEnumerable<Guid>? ids = null,
+        CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
     /// <summary>Sends a command at a certain time.</summary>
     /// <remarks>
     /// In a handler with <c>[Transactional]</c>, the delayed command belongs to the transaction: it is sent only if the
@@ -208,6 +226,21 @@ public interface IJobScheduler
     /// this process has the handler.
     /// </returns>
     ValueTask<CatgaResult<int>> RetireHandlerAsync(string name, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Pauses a queue on all replicas, until somebody resumes it. A restart does not.</summary>
+    /// <remarks>The runs that a replica has taken go on. New ones can still be enqueued, and wait.</remarks>
+    /// <param name="queue">The name of the queue.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>A success, also if it was paused before; or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
+    ValueTask<CatgaResult<Unit>> PauseQueueAsync(string queue, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Lets the replicas take the runs of a paused queue again.</summary>
+    /// <param name="queue">The name of the queue.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <returns>A success, also if it was not paused; or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
+    ValueTask<CatgaResult<Unit>> ResumeQueueAsync(string queue, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
     /// <summary>Counts the runs of all queues, and says what keeps them from moving.</summary>

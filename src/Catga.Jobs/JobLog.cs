@@ -106,6 +106,18 @@ internal static partial class JobLog
     internal static partial void Rescheduled(
         ILogger logger, string job, string schedule, string former, DateTimeOffset? nextRun);
 
+    [LoggerMessage(EventId = 4540, Level = LogLevel.Error,
+        Message = "The end of the run {RunId} of {Message} cannot be stored. The other runs go on, and this process "
+            + "keeps trying. If the store will never take it, stop the run")]
+    internal static partial void EndRefused(ILogger logger, Exception exception, string message, Guid runId);
+
+    [LoggerMessage(EventId = 4541, Level = LogLevel.Warning,
+        Message = "{Caller} has paused the queue {Queue}. No replica begins its runs until it is resumed")]
+    internal static partial void QueuePaused(ILogger logger, string caller, string queue);
+
+    [LoggerMessage(EventId = 4542, Level = LogLevel.Information, Message = "{Caller} has resumed the queue {Queue}")]
+    internal static partial void QueueResumed(ILogger logger, string caller, string queue);
+
     [LoggerMessage(EventId = 4530, Level = LogLevel.Warning,
         Message = "This process cannot record its handlers, so others may not keep their events. The next attempt is "
             + "in {Pause}")]

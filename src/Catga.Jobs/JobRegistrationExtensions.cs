@@ -64,6 +64,8 @@ public static class JobRegistrationExtensions
             .AddRequest<ChangeJob, Unit, JobChangeHandler>()
             .AddRequest<AddRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRun, Unit, RunChangeHandler>()
+            .AddRequest<EnqueueRuns, Unit, BulkEnqueueHandler>()
+            .AddRequest<PauseQueue, Unit, QueuePauseHandler>()
             .AddRequest<ChangeRun, Unit, RunChangeHandler>()
             .AddRequest<ChangeRuns, int, RunChangeHandler>()
             .AddRequest<ReadJobs, IReadOnlyList<JobRecord>, RunReader>()
@@ -135,6 +137,8 @@ public static class JobRegistrationExtensions
         .AddSingleton<EarlyJobs>()
         .AddSingleton<JobChangeHandler>()
         .AddSingleton<RunChangeHandler>()
+        .AddSingleton<BulkEnqueueHandler>()
+        .AddSingleton<QueuePauseHandler>()
         .AddSingleton<RunReader>();
 
     private static void AddOptions(IServiceCollection services)

@@ -18,7 +18,7 @@ public sealed record QueueStatus
     /// <summary>The runs that have failed permanently, and wait for the decision of a person.</summary>
     public long Failed { get; init; }
 
-    /// <summary>How many of the waiting and retried runs could begin now.</summary>
+    /// <summary>How many of the waiting and retried runs could begin now, unless the queue is paused.</summary>
     public long Due { get; init; }
 
     /// <summary>How many of the waiting and retried runs wait for another one with the same key.</summary>
@@ -26,6 +26,12 @@ public sealed record QueueStatus
 
     /// <summary>Since when the next run could have begun; null if none is due.</summary>
     public DateTimeOffset? OldestDue { get; init; }
+
+    /// <summary>Whether somebody has paused the queue, so that none of its runs begins.</summary>
+    public bool IsPaused => PausedAt is not null;
+
+    /// <summary>When the queue was paused; null if it is not.</summary>
+    public DateTimeOffset? PausedAt { get; init; }
 
     /// <summary>Says why work that is due does not move; null if nothing is wrong.</summary>
     public string? Problem { get; init; }

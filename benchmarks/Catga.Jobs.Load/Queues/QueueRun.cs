@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Npgsql;
+using Shared;
 
 namespace Catga.Jobs.Load.Queues;
 
@@ -9,6 +10,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     private const int Producers = 4;
     private const int MostWaiting = 500;
     private const int IdleCommands = 21;
+    private const int ManyTurns = 3;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
 
@@ -27,6 +29,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         [var kind and ("backlog" or "key"), var count] =>
             await DrainAsync(kind == "key", int.Parse(count, provider: null)),
         ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
+        ["many", var count] => await CompareManyAsync(int.Parse(count, provider: null)),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
         ["long", "transaction"] => await CompareBesideTransactionAsync(),
         _ => await CompareAsync(_library ??= name switch
@@ -113,6 +116,33 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         }
 
         return await MeasureRateAsync() with { Megabytes = GC.GetTotalMemory(forceFullCollection: true) / 1e6 };
+    }
+
+    /// <summary>Stores commands in one call and one by one, in turns. No worker takes them.</summary>
+    private async Task<QueueFigures> CompareManyAsync(int count)
+    {
+        await using CatgaQueue producer = new(connection, _tally, places: 0);
+        await producer.StartAsync();
+        AddReceipt[] commands = [.. Enumerable.Range(0, count).Select(number => new AddReceipt(number))];
+        List<(double Single, double Many)> seconds = [];
+
+        // The first turn only warms up.
+        for (int turn = 0; turn <= ManyTurns; turn++)
+        {
+            long start = Stopwatch.GetTimestamp();
+            foreach (AddReceipt command in commands)
+                await producer.EnqueueAsync(command.Number);
+            long middle = Stopwatch.GetTimestamp();
+            (await producer.Jobs.EnqueueManyAsync(commands)).GetValueOrThrow();
+            seconds.Add(
+                (Stopwatch.GetElapsedTime(start, middle).TotalSeconds, Stopwatch.GetElapsedTime(middle).TotalSeconds));
+        }
+
+        double Median(Func<(double Single, double Many), double> figure) =>
+            Comparison.Median(seconds.Skip(1).Select(figure));
+        (double single, double ratio) = (Median(each => each.Single), Median(each => each.Single / each.Many));
+        return new(count / Median(each => each.Many), Remark: FormattableString.Invariant(
+            $"stored {ratio:0.0} times as fast as one by one ({count / single:N0} per second)"));
     }
 
     /// <summary>Measures the calls behind the page for operators.</summary>

@@ -53,10 +53,15 @@ document.addEventListener("click", event => {
 }, { capture: true });
 
 addEventListener("hashchange", showView);
-try {
-  for (const panel of document.body.dataset.panels.split(" ").filter(Boolean))
+for (const panel of document.body.dataset.panels.split(" ").filter(Boolean)) {
+  try {
     (await import(new URL(panel, location))).default(dashboard);
-} finally {
-  showView();
+  } catch (failure) {
+    byId("attention").before(element("p", { className: "notice", role: "alert" },
+      `The panel ${panel} could not be loaded: ${failure.message} Behind a proxy that changes the address, give `
+      + "MapCatgaDashboard a path that is relative to this page."));
+  }
 }
+
+showView();
 connect(show, showLoss);

@@ -35,6 +35,11 @@ export function findWorkProblems(snapshot) {
       advice: problem,
       target: addressOf("runs", { state: waiting === 0 && retried > 0 ? "retried" : "waiting", queue: name }),
     })),
+    ...(runs?.queues ?? []).filter(queue => queue.pausedAt).map(({ name, pausedAt }) => ({
+      text: `The queue ${name} is paused`,
+      advice: `Somebody has paused it on ${new Date(pausedAt).toLocaleString()}. Its runs wait until it is resumed.`,
+      target: "#work",
+    })),
     ...(jobs?.jobs ?? []).filter(job => job.skippedFor).map(describeSkipping),
     describe("outbox", "failed", ofOutbox?.failed, "message", "dead-lettered", deadLetters?.[0]),
     describe("received", "failed", ofReceived?.failed, "received message", "dead-lettered", received?.oldest[0]),

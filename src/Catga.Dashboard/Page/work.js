@@ -1,5 +1,7 @@
-// Shows how the work stands: a row for each queue, for the outbox, and for received messages.
+// Shows how the work stands: a row for each queue, for the outbox, and for received messages. Operators can
+// pause and resume a queue.
 import { addressOf } from "./address.js";
+import { press } from "./connection.js";
 import { byId, cell, duration, element, list, number, setText } from "./elements.js";
 import { kinds, nameOfQueue } from "./kinds.js";
 
@@ -21,7 +23,7 @@ function describeQueues(snapshot) {
     view: "runs",
     queue: queue.name,
     name: queue.name ? `Queue ${queue.name}` : nameOfQueue(""),
-    note: describeWaiting(queue),
+    note: [queue.pausedAt && "Paused", describeWaiting(queue)].filter(Boolean).join(" · "),
     counts: queue,
     seconds: queue.oldestDue && Math.max(0, (Date.now() - new Date(queue.oldestDue)) / 1000),
   }));
@@ -47,10 +49,19 @@ function createRow({ view, queue, name }) {
     ...columns.map(([state, label]) => cell(label, kinds[view].states.includes(state)
       ? element("a", { href: addressOf(view, { state, queue }) })
       : element("span"))),
-    cell("Longest wait"));
+    cell("Longest wait"),
+    element("td", {}, queue ? element("div", { className: "buttons" }, element("button", { type: "button" })) : ""));
 }
 
-function showRow(row, { name, note, counts, seconds }, isOld) {
+function showPause(button, queue, isPaused) {
+  setText(button, isPaused ? "Resume" : "Pause");
+  button.ariaLabel = `${button.textContent} the queue ${queue}`;
+  button.onclick = () => isPaused
+    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, `The queue ${queue} runs again.`)
+    : press(button, `queues/pause?name=${encodeURIComponent(queue)}`, `The queue ${queue} is paused.`);
+}
+
+function showRow(row, { queue, name, note, counts, seconds }, isOld) {
   const [first, ...cells] = row.children;
   row.className = isOld ? "old" : "";
   setText(first.lastChild, isOld ? counts ? "These figures are old" : "Not counted yet" : note || "");
@@ -61,6 +72,8 @@ function showRow(row, { name, note, counts, seconds }, isOld) {
     cells[index].className = figure.textContent === "–" ? "unused" : "";
     figure.title = `${name}: ${label.toLowerCase()}`;
   });
-  setText(cells.at(-1), Number.isFinite(seconds) ? duration(seconds) : "–");
-  cells.at(-1).className = Number.isFinite(seconds) ? "" : "unused";
+  if (queue)
+    showPause(row.querySelector("button"), queue, Boolean(counts.pausedAt));
+  setText(cells.at(-2), Number.isFinite(seconds) ? duration(seconds) : "–");
+  cells.at(-2).className = Number.isFinite(seconds) ? "" : "unused";
 }

@@ -54,6 +54,7 @@ public static class EntityFrameworkRegistrationExtensions
             ActivatorUtilities.CreateInstance<ApplicationDatabase>(provider, typeof(TDbContext)));
         services.AddSingleton<ProcessMark>();
         services.AddSingleton<ProcessRows>();
+        services.AddSingleton<PoolerWatch>();
         services.AddSingleton<ProcessHeartbeat>();
         services.AddHostedService(static provider => provider.GetRequiredService<ProcessHeartbeat>());
         services.AddSingleton<RowCounts>();

@@ -21,7 +21,13 @@ internal enum DatabaseError
     /// <summary>The same work can succeed later, for example when a lock is free.</summary>
     Transient,
 
+    /// <summary>A value is too long for its column, or has a character that the column cannot store.</summary>
+    RefusedValue,
+
     MissingTable,
+
+    /// <summary>The user lacks a privilege.</summary>
+    Denied,
 
     /// <summary>The session that was to be ended does not exist.</summary>
     MissingSession,

@@ -14,6 +14,8 @@ internal class Dialect
     protected const string ServerErrorCode = "Server Error Code";
 
     protected const int MySqlDeadlock = 1213;
+    private const int MySqlOptionForbids = 1290;
+    private const int MySqlReadOnlyMode = 1836;
 
     /// <summary>Whether a transaction that writes holds up all other writers.</summary>
     internal virtual bool HasOneWriter => false;
@@ -75,9 +77,16 @@ internal class Dialect
         _ => new Dialect(),
     };
 
-    /// <summary>Whether a session may not write. The code is that of the SQL standard.</summary>
+    /// <summary>Whether a session may not write. MySQL has the standard's code only for a transaction.</summary>
     internal static bool IsReadOnly(Exception failure) =>
-        failure.GetBaseException() is DbException { SqlState: "25006" };
+        failure.GetBaseException() is DbException error
+        && (error.SqlState == "25006" || error.Data[ServerErrorCode] is MySqlOptionForbids or MySqlReadOnlyMode);
+
+    /// <summary>Names the remedy if the server has ended an idle transaction; null for other failures.</summary>
+    internal virtual string? ExplainIdleEnd(Exception failure, Type request, TimeSpan age) => null;
+
+    /// <summary>Answers whether a pooler lends the session; null if that cannot be told.</summary>
+    internal virtual string? IsBehindPooler(DbConnection connection) => null;
 
     /// <summary>Whether the transaction is undone, and the driver would not refuse the next statement.</summary>
     internal virtual bool EndsTransactionSilently(Exception failure) =>
@@ -86,6 +95,8 @@ internal class Dialect
     /// <summary>Says what the error of the database in an exception or its causes means.</summary>
     internal DatabaseError Classify(Exception failure) =>
         Find(failure) is { } error ? Interpret(error) : DatabaseError.Other;
+
+    internal bool HasRefusedValue(Exception failure) => Classify(failure) == DatabaseError.RefusedValue;
 
     /// <summary>Lets an update or a deletion of Entity Framework find its rows only by their primary keys.</summary>
     internal virtual string ForcePrimaryKey(string change) => change;

@@ -13,10 +13,14 @@ internal interface IBatches
 
     /// <summary>Takes the first runs of a queue, and skips those that another process is taking.</summary>
     /// <remarks>
-    /// The values are the queue, the time, the commands to leave out, the limit, the worker, the node, and the earliest
-    /// time to look at.
+    /// The values are the queue, the time, the commands to leave out, the limit, the worker, the node, the earliest
+    /// time to look at, and the name of the queue's pause.
     /// </remarks>
-    string Claim { get; }
+    /// <param name="findPause"><see cref="FindPause"/>, with the names of its table.</param>
+    string Claim(string findPause);
+
+    /// <summary>Answers with a row if there is a mark whose name is the last value of <see cref="Claim"/>.</summary>
+    string FindPause { get; }
 
     /// <summary>Answers when a queue next needs a worker, apart from the runs that a claim can take now.</summary>
     /// <remarks>The values are the first three of <see cref="Claim"/>.</remarks>
@@ -42,6 +46,11 @@ internal interface IBatches
 
     /// <summary>Makes such a session ready to go back to its pool.</summary>
     void EndPreparing(DbConnection connection);
+
+    /// <summary>Inserts rows from one array for each column, and skips duplicates.</summary>
+    /// <param name="types">The types of all columns in the database.</param>
+    /// <returns>Null if one of the types has no such array.</returns>
+    string? InsertAll(IReadOnlyList<string> types);
 
     /// <summary>Lets a change fail unless it meets exactly one row.</summary>
     string RequireOneRow(string change);

@@ -83,6 +83,8 @@ internal sealed partial class MySqlDialect(string provider) : Dialect, INamedLoc
     {
         1062 => DatabaseError.Duplicate,
         MySqlDeadlock => DatabaseError.Deadlock,
+        1366 or 1406 or 3988 => DatabaseError.RefusedValue,
+        1142 or 1143 => DatabaseError.Denied,
         1146 => DatabaseError.MissingTable,
         1094 => DatabaseError.MissingSession,
         1205 => DatabaseError.Transient,

@@ -15,19 +15,24 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
     // Plain SQL has no statement that raises an error, so this text is converted to a number.
     private const string MissedRow = "Catga: the run was stopped or has moved.";
 
+    /// <summary>How long a transaction may be idle, as the start has read it; 0 for no limit.</summary>
+    private int _idleMilliseconds;
+
     public string Commit => "COMMIT";
 
     // With IN instead of an array, the server can run the inner query several times, and take more than the limit.
-    public string Claim { get; } = $"""
+    public string Claim(string findPause) => $"""
         UPDATE [] SET [Stage] = {RunStage.Running:D}, [State] = {JobRunState.Running:D}, [Retried] = 0,
             [Starts] = [Starts] + 1, [Version] = [Version] + 1, [Worker] = $5, [Node] = $6, [BeganAt] = $2
         WHERE [Id] = ANY (ARRAY(
             SELECT [Id] FROM []
             WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] BETWEEN $7 AND $2
-                AND [Message] <> ALL ($3)
+                AND [Message] <> ALL ($3) AND NOT EXISTS ({findPause})
             ORDER BY [StartAt] LIMIT $4 FOR UPDATE SKIP LOCKED))
         RETURNING [*]
         """;
+
+    public string FindPause => "SELECT 1 FROM [] WHERE [Name] = $8";
 
     public string FindNext { get; } = $"""
         SELECT LEAST(
@@ -63,6 +68,15 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
     // The server plans this for each run, and would need longer for an aggregate.
     public string RequireOneRow(string change) =>
         $"WITH changed AS ({change} RETURNING '1'::text) SELECT COALESCE((TABLE changed), '{MissedRow}')::int";
+
+    // The driver derives the type of each array from its values, and the server converts only between these and their
+    // columns.
+    public string? InsertAll(IReadOnlyList<string> types) =>
+        types.All(type => type is "uuid" or "text" or "integer" or "bigint" or "boolean" or "timestamp with time zone"
+            || type.StartsWith("character", StringComparison.Ordinal))
+            ? $"INSERT INTO [] ([*]) SELECT * FROM unnest({string.Join(", ", types.Select((_, at) => $"${at + 1}"))})"
+                + SkipDuplicate
+            : null;
 
     public bool HasMissedRow(DbException error) => error.Message.Contains(MissedRow, StringComparison.Ordinal);
 
@@ -136,6 +150,26 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
         void PassOn(object sender, NpgsqlNotificationEventArgs sent) => receive(sent.Channel, sent.Payload, sent.PID);
     }
 
+    internal override string IsBehindPooler(DbConnection connection) => $"SELECT NOT {IsOwnSession(connection)}";
+
+    internal override async Task<IReadOnlyList<string>> FindWarningsAsync(
+        DbConnection connection, CancellationToken cancellationToken)
+    {
+        using DbCommand query = connection.CreateCommand();
+        query.CommandText = "SELECT setting::int FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout'";
+        _idleMilliseconds = await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as int? ?? 0;
+        return [];
+    }
+
+    // The server gives its reason and closes the connection. If the next write fails, the driver never reads it.
+    internal override string? ExplainIdleEnd(Exception failure, Type request, TimeSpan age) =>
+        Find(failure) is { } error && (error.SqlState == "25P03"
+            || (error.InnerException is IOException && _idleMilliseconds > 0
+                && age.TotalMilliseconds > _idleMilliseconds))
+            ? $"The server has ended the transaction of {request.Name}, probably because it has waited for longer than "
+                + "idle_in_transaction_session_timeout. Give a handler that waits for others [NotTransactional]."
+            : null;
+
     // The second setting counts while the server cannot send an answer, because the process does not read it.
     internal override string[] LimitIdleTime(TimeSpan limit) =>
     [
@@ -151,6 +185,8 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
         "23505" => DatabaseError.Duplicate,
         "40P01" => DatabaseError.Deadlock,
         "25P02" => DatabaseError.TransactionEnded,
+        "22001" or "22021" or "22P05" => DatabaseError.RefusedValue,
+        "42501" => DatabaseError.Denied,
         "42P01" => DatabaseError.MissingTable,
         _ => error.IsTransient ? DatabaseError.Transient : DatabaseError.Other,
     };

@@ -91,6 +91,8 @@ internal sealed partial class SqlServerDialect : Dialect
         "1205" => DatabaseError.Deadlock,
         "3902" or "3903" or "3930" => DatabaseError.TransactionEnded,
         "-2" or "1222" or "3960" => DatabaseError.Transient,
+        "2628" or "8152" => DatabaseError.RefusedValue,
+        "229" or "230" => DatabaseError.Denied,
         "208" => DatabaseError.MissingTable,
         string => DatabaseError.Other,
         _ => base.Interpret(error),

@@ -55,6 +55,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         Queues = new DatabaseQueues(database, current, _claims)
         {
             Dialect = context.Dialect(),
+            Bulk = new(database, current, served, _claims),
             Heartbeats = hasOneWriter ? null : WorkerBeat.Join(heartbeat, context, defaults, options.Value, clock),
         };
         WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
@@ -168,6 +169,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public ValueTask<T> RunForCallerAsync<T>(
         IServiceProvider? scope, SchedulerCall kind, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
         scope is null ? call() : _calls.RunAsync(scope, kind, WhyNoQueues is null, call, cancellationToken);
+
+    public bool HasRefusedValue(Exception failure) => ((DatabaseQueues)Queues).Dialect.HasRefusedValue(failure);
 
     // With this level, the updates of different runs would make their handlers conflict.
     public bool CanEndInTransaction(JobRun run) => _isolation != System.Data.IsolationLevel.Serializable;

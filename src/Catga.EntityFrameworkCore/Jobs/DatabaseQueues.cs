@@ -16,6 +16,8 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
 
     public required Dialect Dialect { get; init; }
 
+    public required BulkInsertion Bulk { get; init; }
+
     public bool WaitsForHandlers => Dialect.HasOneWriter;
 
     public IHeartbeatStore? Heartbeats { get; init; }
@@ -35,7 +37,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
     {
         IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
             context => RunLine.NeedWorker
-                .Select(stage => new RunLine(queue, stage, 1) { Except = stage == RunStage.Ready ? except : [] })
+                .Select(stage => RunLine.ToPeek(queue, stage, except))
                 .Select(line => Rows(context, line, isPoll: true)
                     .OrderBy(run => run.StartAt).Take(1).Select(run => new { run.Stage, run.StartAt }))
                 .Aggregate(Queryable.Concat),
@@ -48,6 +50,9 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
     public ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
         RunLine line, string worker, string node, CancellationToken cancellationToken) =>
         new(claims.TryClaimAsync(line, worker, node, cancellationToken));
+
+    public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
+        new(Bulk.TryAddAsync(changes, cancellationToken));
 
     public async ValueTask<bool> TryEndAsync(JobRun ended)
     {
@@ -149,6 +154,12 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
             [var key] => rows.Where(run => run.Key == key),
             var keys => rows.Where(run => keys.Contains(run.Key!)),
         };
+        if (line.IsForWorker)
+        {
+            string pause = WorkMark.PauseOf(queue);
+            rows = rows.Where(_ => !context.Set<WorkMarkRow>().Any(mark => mark.Name == pause));
+        }
+
         if (line.Until is { UtcDateTime: var until })
             rows = rows.Where(run => run.StartAt <= until);
         return line.Except is { Count: > 0 } except ? rows.Where(run => !except.Contains(run.Message)) : rows;

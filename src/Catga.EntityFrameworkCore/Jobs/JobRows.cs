@@ -72,7 +72,7 @@ internal static class JobRows
         .ThenBy(each => each.Table.FindPrimaryKey()!.Properties[0].GetGetter().GetClrValue(each.Change.Row))
         .Select(each => each.Change);
 
-    private static List<RowChange> List(JobChanges changes)
+    internal static List<RowChange> List(JobChanges changes)
     {
         List<RowChange> rows =
         [

@@ -55,14 +55,15 @@ internal sealed class QueueClaims(ApplicationDatabase database, CurrentTransacti
         const string Time = nameof(WorkRow.StartAt);
         var dialect = (IBatches)context.Dialect();
         QueueCursor cursor = _cursors.GetOrAdd(line.Queue, static _ => new());
-        DateTimeOffset from = cursor.Begin();
+        (DateTimeOffset from, string pause) = (cursor.Begin(), WorkMark.PauseOf(line.Queue));
         (string?, object?)[] due =
             [(null, line.Queue), (Time, line.Until!.Value.UtcDateTime), (null, line.Except.ToArray())];
         Statement[] statements =
         [
             table.Create(dialect.FindNext, due),
             table.Create(
-                dialect.Claim, [.. due, (null, line.Max), (null, worker), (null, node), (Time, from.UtcDateTime)]),
+                dialect.Claim(BatchTable.Find(context, typeof(WorkMarkRow))!.Create(dialect.FindPause).Text),
+                [.. due, (null, line.Max), (null, worker), (null, node), (Time, from.UtcDateTime), (null, pause)]),
         ];
         if (BatchedCommit.HasOtherInterceptors(context))
         {

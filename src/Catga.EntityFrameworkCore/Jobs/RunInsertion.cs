@@ -96,7 +96,7 @@ internal sealed class RunInsertion(
 
     // Unlike a query, a primary key also sees what another transaction has not committed yet, and waits for it. So the
     // id is put into the other table for a moment.
-    private static JobRun ProbeOf(JobRun run) =>
+    internal static JobRun ProbeOf(JobRun run) =>
         run with { Queue = run.Queue is null ? "" : null, State = JobRunState.Cancelled, Content = "{}" };
 
     // No cancellation may leave the probe in its table.

@@ -26,6 +26,8 @@ internal sealed class WorkerBeat : IHeartbeatStore, IBeatPart
 
     public TimeSpan? Lease { get; }
 
+    public bool WaitsForPooler => _heartbeat.WaitsForPooler;
+
     public bool NeedsConnection => _needsConnection;
 
     public IReadOnlyList<RunClaim>? RecentClaims =>

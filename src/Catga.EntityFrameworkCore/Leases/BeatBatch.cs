@@ -14,10 +14,13 @@ internal sealed class BeatBatch(DbContext context) : IDisposable
     internal void Write(DbCommand change) => _steps.Add(new(change));
 
     /// <summary>Adds a query, which need not see the changes of this beat. The list gets its rows later.</summary>
-    internal IReadOnlyList<T> Read<T>(IQueryable query, Func<DbDataReader, T> read)
+    internal IReadOnlyList<T> Read<T>(IQueryable query, Func<DbDataReader, T> read) =>
+        Read(query.CreateDbCommand(), read);
+
+    internal IReadOnlyList<T> Read<T>(DbCommand query, Func<DbDataReader, T> read)
     {
         List<T> rows = [];
-        _steps.Add(new(query.CreateDbCommand(), row => rows.Add(read(row))));
+        _steps.Add(new(query, row => rows.Add(read(row))));
         return rows;
     }
 

@@ -1,27 +1,38 @@
-using System.Data.Common;
 using System.Diagnostics;
 using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Leases;
 
 /// <summary>The connection of the heartbeat. If it is silent, another one replaces it well within a lease.</summary>
 /// <remarks>Its time limits are real ones, because the clock of a test can stand or jump.</remarks>
-internal sealed class BeatConnection(ApplicationDatabase database)
+internal sealed class BeatConnection(ApplicationDatabase database, PoolerWatch pooler)
 {
     private const int QuickAttempts = 2;
+    private const int LeasesInPooler = 5;
 
     private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(1);
 
     private volatile Session? _session;
     private TimeSpan? _lastDuration;
     private volatile int _unanswered;
+    private volatile bool _isCutOff;
 
     internal bool IsOpen => _session is { IsOpen: true };
+
+    /// <summary>Whether a beat that is late waits in a pooler, which this process can still reach.</summary>
+    internal bool WaitsForPooler => pooler.IsFound && !_isCutOff
+        && (_session is not { HasConnected: false } opening || Stopwatch.GetElapsedTime(opening.Start) < ShortestLimit);
+
+    /// <summary>Opens the connection of the running beat.</summary>
+    internal async Task ConnectAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
+        if (_session is { } session && ReferenceEquals(session.Context, context))
+            (session.HasConnected, _isCutOff) = (true, false);
+    }
 
     /// <summary>Takes note that the connection works. If the rest of this beat is late, it waits for a lock.</summary>
     internal void NoteAnswer() => _unanswered = 0;
@@ -34,7 +45,7 @@ internal sealed class BeatConnection(ApplicationDatabase database)
         Func<DbContext, CancellationToken, Task> beat, TimeSpan? lease, CancellationToken cancellationToken)
     {
         Session session = _session ??= new(database.Open(out DbContext context), context);
-        bool clearsPool = _unanswered == QuickAttempts;
+        bool clearsPool = _unanswered == QuickAttempts || (_unanswered > QuickAttempts && pooler.IsFound);
         long start = Stopwatch.GetTimestamp();
         CancellationTokenSource abandoned = new();
         CancellationToken token = abandoned.Token;
@@ -43,20 +54,22 @@ internal sealed class BeatConnection(ApplicationDatabase database)
         Task running = Task.Run(
             () =>
             {
+                // If two connections were silent, the idle ones probably are too.
                 if (clearsPool)
-                    ClearPool(session.Context);
+                    session.Context.ClearPool();
                 return beat(session.Context, token);
             },
             CancellationToken.None);
         try
         {
-            await running.WaitAsync(FindLimit(lease), TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            await WaitAsync(running, session, lease, cancellationToken).ConfigureAwait(false);
             _lastDuration = Stopwatch.GetElapsedTime(start);
             session.IsOpen = true;
             abandoned.Dispose();
         }
         catch (Exception failure)
         {
+            _isCutOff = !session.HasConnected || (failure.InnerException ?? failure) is not TimeoutException;
             _session = null;
             _unanswered += failure is TimeoutException || clearsPool ? 1 : 0;
             _ = AbandonAsync(session, running, abandoned);
@@ -67,6 +80,24 @@ internal sealed class BeatConnection(ApplicationDatabase database)
     }
 
     internal Task CloseAsync() => Interlocked.Exchange(ref _session, null)?.CloseAsync() ?? Task.CompletedTask;
+
+    // A pooler that accepts a new connection is not silent, but full. Another attempt would lose the place in its line.
+    private async Task WaitAsync(Task running, Session session, TimeSpan? lease, CancellationToken cancellationToken)
+    {
+        TimeSpan limit = FindLimit(lease);
+        if (pooler.IsFound && _unanswered >= QuickAttempts && lease is { } usual)
+        {
+            await running.WaitAsync(ShortestLimit, TimeProvider.System, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompleted && session.HasConnected && !cancellationToken.IsCancellationRequested)
+            {
+                pooler.NoteWait();
+                limit = usual * LeasesInPooler;
+            }
+        }
+
+        await running.WaitAsync(limit, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+    }
 
     // A database that is only slow gets more time.
     private TimeSpan FindLimit(TimeSpan? lease) => (lease, _lastDuration) switch
@@ -85,19 +116,13 @@ internal sealed class BeatConnection(ApplicationDatabase database)
         await session.CloseAsync().ConfigureAwait(false);
     }
 
-    // If two connections were silent, the idle ones probably are too. Those in use are not disturbed. The drivers agree
-    // on the name of the method, but share no interface, and a data source of Npgsql has a pool of its own.
-    private static void ClearPool(DbContext context)
-    {
-        IRelationalConnection owner = context.GetService<IRelationalConnection>();
-        Type driver = owner.DbConnection.GetType();
-        driver.GetMethod("ClearPool", [driver])?.Invoke(obj: null, [owner.DbConnection]);
-        if (owner.GetType().GetProperty("DataSource")?.GetValue(owner) is DbDataSource source)
-            source.GetType().GetMethod("Clear", [])?.Invoke(source, []);
-    }
-
     private sealed record Session(AsyncServiceScope Scope, DbContext Context)
     {
+        internal long Start { get; } = Stopwatch.GetTimestamp();
+
+        internal bool HasConnected { get; set; }
+
+        /// <summary>Whether a beat has succeeded on this connection.</summary>
         internal bool IsOpen { get; set; }
 
         internal async Task CloseAsync() => await DisposeAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -16,13 +16,17 @@ namespace Catga.EntityFrameworkCore.Leases;
 /// only for runs.
 /// </remarks>
 internal sealed class ProcessHeartbeat(
-    ApplicationDatabase database, ProcessRows processes, IOptions<EntityFrameworkOptions> options, TimeProvider clock)
+    ApplicationDatabase database,
+    ProcessRows processes,
+    PoolerWatch pooler,
+    IOptions<EntityFrameworkOptions> options,
+    TimeProvider clock)
     : IHostedLifecycleService, IDisposable
 {
     internal const int BeatsPerLease = 5;
 
     private readonly CancellationTokenSource _stopped = new();
-    private readonly BeatConnection _connection = new(database);
+    private readonly BeatConnection _connection = new(database, pooler);
     private readonly ChangeSignal _woken = new();
     private readonly Lock _lock = new();
     private TaskCompletionSource<Exception?>? _asked;
@@ -37,6 +41,8 @@ internal sealed class ProcessHeartbeat(
     internal IBeatPart? Worker { get; set; }
 
     internal bool IsConnected => _connection.IsOpen;
+
+    internal bool WaitsForPooler => _connection.WaitsForPooler;
 
     private TimeSpan Interval => options.Value.RelayLease / BeatsPerLease;
 
@@ -195,7 +201,7 @@ internal sealed class ProcessHeartbeat(
             return;
 
         if (!isConnected)
-            await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
+            await _connection.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
         bool watches = _watches;
         using BeatBatch beat = new(context);
         IReadOnlyList<HeartbeatRow> rows = HeartbeatRow.ReadAll(beat, watches);
@@ -215,6 +221,7 @@ internal sealed class ProcessHeartbeat(
         if (KeepsConnection)
             Worker?.AddTo(beat);
         Array.Find(held, lease => lease.Resource == FenceRow.Outbox)?.AddRenewal(beat, rows, start);
+        pooler.AddTo(beat);
         await beat.RunAsync(together: _failures == 0 && ProcessMark.IsPossible(context), cancellationToken)
             .ConfigureAwait(false);
         if (watches)

@@ -26,4 +26,15 @@ internal static partial class WorkLeaseLog
         Message = "This process has ended {Count} of its own database sessions, whose connections were lost during a "
             + "transaction. The database had not noticed that, so a gateway or a firewall probably drops connections")]
     internal static partial void OwnSessionsEnded(ILogger logger, int count);
+
+    [LoggerMessage(EventId = 4760, Level = LogLevel.Warning,
+        Message = "The heartbeat waits in a connection pooler such as PgBouncer. Long transactions have all of its "
+            + "sessions, unless its database is down. Enlarge its pool, lower Catga:Database:BackgroundConnections so "
+            + "that all replicas together stay below that size, or put [NotTransactional] on handlers that wait long")]
+    internal static partial void WaitsForPooler(ILogger logger);
+
+    [LoggerMessage(EventId = 4761, Level = LogLevel.Warning,
+        Message = "Background work now has at most {Limit} transactions at once, to leave sessions of the pooler to "
+            + "others. This limit rises by one every 30 seconds")]
+    internal static partial void ConnectionsLowered(ILogger logger, int limit);
 }

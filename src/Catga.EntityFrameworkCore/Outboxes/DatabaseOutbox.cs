@@ -17,7 +17,7 @@ internal sealed class DatabaseOutbox(
     OutboxWatch watch,
     ServedDatabase served,
     TimeProvider clock)
-    : IOutboxStore, IOutboxOperations, IRelayedOutbox, IListedOutbox
+    : IOutboxStore, IOutboxOperations, IRelayedOutbox, IFairOutbox, IListedOutbox
 {
     private volatile RelayQueue? _queue;
 
@@ -73,8 +73,12 @@ internal sealed class DatabaseOutbox(
         FencingToken token, int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
-        return relay.ClaimAsync(token, max, cancellationToken);
+        return relay.ClaimAsync(token, crowd: null, max, cancellationToken);
     }
+
+    public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimOthersAsync(
+        FencingToken token, Crowd crowd, int max, CancellationToken cancellationToken) =>
+        relay.ClaimAsync(token, crowd, max, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> CompleteAsync(
         FencingToken token, IReadOnlyList<Guid> messageIds, CancellationToken cancellationToken = default) =>

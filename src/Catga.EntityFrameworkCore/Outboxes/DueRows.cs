@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Outboxes;
@@ -37,6 +38,29 @@ internal static class DueRows
             if (free.Length > 0 || next.Length == 0 || held.Count > OutboxRow.MaxParameters)
                 return free;
         }
+    }
+
+    /// <summary>Finds the next messages outside of a crowd that wait for no other one, in their order.</summary>
+    /// <remarks>
+    /// This passes over the rows of the crowd. A collation that takes two keys for the same only leaves out more.
+    /// </remarks>
+    internal static async Task<IReadOnlyList<OutboxRow>> FindOthersAsync(
+        DbContext context, Crowd crowd, DateTime now, int max, CancellationToken cancellationToken)
+    {
+        string[] keys = [.. crowd.Keys];
+        string[] first = [.. crowd.Lanes.Where(lane => !lane.IsRetry).Select(lane => lane.Name)];
+        string[] retried = [.. crowd.Lanes.Where(lane => lane.IsRetry).Select(lane => lane.Name)];
+        IQueryable<OutboxRow> blocking = context.Set<OutboxRow>().Where(row =>
+            (row.State == OutboxState.Waiting && row.Attempts != 0)
+            || ((row.State == OutboxState.Ready || (row.State == OutboxState.Waiting && row.DueAt <= now))
+                && ((row.Attempts > 0 && retried.Contains(row.Name))
+                    || (row.Attempts <= 0 && first.Contains(row.Name)))));
+        IQueryable<OutboxRow> others = context.Set<OutboxRow>()
+            .Where(row => (row.Attempts > 0 && !retried.Contains(row.Name))
+                || (row.Attempts <= 0 && !first.Contains(row.Name)))
+            .Where(row => row.Key == null || (!keys.Contains(row.Key) && !blocking.Any(
+                earlier => earlier.Key != null && earlier.Key == row.Key && earlier.Position < row.Position)));
+        return await ReadAsync(others, now, max, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads the first of the given messages that are due, in their order.</summary>

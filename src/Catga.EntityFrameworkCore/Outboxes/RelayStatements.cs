@@ -41,13 +41,14 @@ internal sealed class RelayStatements(
 
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>Claims messages.</summary>
+    /// <summary>Claims the next messages, or the next ones outside of a crowd.</summary>
     /// <returns>The messages, or an error when the token is too old.</returns>
     internal async ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimAsync(
-        FencingToken token, int max, CancellationToken cancellationToken)
+        FencingToken token, Crowd? crowd, int max, CancellationToken cancellationToken)
     {
         long before = Interlocked.Read(ref _newestToken);
-        if (token.Value == before && !_mayHaveFailed && clock.GetElapsedTime(_lastTransaction) < LongestReading
+        if (crowd is null && token.Value == before && !_mayHaveFailed
+            && clock.GetElapsedTime(_lastTransaction) < LongestReading
             && await ready.TryReadAsync(token, max, cancellationToken).ConfigureAwait(false) is { } read)
         {
             return Success(read);
@@ -66,8 +67,9 @@ internal sealed class RelayStatements(
                     _mayHaveFailed = await HeldMessages.ExistAsync(context, cancellationToken).ConfigureAwait(false);
                 }
 
-                IReadOnlyList<OutboxRow> rows =
-                    await DueRows.FindAsync(context, Now, max, cancellationToken).ConfigureAwait(false);
+                IReadOnlyList<OutboxRow> rows = await (crowd is null
+                    ? DueRows.FindAsync(context, Now, max, cancellationToken)
+                    : DueRows.FindOthersAsync(context, crowd, Now, max, cancellationToken)).ConfigureAwait(false);
                 await MarkAsync(context, rows, cancellationToken).ConfigureAwait(false);
                 return rows;
             },
@@ -133,7 +135,13 @@ internal sealed class RelayStatements(
     {
         // The column can refuse a text, for example because the application has made it too short. A failure that is
         // not counted would be repeated for ever, and other messages would wait for it.
-        Func<string, string>[] forms = [error => error, FailureDetails.RemoveFrom, _ => "See the log."];
+        Func<string, string>[] forms =
+        [
+            error => error,
+            FailureDetails.RemoveFrom,
+            error => PlainText.Reduce(FailureDetails.RemoveFrom(error)),
+            _ => PlainText.Substitute,
+        ];
         int form = 0;
         while (true)
         {

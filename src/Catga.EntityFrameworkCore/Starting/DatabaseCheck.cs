@@ -120,7 +120,12 @@ internal sealed class DatabaseCheck(
         ILookup<bool, MissingTable> missing =
             (await new TableCheck(context).FindMissingAsync(report.IsStrict, cancellationToken).ConfigureAwait(false))
             .ToLookup(table => table.IsOfCatga);
-        if (missing[true].Any())
+        if (missing[true].Where(table => table.IsDenied).ToArray() is [var first, ..] denied)
+        {
+            report.Object($"Permission denied for these tables: {string.Join(", ", denied.Select(each => each.Name))} "
+                + $"({first.Reason}). Grant SELECT, INSERT, UPDATE and DELETE on them to the application's user.");
+        }
+        else if (missing[true].Any())
         {
             report.Object($"{Describe(missing[true])} Add a migration and apply it before the start, or call "
                 + "CreateCatgaTablesAsync(). A hosted service that does this must be registered before AddCatga(), and "

@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 using Microsoft.EntityFrameworkCore.ValueGeneration;
 
 namespace Catga.EntityFrameworkCore.Tables;
@@ -76,6 +77,12 @@ internal sealed partial class BatchTable
             [.. values]);
     }
 
+    /// <summary>Inserts many rows with one statement; null if the table has unusual columns.</summary>
+    internal Statement? InsertAll(TableRow[] rows) =>
+        IsPlain && _dialect.InsertAll([.. _columns.Select(column => column.GetColumnType())]) is { } text
+            ? Create(text, [.. _columns.Select(column => ((string?)null, (object?)ReadColumn(column, rows)))])
+            : null;
+
     internal Statement Update((string Column, object? Value)[] values, params (string Column, object? Value)[] where) =>
         Create($"UPDATE [] SET {Pair(values, ", ", 1)} WHERE {Pair(where, " AND ", values.Length + 1)}",
             [.. values, .. where]);
@@ -103,6 +110,23 @@ internal sealed partial class BatchTable
             ? row.GetDateTime(place)
             : row.GetValue(place);
         return (T)(type.Converter is { } converter ? converter.ConvertFromProvider(value)! : value);
+    }
+
+    private static Array ReadColumn(IProperty column, TableRow[] rows)
+    {
+        IClrPropertyGetter getter = column.GetGetter();
+        ValueConverter? converter = column.GetTypeMapping().Converter;
+        Type type = converter?.ProviderClrType ?? column.ClrType;
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        var values = Array.CreateInstance(
+            type.IsValueType && column.IsNullable ? typeof(Nullable<>).MakeGenericType(type) : type, rows.Length);
+        for (int index = 0; index < rows.Length; index++)
+        {
+            if (getter.GetClrValue(rows[index]) is { } value)
+                values.SetValue(converter is null ? value : converter.ConvertToProvider(value), index);
+        }
+
+        return values;
     }
 
     private static string Pair((string Column, object? Value)[] values, string separator, int first) =>

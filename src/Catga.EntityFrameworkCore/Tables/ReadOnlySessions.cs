@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>Gets rid of the connections to a server of PostgreSQL that has become read-only in a failover.</summary>
+/// <summary>Gets rid of the connections to a server that has become read-only in a failover.</summary>
 /// <remarks>
 /// They still work, so the pool would hand them out for ever, although a new one would reach the new primary. Npgsql
 /// empties its pool when the server ends a session. Behind a pooler, this also ends a session of the pooler.
@@ -25,11 +25,14 @@ internal sealed class ReadOnlySessions
             && Interlocked.CompareExchange(ref _lastEnd, Stopwatch.GetTimestamp(), last) == last;
     }
 
-    /// <summary>Ends a session. The statement that does this always fails.</summary>
+    /// <summary>Empties the pool. A statement that does this by ending its session always fails.</summary>
     internal static async Task EndAsync(DbContext context, CancellationToken cancellationToken)
     {
         if (context.Dialect().EndOwnSession is not { } ending)
+        {
+            context.ClearPool();
             return;
+        }
 
         await TableCheck.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
         await context.AskSessionAsync(ending, cancellationToken).ConfigureAwait(false);

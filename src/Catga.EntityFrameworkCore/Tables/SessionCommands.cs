@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Tables;
@@ -25,6 +26,19 @@ internal static class SessionCommands
             (command.CommandText, command.Transaction) = (statement, transaction);
             return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Closes the idle connections of a pool. Those in use are not disturbed, and never used again.</summary>
+    /// <remarks>The drivers agree on the names of the methods, but share no interface.</remarks>
+    internal static void ClearPool(this DbContext context)
+    {
+        IRelationalConnection owner = context.GetService<IRelationalConnection>();
+        Type driver = owner.DbConnection.GetType();
+        driver.GetMethod("ClearPool", [driver])?.Invoke(obj: null, [owner.DbConnection]);
+
+        // A data source of Npgsql has a pool of its own.
+        if (owner.GetType().GetProperty("DataSource")?.GetValue(owner) is DbDataSource source)
+            source.GetType().GetMethod("Clear", [])?.Invoke(source, []);
     }
 
     /// <summary>Runs a command, and disposes it.</summary>

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -31,7 +32,8 @@ internal sealed class TableCheck(DbContext context)
             if ((isOfCatga || isWholeModel)
                 && await FindProblemAsync(table, cancellationToken).ConfigureAwait(false) is { } problem)
             {
-                missing.Add(new(table.SchemaQualifiedName, isOfCatga, problem));
+                bool isDenied = context.Dialect().Classify(problem) == DatabaseError.Denied;
+                missing.Add(new(table.SchemaQualifiedName, isOfCatga, problem.Message.Split('\n')[0].Trim(), isDenied));
             }
         }
 
@@ -40,7 +42,7 @@ internal sealed class TableCheck(DbContext context)
 
     // There is no query for the existence of a table that every database understands. The columns have the alias,
     // because SQLite takes an unknown name in quotes for a text.
-    private async Task<string?> FindProblemAsync(ITable table, CancellationToken cancellationToken)
+    private async Task<DbException?> FindProblemAsync(ITable table, CancellationToken cancellationToken)
     {
         DbConnection connection = context.Database.GetDbConnection();
         DbCommand select = connection.CreateCommand();
@@ -57,7 +59,7 @@ internal sealed class TableCheck(DbContext context)
             }
             catch (DbException failure) when (connection.State == ConnectionState.Open)
             {
-                return failure.Message.Split('\n')[0].Trim();
+                return failure;
             }
         }
     }
@@ -67,4 +69,5 @@ internal sealed class TableCheck(DbContext context)
 /// <param name="Name">The name of the table.</param>
 /// <param name="IsOfCatga">Whether it is one of Catga.</param>
 /// <param name="Reason">What the database says.</param>
-internal sealed record MissingTable(string Name, bool IsOfCatga, string Reason);
+/// <param name="IsDenied">Whether the user may not read it, so that it may well exist.</param>
+internal sealed record MissingTable(string Name, bool IsOfCatga, string Reason, bool IsDenied);

@@ -65,6 +65,16 @@ internal sealed class HandlerAttempt<TResponse>(
                 + $"{_request} and from its behaviors, or give the handler [NotTransactional], and no [Transactional].",
                 failure);
         }
+        catch (Exception failure) when (Commit.ExplainIdleEnd(failure) is { } remedy)
+        {
+            // Programs catch these types. The message of the driver's own one cannot be changed.
+            parts.Pitfalls?.Warn(remedy);
+            if (failure is DbUpdateException)
+                throw new DbUpdateException(remedy, failure.InnerException);
+            if (failure is InvalidOperationException)
+                throw new InvalidOperationException(remedy, failure.InnerException);
+            throw;
+        }
         finally
         {
             transaction.End(isCommitted: result.FindError(_request) is null);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tables;
@@ -11,6 +12,7 @@ internal sealed class HandlerCommit(
     HandlerTransaction transaction, TransactionParts parts, RunningCommand? command, bool canRepeat)
 {
     private readonly DbContext _context = transaction.Context;
+    private readonly long _start = Stopwatch.GetTimestamp();
 
     internal TransactionBoundary Boundary { get; } = new(transaction, parts);
 
@@ -76,7 +78,10 @@ internal sealed class HandlerCommit(
 
     internal CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
         parts.Commands.Current?.CommandId ?? transactionId,
-        $"The database has not confirmed the commit: {failure.Message}");
+        $"The database has not confirmed the commit: {failure.Message} {ExplainIdleEnd(failure)}".TrimEnd());
+
+    internal string? ExplainIdleEnd(Exception failure) =>
+        _context.Dialect().ExplainIdleEnd(failure, transaction.Request, Stopwatch.GetElapsedTime(_start));
 
     private void RequireNoFailedRequest()
     {

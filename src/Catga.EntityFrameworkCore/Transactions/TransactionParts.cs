@@ -3,6 +3,7 @@ using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
+using Catga.Starting;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -18,7 +19,8 @@ internal sealed record TransactionParts(
     CommitActions Actions,
     HandlerReach Reach,
     DatabaseDefaults Defaults,
-    ITransactionFence? Fence = null) : IRecordsAnswers
+    ITransactionFence? Fence = null,
+    Pitfalls? Pitfalls = null) : IRecordsAnswers
 {
     internal TransactionSlots Slots { get; } = new();
 

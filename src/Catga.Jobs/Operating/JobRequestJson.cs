@@ -15,6 +15,8 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(IReadOnlyList<JobRecord>))]
 [JsonSerializable(typeof(IReadOnlyList<JobRun>))]
 [JsonSerializable(typeof(EnqueueRun))]
+[JsonSerializable(typeof(EnqueueRuns))]
+[JsonSerializable(typeof(PauseQueue))]
 [JsonSerializable(typeof(ChangeRuns))]
 [JsonSerializable(typeof(SearchRuns))]
 [JsonSerializable(typeof(ReadQueues))]
@@ -66,6 +68,17 @@ internal enum RunAction
 /// <summary>Stores a run of a queue.</summary>
 [MessageName("catga.jobs.enqueue_run")]
 internal sealed record EnqueueRun(JobRun Run) : IRequest;
+
+/// <summary>Stores many runs of queues, all or none.</summary>
+[MessageName("catga.jobs.enqueue_runs")]
+internal sealed record EnqueueRuns(IReadOnlyList<JobRun> Runs) : IRequest;
+
+/// <summary>Pauses or resumes a queue.</summary>
+/// <param name="Queue">The name of the queue.</param>
+/// <param name="IsPaused">Whether it is paused afterwards.</param>
+/// <param name="Caller">Who asks, for the log; null if that is not known.</param>
+[MessageName("catga.jobs.pause_queue")]
+internal sealed record PauseQueue(string Queue, bool IsPaused, string? Caller) : IRequest;
 
 /// <summary>Changes all runs that a search finds, and returns their number.</summary>
 [MessageName("catga.jobs.change_runs")]

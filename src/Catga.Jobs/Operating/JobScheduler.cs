@@ -16,10 +16,13 @@ internal sealed class JobScheduler(
     RunRules rules,
     JobChangeHandler jobs,
     RunChangeHandler runs,
+    BulkEnqueueHandler bulk,
+    QueuePauseHandler pauses,
     RunReader reader,
     EarlyJobs early,
     HandlerDirectory handlers,
     RunningProcesses processes,
+    CommandCaller caller,
     IServiceProvider services,
     TimeProvider clock,
     ILogger<JobScheduler> logger)
@@ -35,6 +38,31 @@ internal sealed class JobScheduler(
     public ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
         IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) =>
         AddAsync(command, time: null, id, cancellationToken);
+
+    public async ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
+        IEnumerable<IRequest<TResponse>> commands,
+        IEnumerable<Guid>? ids = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(commands);
+        (IRequest<TResponse>[] all, Guid[]? chosen) = ([.. commands], ids?.ToArray());
+        if (chosen is not null && chosen.Length != all.Length)
+            throw new ArgumentException($"There are {chosen.Length} ids for {all.Length} commands.", nameof(ids));
+
+        var created = new JobRun[all.Length];
+        foreach ((int index, object command) in all.Index())
+        {
+            CatgaResult<JobRun> run = newRuns.Create(command, time: null, chosen?[index], services);
+            if (!run.IsSuccess)
+                return Report(command, run.Error);
+            created[index] = run.Value;
+        }
+
+        CatgaError? error = created.Length == 0
+            ? null
+            : await AddOnceAsync(bulk, new EnqueueRuns(created), cancellationToken).ConfigureAwait(false);
+        return error is null ? Array.ConvertAll(created, run => run.Id) : Report(all[0], error);
+    }
 
     public ValueTask<CatgaResult<Guid>> SendAtAsync<TResponse>(
         IRequest<TResponse> command,
@@ -135,6 +163,12 @@ internal sealed class JobScheduler(
         CancellationToken cancellationToken = default) =>
         SendAsync<ReadQueues, IReadOnlyList<QueueStatus>>(reader, new(), cancellationToken);
 
+    public ValueTask<CatgaResult<Unit>> PauseQueueAsync(string queue, CancellationToken cancellationToken = default) =>
+        SendAsync(pauses, new PauseQueue(queue, IsPaused: true, caller.Name), cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> ResumeQueueAsync(string queue, CancellationToken cancellationToken = default) =>
+        SendAsync(pauses, new PauseQueue(queue, IsPaused: false, caller.Name), cancellationToken);
+
     public async ValueTask<CatgaResult<int>> RetireHandlerAsync(
         string name, CancellationToken cancellationToken = default)
     {
@@ -172,12 +206,23 @@ internal sealed class JobScheduler(
         if (!newRuns.Create(command, time, id, services).TryGetValue(out JobRun? run, out CatgaError? refusal))
             return Report(command, refusal);
 
-        CatgaResult<Unit> added = await AddAsync(run, cancellationToken).ConfigureAwait(false);
+        // A leader of an earlier release must refuse a run of a queue. It would store it without queue and headers.
+        CatgaError? error = run.Queue is null
+            ? await AddOnceAsync(runs, new AddRun(run), cancellationToken).ConfigureAwait(false)
+            : await AddOnceAsync(runs, new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
+        return error is null ? run.Id : Report(command, error);
+    }
 
-        // The next leader adds a run with this id only once. The caller may not know the id, and could not repeat it.
-        bool isAdded = added.IsSuccess || (added.Error.Code == ClusterErrorCodes.OutcomeUnknown
-            && (await AddAsync(run, cancellationToken).ConfigureAwait(false)).IsSuccess);
-        return isAdded ? run.Id : Report(command, added.Error!);
+    // The next leader adds a run with this id only once. The caller may not know the id, and could not repeat it.
+    private async ValueTask<CatgaError?> AddOnceAsync<TRequest>(
+        IRequestHandler<TRequest, Unit> handler, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<Unit>
+    {
+        CatgaError? error = (await SendAsync(handler, request, cancellationToken).ConfigureAwait(false)).Error;
+        return error?.Code == ClusterErrorCodes.OutcomeUnknown
+            && (await SendAsync(handler, request, cancellationToken).ConfigureAwait(false)).IsSuccess
+                ? null
+                : error;
     }
 
     // A caller that ignores the result would lose its work in silence.
@@ -187,12 +232,6 @@ internal sealed class JobScheduler(
         return error;
     }
 
-    // A leader of an earlier release must refuse a run of a queue. It would store it without its queue and its headers.
-    private ValueTask<CatgaResult<Unit>> AddAsync(JobRun run, CancellationToken cancellationToken) =>
-        run.Queue is null
-            ? SendAsync<AddRun, Unit>(runs, new(run), cancellationToken)
-            : SendAsync<EnqueueRun, Unit>(runs, new(run), cancellationToken);
-
     private ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
         IRequestHandler<TRequest, TResponse> handler, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse> =>
@@ -200,13 +239,14 @@ internal sealed class JobScheduler(
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
                 handler is RunReader ? SchedulerCall.Read
-                    : request is AddRun or EnqueueRun ? SchedulerCall.Add
+                    : request is AddRun or EnqueueRun or EnqueueRuns ? SchedulerCall.Add
                     : SchedulerCall.Change,
                 () =>
                 {
                     // To detect changes takes time for each entity, and a loop can enqueue a command for each.
-                    if (request is EnqueueRun added && !Interlocked.Exchange(ref _hasEnqueued, value: true))
-                        newRuns.CheckUnsaved(added.Run, services);
+                    JobRun? added = (request as EnqueueRun)?.Run ?? (request as EnqueueRuns)?.Runs[0];
+                    if (added is not null && !Interlocked.Exchange(ref _hasEnqueued, value: true))
+                        newRuns.CheckUnsaved(added, services);
                     return handler.HandleAsync(request, cancellationToken);
                 },
                 cancellationToken)

@@ -32,6 +32,16 @@ internal sealed class RepeatedIds(
         return chosen ?? true;
     }
 
+    /// <summary>Puts a new run in the place of a cancelled one.</summary>
+    internal static JobChanges Replace(JobRun stored, JobRun run)
+    {
+        if ((stored.Queue is null) != (run.Queue is null))
+            return new() { Runs = [run], RemovedRuns = [stored] };
+
+        bool holdsKey = stored.HoldsKey && stored.Key == run.Key;
+        return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
+    }
+
     /// <summary>Finds the stored run that decides what becomes of a new one with its id; null if it is added.</summary>
     /// <remarks>
     /// A delayed command that is in no queue is added beside another, enqueued one. Programs give both the id of an

@@ -38,7 +38,7 @@ internal sealed class RunChangeHandler(
             bool isAdded = stored is null
                 ? await store.TryAddAsync(run with { SharesId = found.Count > 0 }, cancellationToken)
                     .ConfigureAwait(false)
-                : await store.SaveAsync(Replace(stored, run), cancellationToken).ConfigureAwait(false);
+                : await store.SaveAsync(RepeatedIds.Replace(stored, run), cancellationToken).ConfigureAwait(false);
             if (isAdded)
             {
                 store.Announce(run.Queue ?? "");
@@ -114,15 +114,6 @@ internal sealed class RunChangeHandler(
 
     private static bool ChangesSomething(CatgaResult<JobChanges> plan) =>
         plan.IsSuccess && plan.Value.Runs.Count + plan.Value.RemovedRuns.Count > 0;
-
-    private static JobChanges Replace(JobRun stored, JobRun run)
-    {
-        if ((stored.Queue is null) != (run.Queue is null))
-            return new() { Runs = [run], RemovedRuns = [stored] };
-
-        bool holdsKey = stored.HoldsKey && stored.Key == run.Key;
-        return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
-    }
 
     private async Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken)
     {

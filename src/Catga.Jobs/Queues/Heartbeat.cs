@@ -12,6 +12,7 @@ internal sealed class Heartbeat(
     QueueCoordinator coordinator,
     StoreAccess access,
     ActiveRuns process,
+    RunRules rules,
     TimeProvider clock,
     ILogger<Heartbeat> logger)
 {
@@ -96,11 +97,18 @@ internal sealed class Heartbeat(
         }
     }
 
+    // In a full pooler, the other replicas usually wait too, and the same runs would fill it again. If one of them does
+    // take a run, this transaction cannot commit. So only the handlers without a transaction have to stop.
     private void GiveUp()
     {
-        int count = process.All.Count(each => each.Run.Queue is not null && !each.Cancelled.IsCancellationRequested);
-        if (count > 0)
-            JobLog.CancelsRuns(logger, count);
-        process.Cancel(run => run.Queue is not null);
+        bool waitsForPooler = Connection is { WaitsForPooler: true };
+        ActiveRun[] runs =
+        [
+            .. process.All.Where(each => each.Run.Queue is not null && !each.Cancelled.IsCancellationRequested
+                && !(waitsForPooler && rules.Find(each.Run.Message) is { Target.IsTransactional: true })),
+        ];
+        if (runs.Length > 0)
+            JobLog.CancelsRuns(logger, runs.Length);
+        process.GiveUp(runs);
     }
 }

@@ -96,7 +96,12 @@ internal sealed class QueueCoordinator(
         if (store.Queues.Heartbeats is { } heartbeats)
             await heartbeats.PrepareAsync(cancellationToken).ConfigureAwait(false);
 
-        RunLine line = new(request.Queue, RunStage.Ready, request.Free) { Until = now, Except = request.Except ?? [] };
+        RunLine line = new(request.Queue, RunStage.Ready, request.Free)
+        {
+            Until = now,
+            Except = request.Except ?? [],
+            IsForWorker = true,
+        };
         WorkMark? turn = null;
         if (options.Value.TotalQueueLimits.TryGetValue(request.Queue, out int total))
         {

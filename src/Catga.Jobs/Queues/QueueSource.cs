@@ -71,11 +71,7 @@ internal sealed class QueueSource(
         await EndAsync(ended, cancellationToken).ConfigureAwait(false);
         DateTimeOffset now = clock.GetUtcNow();
         string[] except = access.Leadership is null ? _ofLeader : [];
-        int free = int.Min(places - running.Count, MostTakenAtOnce);
-
-        // At the limit of the replica, each queue can still have one run, which waits for its turn.
-        if (options.Value.MaxConcurrency is { } most)
-            free = int.Min(free, int.Max(most - process.All.Count + ended.Count, 1 - running.Count));
+        int free = CountFree(running.Count, ended.Count);
         _isDrained &= free > 0
             && ended.All(each => each is { End: AttemptEnd.Committed or AttemptEnd.Succeeded, Run.HoldsKey: false });
         bool isWoken = Signal.TakeStoreChanged() || (ended.Count > 0 && !_isDrained);
@@ -109,6 +105,21 @@ internal sealed class QueueSource(
         if (_isDrained && _nextPoll < _nextLook)
             _nextLook = _nextPoll;
         return new(chosen, _nextLook);
+    }
+
+    private int CountFree(int running, int ended)
+    {
+        // A run whose end cannot be stored needs no place, unless the store takes hardly any end.
+        ICollection<ActiveRun> all = process.All;
+        int CountIdle(string? only) => int.Min(
+            all.Count(each => each.WaitsForStore && (only is null || each.Run.Queue == only)), MostTakenAtOnce);
+        running -= CountIdle(queue);
+        int free = int.Min(places - running, MostTakenAtOnce);
+
+        // At the limit of the replica, each queue can still have one run, which waits for its turn.
+        return options.Value.MaxConcurrency is { } most
+            ? int.Min(free, int.Max(most - all.Count + CountIdle(only: null) + ended, 1 - running))
+            : free;
     }
 
     /// <summary>Gives back the runs for which this process has no handler, and returns the others.</summary>

@@ -9,6 +9,10 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PatienceWithHandlers = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan MemoryOfIgnoredPause = TimeSpan.FromMinutes(2);
+
+    // A claim can be on its way during the pause, and the clocks of the replicas can differ.
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(5);
 
     // The first survey can be quicker than the loops of this process, which are about to take the overdue runs.
     private readonly DateTimeOffset _startedAt = clock.GetUtcNow();
@@ -18,8 +22,11 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
         DateTimeOffset now = clock.GetUtcNow();
         ILookup<string, RunCount> counts = (await store.CountAsync(now, cancellationToken).ConfigureAwait(false))
             .ToLookup(count => count.Queue, StringComparer.Ordinal);
+        Dictionary<string, DateTimeOffset> pauses = store.WhyNoQueues is null
+            ? await store.Queues.ReadPausesAsync(cancellationToken).ConfigureAwait(false)
+            : [];
         List<QueueStatus> all = [];
-        foreach (string name in counts.Select(queue => queue.Key).Append("")
+        foreach (string name in counts.Select(queue => queue.Key).Append("").Concat(pauses.Keys)
             .Union(store.WhyNoQueues is null ? rules.Queues : [], StringComparer.Ordinal).Order(StringComparer.Ordinal))
         {
             long Sum(JobRunState state, Func<RunCount, bool>? only = null) =>
@@ -34,11 +41,45 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
                 Failed = Sum(JobRunState.Failed),
                 Due = Sum(JobRunState.Waiting, each => each.IsDue && !each.IsBlocked),
                 Blocked = Sum(JobRunState.Waiting, each => each.IsBlocked),
+                PausedAt = pauses.TryGetValue(name, out DateTimeOffset pausedAt) ? pausedAt : null,
             };
-            all.Add(queue.Due == 0 ? queue : await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false));
+            all.Add(queue.IsPaused ? await WatchPauseAsync(queue, now, cancellationToken).ConfigureAwait(false)
+                : queue.Due > 0 ? await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false)
+                : queue);
         }
 
         return all;
+    }
+
+    // The replicas do not tell their releases, so only a run shows that one of them does not know pauses.
+    private async Task<QueueStatus> WatchPauseAsync(
+        QueueStatus queue, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        RunSearch[] searches =
+        [
+            new() { State = JobRunState.Running },
+            new() { State = JobRunState.Succeeded },
+            new() { State = JobRunState.Failed },
+            new() { State = JobRunState.Waiting, IsRetried = true },
+        ];
+        foreach (RunSearch search in searches)
+        {
+            IReadOnlyList<JobRun> runs =
+                await store.SearchAsync(search with { Queue = queue.Name }, cancellationToken).ConfigureAwait(false);
+            if (runs.FirstOrDefault(IsDespitePause) is { } late)
+            {
+                return queue with
+                {
+                    Problem = $"The queue {queue.Name} is paused, but {late.Node} has begun its runs since then. An "
+                        + "older release of Catga ignores a pause. Update or stop the replicas that have one.",
+                };
+            }
+        }
+
+        return queue;
+
+        bool IsDespitePause(JobRun run) => run.BeganAt > queue.PausedAt + ClockTolerance
+            && (run.State == JobRunState.Running || now - (run.EndedAt ?? run.BeganAt) < MemoryOfIgnoredPause);
     }
 
     private async Task<QueueStatus> ExplainAsync(

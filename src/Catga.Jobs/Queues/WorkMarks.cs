@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -23,6 +24,22 @@ internal static class WorkMarks
     internal static Task<WorkMark> FindTurnAsync(
         this IQueueStore store, string queue, CancellationToken cancellationToken) =>
         store.FindMarkAsync(TurnPrefix + queue, cancellationToken);
+
+    // Earlier releases read every mark as the progress of some runs, and no run has the empty id.
+    internal static WorkMark PausedAt(this WorkMark pause, DateTimeOffset now) => pause with
+    {
+        Progress = Write(new() { [Guid.Empty] = new(0, now.ToString("O", CultureInfo.InvariantCulture)) }),
+    };
+
+    /// <summary>Reads which queues are paused, and since when.</summary>
+    internal static async Task<Dictionary<string, DateTimeOffset>> ReadPausesAsync(
+        this IQueueStore store, CancellationToken cancellationToken) =>
+        (await store.ReadMarksAsync(cancellationToken).ConfigureAwait(false))
+            .Where(mark => mark.Name.StartsWith(WorkMark.PausePrefix, StringComparison.Ordinal))
+            .ToDictionary(
+                mark => mark.Name[WorkMark.PausePrefix.Length..],
+                mark => DateTimeOffset.Parse(mark.ReadProgress()[Guid.Empty].Text!, CultureInfo.InvariantCulture),
+                StringComparer.Ordinal);
 
     internal static string? Write(Dictionary<Guid, RunProgress> progress) =>
         progress.Count == 0 ? null : JsonSerializer.Serialize(progress, ProgressJson.Default.DictionaryGuidRunProgress);

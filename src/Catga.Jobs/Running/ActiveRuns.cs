@@ -1,17 +1,28 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Catga.Background;
+using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Running;
 
 /// <summary>The runs that this process has taken, until their ends are stored.</summary>
 internal sealed class ActiveRuns
 {
+    private static readonly TimeSpan TimeToForget = TimeSpan.FromMinutes(10);
+
     private readonly ConcurrentDictionary<ActiveRun, long> _all = new();
     private readonly ChangeSignal _removed = new();
+    private readonly FailureStreaks _givenUp;
     private ActiveRun? _suspect;
     private long _added;
     private int _hasUsedQueue;
     private volatile bool _isStopping;
+
+    public ActiveRuns(WorkMonitor monitor, TimeProvider clock)
+    {
+        _givenUp = new(TimeToForget, clock);
+        monitor.Troubles.Enqueue(FindTroubles);
+    }
 
     /// <summary>Names this start of the process in the store.</summary>
     internal string Worker { get; } = Guid.NewGuid().ToString("N");
@@ -51,6 +62,20 @@ internal sealed class ActiveRuns
             active.Cancel();
     }
 
+    /// <summary>Cancels runs that may soon belong to another process, and counts that for their commands.</summary>
+    internal void GiveUp(ActiveRun[] runs)
+    {
+        foreach (string command in runs.Select(active => active.Run.Message).Distinct(StringComparer.Ordinal))
+            _givenUp.Extend(command);
+        Array.ForEach(runs, active => active.Cancel());
+    }
+
+    internal void NoteEnd(AttemptOutcome outcome)
+    {
+        if (outcome.End is not (AttemptEnd.Interrupted or AttemptEnd.Postponed))
+            _givenUp.End(outcome.Run.Message);
+    }
+
     /// <summary>Takes no more runs, and completes when the ends of the others are stored.</summary>
     internal async Task DrainAsync(CancellationToken cancellationToken)
     {
@@ -58,6 +83,15 @@ internal sealed class ActiveRuns
         for (Task removed = _removed.Next; !_all.IsEmpty; removed = _removed.Next)
             await removed.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private IEnumerable<string> FindTroubles() =>
+    [
+        .. All.Where(active => active.IsEndRefused)
+            .Select(active => $"The store refuses the end of a run of {active.Run.Message}; see the log."),
+        .. _givenUp.Find(AttemptPolicy.MostUnanswered, TimeSpan.Zero).Select(streak =>
+            $"Runs of {streak.Name} keep beginning without an end: they were cancelled {streak.Count} times in a row, "
+            + "because this process could not store its heartbeat."),
+    ];
 }
 
 /// <summary>One attempt of a run in this process.</summary>
@@ -83,6 +117,12 @@ internal sealed class ActiveRun(JobRun run)
     /// Whether the transaction of the handler has changed the run, so that it looks lost to a heartbeat.
     /// </summary>
     internal bool IsCommitting { get; set; }
+
+    /// <summary>Whether the handler has ended, and an attempt to store that has failed.</summary>
+    internal bool WaitsForStore { get; set; }
+
+    /// <summary>Whether the store keeps refusing the end, although it takes other changes.</summary>
+    internal bool IsEndRefused { get; set; }
 
     internal void ShowHang() =>
         Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was cancelled, and has not returned.");

@@ -14,9 +14,9 @@ internal interface IRunSource
     /// <summary>How long handlers can go on after the loop was told to end.</summary>
     TimeSpan TimeToFinish { get; }
 
-    /// <summary>Stores ends, and takes runs. After an exception, the same ends come again.</summary>
+    /// <summary>Stores ends, and takes runs. After an exception, the ends come again, one by one.</summary>
     /// <param name="ended">The attempts that have ended.</param>
-    /// <param name="running">The other runs of the loop.</param>
+    /// <param name="running">The other runs of the loop, also those whose ends are not stored yet.</param>
     /// <param name="cancellationToken">Cancelled when the loop has to end.</param>
     /// <returns>The runs, which are stored as running, and when to call again at the latest.</returns>
     Task<TakenRuns> ExchangeAsync(

@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Jobs.Planning;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
@@ -7,8 +6,6 @@ namespace Catga.Jobs.Running;
 /// <summary>Stores many changes together. If one of them is wrong or too large, the others are still stored.</summary>
 internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<JobWriter> logger)
 {
-    private const int ShortError = 200;
-
     /// <summary>Stores changes.</summary>
     /// <returns>The runs that are stored, with their new versions.</returns>
     internal async Task<IReadOnlyList<JobRun>> SaveAsync(JobChanges[] changes, CancellationToken cancellationToken)
@@ -66,48 +63,59 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
         return [];
     }
 
-    /// <summary>Returns whether the changes are stored; null if they are too large.</summary>
+    /// <summary>Returns whether the changes are stored; null if they are too large, or a value is refused.</summary>
     private async Task<bool?> TrySaveAsync(JobChanges changes, CancellationToken cancellationToken)
     {
         try
         {
             return await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (store.FindRefusal(failure)?.Code == ClusterErrorCodes.TooLarge)
+        catch (Exception failure) when (IsTooLarge(failure) || store.HasRefusedValue(failure))
         {
             return null;
         }
     }
 
-    // First the errors are shortened. Then the run fails without its content, which a job still has.
+    // First the errors are reduced. A run that is still too large fails without its content, which a job still has.
     private async Task<IReadOnlyList<JobRun>> SaveSmallerAsync(JobChanges change, CancellationToken cancellationToken)
     {
         JobRun[] runs =
         [
             .. change.Runs.Select(run => run with
             {
-                Error = run.Error is null ? null : Texts.Cut(run.Error, ShortError),
+                Error = run.Error is null ? null : PlainText.Reduce(run.Error),
                 StackTrace = null,
                 Content = run.State is JobRunState.Missed or JobRunState.Skipped ? "" : run.Content,
             }),
         ];
-        if (await TrySaveAsync(change with { Runs = runs }, cancellationToken).ConfigureAwait(false) is { } isSaved)
-            return isSaved ? Report(runs) : [];
+        try
+        {
+            return await SaveAsync(runs).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (store.HasRefusedValue(failure))
+        {
+            runs = [.. runs.Select(run => run with { Error = run.Error is null ? null : PlainText.Substitute })];
+        }
+        catch (Exception failure) when (IsTooLarge(failure))
+        {
+            runs = Array.ConvertAll(runs, RemoveContent);
+        }
 
-        runs =
-        [
-            .. runs.Select(run => run.EndedAt is not null ? run with { Content = "" } : run with
-            {
-                State = JobRunState.Failed,
-                EndedAt = run.StartAt,
-                Content = "",
-                Error = "The command is too large for one transaction of the store.",
-            }),
-        ];
-        return await store.SaveAsync(change with { Runs = runs }, cancellationToken).ConfigureAwait(false)
-            ? Report(runs)
-            : [];
+        return await SaveAsync(runs).ConfigureAwait(false);
+
+        async Task<IReadOnlyList<JobRun>> SaveAsync(JobRun[] smaller) =>
+            await store.SaveAsync(change with { Runs = smaller }, cancellationToken).ConfigureAwait(false)
+                ? Report(smaller)
+                : [];
     }
+
+    private static JobRun RemoveContent(JobRun run) => run.EndedAt is not null ? run with { Content = "" } : run with
+    {
+        State = JobRunState.Failed,
+        EndedAt = run.StartAt,
+        Content = "",
+        Error = "The command is too large for one transaction of the store.",
+    };
 
     // The answer to an earlier attempt of the same change can have been lost; the store then has exactly these runs.
     // Or a run exists already, for example because the job was removed and added again: it does not run twice, and the
@@ -150,6 +158,8 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
 
         return [.. runs.Select(Stored)];
     }
+
+    private bool IsTooLarge(Exception failure) => store.FindRefusal(failure)?.Code == ClusterErrorCodes.TooLarge;
 
     private static JobRun Stored(JobRun run) => run with { Version = run.Version + 1 };
 }

@@ -22,6 +22,7 @@ internal sealed class RunLoop(
     private readonly HashSet<ActiveRun> _running = [];
     private readonly ConcurrentQueue<(ActiveRun Active, AttemptOutcome Outcome)> _justEnded = new();
     private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsaved = [];
+    private readonly RefusedEnds _refused = new(source, process, clock, logger);
 
     /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
@@ -38,9 +39,13 @@ internal sealed class RunLoop(
                     await TakeTurnAsync(handlers, cancellationToken).ConfigureAwait(false);
                     failures = 0;
                 }
-                catch (Exception failure)
-                    when (_running.Count + _unsaved.Count > 0 && !cancellationToken.IsCancellationRequested)
+                catch (Exception failure) when (_running.Count + _unsaved.Count + _refused.Count > 0
+                    && !cancellationToken.IsCancellationRequested)
                 {
+                    foreach ((ActiveRun active, AttemptOutcome end) in _unsaved.Where(IsUnsaved))
+                        _refused.Add(active, end);
+                    _unsaved.RemoveAll(IsUnsaved);
+
                     TimeSpan pause = Pauses.After(++failures, FirstPause, LongestPause);
                     source.Progress.Fail(failure);
                     JobLog.StoreFailed(logger, failure, pause);
@@ -60,14 +65,15 @@ internal sealed class RunLoop(
     {
         cancellationToken.ThrowIfCancellationRequested();
         source.Progress.Begin();
+        await _refused.SaveDueAsync(handlers.Token).ConfigureAwait(false);
         Task change = source.Signal.Changed.Next;
         AttemptOutcome[] ended = TakeEnded();
+        JobRun[] others = [.. _running.Select(each => each.Run), .. _refused.Runs];
         TakenRuns taken = new([], clock.GetUtcNow() + LongestPause);
         if (process.IsStopping)
             await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
         else
-            taken = await source.ExchangeAsync(ended, [.. _running.Select(each => each.Run)], handlers.Token)
-                .ConfigureAwait(false);
+            taken = await source.ExchangeAsync(ended, others, handlers.Token).ConfigureAwait(false);
 
         CancellationToken ofHandlers = handlers.Token;
         foreach (ActiveRun active in taken.Runs.Select(run => new ActiveRun(run)))
@@ -78,13 +84,15 @@ internal sealed class RunLoop(
         }
 
         ForgetSaved();
+        _refused.Report();
         if (!taken.HasBacklog)
             source.Progress.Rest();
         else if (ended.Length > 0)
             source.Progress.Move();
 
         // Timers count whole milliseconds. Rounding up prevents a wake-up just before the time.
-        double pause = Math.Ceiling((taken.Next - clock.GetUtcNow()).TotalMilliseconds);
+        DateTimeOffset next = taken.Next < _refused.Next ? taken.Next : _refused.Next;
+        double pause = Math.Ceiling((next - clock.GetUtcNow()).TotalMilliseconds);
         if (pause > 0)
         {
             await change.WaitAsync(TimeSpan.FromMilliseconds(pause), clock, cancellationToken)
@@ -116,12 +124,15 @@ internal sealed class RunLoop(
         source.Signal.Changed.Fire();
     }
 
+    private static bool IsUnsaved((ActiveRun Active, AttemptOutcome Outcome) each) => RunEnds.IsUnsaved(each.Outcome);
+
     private AttemptOutcome[] TakeEnded()
     {
         while (_justEnded.TryDequeue(out (ActiveRun Active, AttemptOutcome Outcome) ended))
         {
             _running.Remove(ended.Active);
             _unsaved.Add(ended);
+            process.NoteEnd(ended.Outcome);
             if (ended.Outcome.End == AttemptEnd.Committed)
                 history.Note(ended.Active.Run);
         }
@@ -151,16 +162,19 @@ internal sealed class RunLoop(
     private async Task SaveLastEndsAsync()
     {
         using CancellationTokenSource limit = new(LastSaveLimit, clock.Real());
+        Exception? lost = null;
         try
         {
             await source.EndAsync(TakeEnded(), limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            // Another process finds these runs and repeats them.
-            JobLog.OutcomesNotStored(logger, failure);
+            lost = failure;
         }
 
+        // Another process finds these runs and repeats them.
+        if ((await _refused.SaveLastAsync(limit.Token).ConfigureAwait(false) ?? lost) is { } cause)
+            JobLog.OutcomesNotStored(logger, cause);
         ForgetSaved();
     }
 }

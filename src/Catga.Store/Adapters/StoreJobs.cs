@@ -17,7 +17,7 @@ internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current, 
     {
         ArgumentNullException.ThrowIfNull(changes);
         if (current.Transaction is { } transaction)
-            return new Entries(transaction).TryApply(changes);
+            return TryApply(transaction, changes);
 
         CatgaResult<Unit> result = await store.TransactAsync<Unit>(
             (attempt, _) => new(new Entries(attempt).TryApply(changes) ? Unit.Value : Outdated), cancellationToken)
@@ -51,6 +51,21 @@ internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current, 
         return read.TryGetValue(out IStoreReader? reader, out CatgaError? error)
             ? [.. query(new Entries(reader))]
             : throw new StoreException(error);
+    }
+
+    // One of many runs can be too large, and the handler can go on after that.
+    private static bool TryApply(StoreTransaction transaction, JobChanges changes)
+    {
+        Action? undo = changes.Runs.Count > 1 ? transaction.CreateSavepoint() : null;
+        try
+        {
+            return new Entries(transaction).TryApply(changes);
+        }
+        catch (StoreException)
+        {
+            undo?.Invoke();
+            throw;
+        }
     }
 
     private sealed class Entries(IStoreReader reader) : IJobEntries

@@ -20,7 +20,7 @@ internal sealed class StoreOutbox(
     IOptions<StoreOptions> options,
     TimeProvider clock,
     Pitfalls? pitfalls = null)
-    : IOutboxStore, IOutboxOperations, IOutboxStatistics, IListedOutbox, IDisposable
+    : IOutboxStore, IOutboxOperations, IOutboxStatistics, IFairOutbox, IListedOutbox, IDisposable
 {
     // Timers support at most 49 days, but a message can have a longer delay.
     private static readonly TimeSpan MaxSleep = TimeSpan.FromDays(1);
@@ -71,11 +71,29 @@ internal sealed class StoreOutbox(
         if (token.Value == state.Counters.RelayToken && !OutboxQueue.HasWork(state, log.Time))
             return CatgaResult.Success<IReadOnlyList<OutboxMessage>>([]);
 
+        return await ClaimOthersAsync(token, crowd: null, max, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimOthersAsync(
+        FencingToken token, Crowd? crowd, int max, CancellationToken cancellationToken)
+    {
         await _claim.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return await log.ProposeAsync<IReadOnlyList<OutboxMessage>>(
-                new OutboxClaim(token.Value, max), cancellationToken).ConfigureAwait(false);
+            // With a crowd, this claim only checks the token, and makes the due messages ready.
+            CatgaResult<IReadOnlyList<OutboxMessage>> first = await log.ProposeAsync<IReadOnlyList<OutboxMessage>>(
+                new OutboxClaim(token.Value, crowd is null ? max : 1), cancellationToken).ConfigureAwait(false);
+            StoreState state = log.State;
+            if (!first.IsSuccess || crowd is null)
+                return first.IsSuccess ? CatgaResult.Success(OvertakingMessages.Mark(state, first.Value)) : first;
+
+            OutboxMessage[] others = OvertakingMessages.Find(state, crowd, max);
+            CatgaResult<Unit> recorded = OvertakingMessages.Record(state, others) is { } record
+                ? await log.ProposeAsync<Unit>(record, cancellationToken).ConfigureAwait(false)
+                : Unit.Value;
+            return recorded.IsSuccess
+                ? CatgaResult.Success(OvertakingMessages.Mark(state, [.. first.Value.UnionBy(others, each => each.Id)]))
+                : recorded.Error;
         }
         finally
         {

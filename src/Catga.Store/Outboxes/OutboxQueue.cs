@@ -82,6 +82,15 @@ internal static class OutboxQueue
         return taken;
     }
 
+    /// <summary>Lists the ready messages that wait for no other one, in the order in which they were stored.</summary>
+    internal static IEnumerable<OutboxMessage> ListReady(StoreState state) =>
+        from ready in state[StoreTable.Ready].Range([])
+        let position = TableKeys.PositionOf(ready)
+        let message = OutboxTable.Get(state[StoreTable.Messages], position)
+        where message.Key is null
+            || !IsBlocked(state[StoreTable.Failed], state[StoreTable.Blocked], message.Key, position)
+        select message;
+
     /// <summary>Whether a claim is useful: there is a message to publish, or many ready messages are blocked.</summary>
     internal static bool HasWork(StoreState state, long time)
     {

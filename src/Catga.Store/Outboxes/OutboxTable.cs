@@ -36,6 +36,10 @@ internal static class OutboxTable
         return MessageRecord.Read(record.Value);
     }
 
+    internal static bool IsClaimed(StoreState state, Guid messageId) =>
+        state[StoreTable.MessageIds].TryGet(TableKeys.Of(messageId), out StoredRecord position)
+        && state[StoreTable.Claimed].Contains(position.Value.Span);
+
     internal static void Add(StoreUpdate update, EnqueuedMessage message) =>
         Add(update, new OutboxMessage(message.Envelope)
         {

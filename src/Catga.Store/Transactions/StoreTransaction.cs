@@ -104,6 +104,25 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
         }
     }
 
+    /// <summary>Returns an action that takes back what is written after this call.</summary>
+    internal Action CreateSavepoint()
+    {
+        lock (_lock)
+        {
+            (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes) =
+                (_entries, [.. _writes], _writtenBytes);
+            return () =>
+            {
+                lock (_lock)
+                {
+                    (_entries, _writtenBytes) = (entries, bytes);
+                    _writes.Clear();
+                    Array.ForEach(writes, write => _writes.Add(write.Key, write.Value));
+                }
+            };
+        }
+    }
+
     /// <summary>Undoes the changes of a handler that has returned an error. The replies are still recorded.</summary>
     internal void Undo()
     {

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Catga.Background;
 
 /// <summary>Limits how much work runs at the same time. Work that has to wait begins in its order.</summary>
@@ -5,10 +7,31 @@ namespace Catga.Background;
 /// <param name="servesEachOrigin">Whether an origin without running work may exceed the limit by one.</param>
 internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
 {
+    private const int LowestHalf = 4;
+    private static readonly TimeSpan TimeToRise = TimeSpan.FromSeconds(30);
+
     private readonly Lock _lock = new();
     private readonly Lazy<int?> _limit = new(findLimit, LazyThreadSafetyMode.PublicationOnly);
     private readonly List<Slot> _waiting = [];
     private readonly HashSet<Slot> _running = [];
+    private (int Limit, long At)? _halved;
+
+    private long Limit => _halved is var (limit, at)
+        ? long.Min(_limit.Value!.Value, limit + (long)(Stopwatch.GetElapsedTime(at) / TimeToRise))
+        : _limit.Value!.Value;
+
+    /// <summary>Lowers the limit to half of the running work. It then rises by one every half minute.</summary>
+    /// <returns>The new limit; null if little runs, or if there is no limit.</returns>
+    internal int? Halve()
+    {
+        lock (_lock)
+        {
+            if (_running.Count <= LowestHalf)
+                return null;
+            _halved = ((int)long.Min(Limit, int.Max(_running.Count / 2, LowestHalf)), Stopwatch.GetTimestamp());
+            return _halved.Value.Limit;
+        }
+    }
 
     /// <summary>Waits for a slot, which the caller disposes. Returns null if there is no limit.</summary>
     internal async ValueTask<IDisposable?> EnterAsync(string origin, CancellationToken cancellationToken)
@@ -34,7 +57,7 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
     }
 
     private bool TryAdmit(Slot slot) =>
-        (_running.Count < _limit.Value || (servesEachOrigin && _running.All(each => each.Origin != slot.Origin)))
+        (_running.Count < Limit || (servesEachOrigin && _running.All(each => each.Origin != slot.Origin)))
         && _running.Add(slot) && slot.TrySetResult();
 
     private void Leave(Slot slot)

@@ -28,6 +28,9 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
     /// <summary>The names of the handlers that hang, by their ends.</summary>
     internal ConcurrentDictionary<Task, string> Hung { get; } = new();
 
+    /// <summary>Each of these describes work that keeps going wrong, although the work beside it moves.</summary>
+    internal ConcurrentQueue<Func<IEnumerable<string>>> Troubles { get; } = new();
+
     /// <summary>Registers the monitor and its health check, unless they are there.</summary>
     internal static void AddTo(IServiceCollection services)
     {
@@ -54,6 +57,7 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
             $"The work '{work.Key}' is due, and has not moved for {(long)work.Value.Standstill.TotalSeconds} s."
             + (work.Value.Failure is { } failure ? $" It fails with {failure}; see the log." : "")
             + (work.Value.Reason is { } reason ? $" {reason}" : ""))
+            .Union(Troubles.SelectMany(find => find()))
             .Union(Hung.Values.Select(handler => $"{handler} hangs, and ignores its cancellation.")));
         return Task.FromResult(problems.Length == 0
             ? HealthCheckResult.Healthy("No work stands still")

@@ -73,7 +73,8 @@ public static class OutboxRegistrationExtensions
     private static OutboxRelay CreateRelay(IServiceProvider provider)
     {
         IOptions<OutboxRelayOptions> options = provider.GetRequiredService<IOptions<OutboxRelayOptions>>();
-        return new(
+        WorkMonitor monitor = provider.GetRequiredService<WorkMonitor>();
+        OutboxRelay relay = new(
             provider.GetRequiredService<IOutboxStore>(),
             provider.GetRequiredService<IMessageBus>(),
             options,
@@ -83,8 +84,9 @@ public static class OutboxRegistrationExtensions
             Defaults = provider.GetRequiredService<CoreDefaults>(),
 
             // One publication may take as long as its timeout.
-            Progress = provider.GetRequiredService<WorkMonitor>()
-                .Watch("outbox", options.Value.Timeout + TimeSpan.FromSeconds(30)),
+            Progress = monitor.Watch("outbox", options.Value.Timeout + TimeSpan.FromSeconds(30)),
         };
+        monitor.Troubles.Enqueue(relay.FindTroubles);
+        return relay;
     }
 }

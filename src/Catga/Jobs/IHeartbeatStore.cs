@@ -10,6 +10,9 @@ internal interface IHeartbeatStore : IAsyncDisposable
     /// <summary>The runs of all workers, if a beat has read them about a second ago or later; otherwise null.</summary>
     IReadOnlyList<RunClaim>? RecentClaims { get; }
 
+    /// <summary>Whether a beat that is late waits for a session of a pooler, and is not cut off.</summary>
+    bool WaitsForPooler { get; }
+
     /// <summary>Opens the connection, if it is not open. A worker calls this before it takes runs.</summary>
     ValueTask PrepareAsync(CancellationToken cancellationToken);
 

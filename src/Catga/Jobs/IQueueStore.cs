@@ -29,6 +29,10 @@ internal interface IQueueStore
     ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
         RunLine line, string worker, string node, CancellationToken cancellationToken) => default;
 
+    /// <summary>Adds many runs, of which some can replace others. It stores all or none.</summary>
+    /// <returns>False if a run exists, or one that is replaced has changed.</returns>
+    ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken);
+
     /// <summary>
     /// Stores a success in the transaction of its handler, unless the run was changed after its claim.
     /// </summary>
@@ -90,6 +94,9 @@ internal sealed record RunLine(string Queue, RunStage Stage, int Max)
     /// <summary>Whether they stand for all runs that have not ended.</summary>
     internal bool IsOfOpen { get; init; }
 
+    /// <summary>Whether the line is empty while its queue is paused.</summary>
+    internal bool IsForWorker { get; init; }
+
     internal DateTimeOffset? Until { get; init; }
 
     /// <summary>The names of commands that are left out.</summary>
@@ -99,14 +106,24 @@ internal sealed record RunLine(string Queue, RunStage Stage, int Max)
         IsOfHolders ? [RunStage.Ready, RunStage.Running, RunStage.ReturnsKey]
         : IsOfOpen ? [RunStage.Ready, RunStage.AsksForKey, RunStage.Blocked, RunStage.Running]
         : [Stage];
+
+    /// <summary>Describes the first run of one of the stages that need a worker.</summary>
+    internal static RunLine ToPeek(string queue, RunStage stage, IReadOnlyList<string> except) =>
+        stage == RunStage.Ready ? new(queue, stage, 1) { Except = except, IsForWorker = true } : new(queue, stage, 1);
 }
 
 /// <summary>A run that a worker has taken.</summary>
 internal sealed record RunClaim(Guid Id, string Worker, long Version, string Queue);
 
-/// <summary>A record whose version only tells that something has happened: a heartbeat, or a turn in a queue.</summary>
-/// <param name="Name">The id of a worker, or <c>queue/</c> and the name of a queue.</param>
+/// <summary>A record whose version only tells that something has happened: a heartbeat, a turn, or a pause.</summary>
+/// <param name="Name">The id of a worker, or <c>queue/</c> or <c>queue/paused/</c> and the name of a queue.</param>
 /// <param name="Version">The number of changes; 0 if the mark is not stored yet.</param>
 /// <param name="Progress">What the handlers of a worker have reported, as JSON.</param>
 /// <param name="SilentMilliseconds">How long other processes have watched a worker without seeing a heartbeat.</param>
-internal sealed record WorkMark(string Name, long Version, string? Progress = null, int SilentMilliseconds = 0);
+internal sealed record WorkMark(string Name, long Version, string? Progress = null, int SilentMilliseconds = 0)
+{
+    // Earlier releases remove the marks that do not begin with "queue/". No queue has a slash in its name.
+    internal const string PausePrefix = "queue/paused/";
+
+    internal static string PauseOf(string queue) => PausePrefix + queue;
+}

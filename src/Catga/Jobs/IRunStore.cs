@@ -45,6 +45,9 @@ internal interface IRunStore : IJobStore
 
     /// <summary>Returns why the store has refused a call, such as its size; null for other exceptions.</summary>
     CatgaError? FindRefusal(Exception failure) => null;
+
+    /// <summary>Whether a column has refused a value, for its length or for one of its characters.</summary>
+    bool HasRefusedValue(Exception failure) => false;
 }
 
 /// <summary>What a call of the scheduler does.</summary>

@@ -14,7 +14,7 @@ namespace Catga.Outbox;
 /// </remarks>
 internal sealed class InMemoryOutboxStore(
     IOptions<InMemoryOutboxOptions> options, TimeProvider clock, ILogger<InMemoryOutboxStore>? logger = null)
-    : IOutboxStore, IOutboxOperations, IRelayedOutbox, IListedOutbox
+    : IOutboxStore, IOutboxOperations, IRelayedOutbox, IFairOutbox, IListedOutbox
 {
     // Timers support at most 49 days. Waking up once a day for a message that is due much later costs nothing.
     private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(1);
@@ -58,7 +58,11 @@ internal sealed class InMemoryOutboxStore(
     }
 
     public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimAsync(
-        FencingToken token, int max, CancellationToken cancellationToken = default)
+        FencingToken token, int max, CancellationToken cancellationToken = default) =>
+        ClaimOthersAsync(token, crowd: null, max, cancellationToken);
+
+    public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimOthersAsync(
+        FencingToken token, Crowd? crowd, int max, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
         cancellationToken.ThrowIfCancellationRequested();
@@ -73,7 +77,8 @@ internal sealed class InMemoryOutboxStore(
                 _change.Fire();
             }
 
-            OutboxMessage[] messages = [.. _pending.DueAt(clock.GetUtcNow()).Take(max).Select(Claim)];
+            IEnumerable<OutboxMessage> due = _pending.DueAt(clock.GetUtcNow());
+            OutboxMessage[] messages = [.. (crowd?.LeaveOut(due) ?? due).Take(max).Select(Claim)];
             return ValueTask.FromResult(CatgaResult.Success<IReadOnlyList<OutboxMessage>>(messages));
         }
     }

@@ -11,6 +11,12 @@ internal sealed class MessagePublisher(
 {
     private const int LongestError = 1_000;
 
+    // A few messages that fail are the business of their retries and of the dead letters.
+    private const int ManyFailures = 100;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly FailureStreaks _streaks = new(Patience, clock);
+
     internal bool HasJitter { get; init; }
 
     /// <summary>Whether errors get their details. Older programs and their own stores expect one short line.</summary>
@@ -25,6 +31,10 @@ internal sealed class MessagePublisher(
     private AttemptPolicy Policy =>
         AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay)
             with { HasJitter = HasJitter };
+
+    /// <summary>Names the messages of which many have failed for a while, and none was published.</summary>
+    internal IEnumerable<string> FindTroubles() => _streaks.Find(ManyFailures, Patience).Select(streak =>
+        $"The messages {streak.Name} of the outbox have failed {streak.Count} times in a row; see the log.");
 
     /// <summary>Publishes a message.</summary>
     /// <returns>The failure; null when the message was published.</returns>
@@ -49,6 +59,7 @@ internal sealed class MessagePublisher(
                 : null;
             limit = new(options.Timeout, clock, cancellationToken);
             await bus.PublishAsync(message, limit.Token).ConfigureAwait(false);
+            _streaks.End(message.Name);
             return null;
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
@@ -77,6 +88,7 @@ internal sealed class MessagePublisher(
 
     private OutboxFailure CreateFailure(OutboxMessage message, Exception thrown)
     {
+        _streaks.Extend(message.Name);
         int attempts = message.Attempts + 1;
         AttemptEnd end = thrown is BusUnavailableException ? AttemptEnd.Unavailable
             : Failures.IsPermanent(thrown) ? AttemptEnd.Refused

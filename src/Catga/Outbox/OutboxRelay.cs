@@ -8,8 +8,9 @@ namespace Catga.Outbox;
 /// <summary>Publishes the messages of the outbox to the bus. Each message is published at least once.</summary>
 /// <remarks>
 /// Messages with different keys are published in parallel, and messages with the same key one after the other. A
-/// message that fails delays only the messages with the same key. If the process crashes after a message was published
-/// but before the store knows it, the message is published again with the same id.
+/// message that fails delays only the messages with the same key. With Catga's stores, neither retries nor a backlog of
+/// one key or one name hold up the other messages. If the process crashes after a message was published but before the
+/// store knows it, the message is published again with the same id.
 /// </remarks>
 /// <param name="store">Stores the messages.</param>
 /// <param name="bus">Receives the messages.</param>
@@ -40,6 +41,8 @@ public sealed class OutboxRelay(
         HasJitter = Defaults is { HasJitter: true },
         AddsDetails = Defaults is { KeepsStackTraces: true } && store is IListedOutbox,
     };
+
+    internal IEnumerable<string> FindTroubles() => Publisher.FindTroubles();
 
     /// <summary>Publishes messages until another relay takes over.</summary>
     /// <param name="token">

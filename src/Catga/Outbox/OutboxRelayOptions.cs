@@ -5,7 +5,8 @@ public sealed class OutboxRelayOptions
 {
     /// <summary>
     /// How many messages the relay can have at once: those that it publishes, and those that it must still remove from
-    /// the store. After a crash, up to this many messages can be published twice.
+    /// the store. After a crash, up to this many messages can be published twice. While a backlog fills this number,
+    /// the relay fetches about as many again from behind it.
     /// </summary>
     /// <value>1 to 10,000. Default: 1,000.</value>
     public int BatchSize { get; set; } = 1_000;

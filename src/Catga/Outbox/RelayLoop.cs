@@ -5,7 +5,7 @@ namespace Catga.Outbox;
 
 /// <summary>
 /// Moves messages from a store to a queue that publishes them, and tells the store the outcomes. A slow message delays
-/// only those with the same key.
+/// only those with the same key, and a backlog only those with the same key or the same lane.
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="queue">Publishes the messages.</param>
@@ -40,6 +40,11 @@ internal sealed class RelayLoop(
 
     private readonly IRelayedOutbox? _relayed = store as IRelayedOutbox;
     private readonly TimeProvider _real = clock.Real();
+
+    // With one publisher, programs count on the order of all messages.
+    private readonly RelayLookAhead? _lookAhead =
+        store is IFairOutbox fair && options.Parallelism > 1 ? new(fair, queue, token, options, clock.Real()) : null;
+
     private int _batchSize = int.Min(FirstBatchSize, options.BatchSize);
     private bool _mayHaveMore;
     private long? _lastReport;
@@ -66,6 +71,8 @@ internal sealed class RelayLoop(
     // A claim returns the messages of the queue again, so it should bring at least as many new ones.
     private bool IsHalfEmpty => queue.Count <= options.BatchSize / 2;
 
+    private bool HasBacklog => _mayHaveMore && !IsHalfEmpty;
+
     /// <summary>Publishes until the store refuses the token, or nothing has happened for a while.</summary>
     /// <returns>The error of the store; null when nothing has happened for a while.</returns>
     internal async Task<CatgaError?> RunAsync(
@@ -83,6 +90,8 @@ internal sealed class RelayLoop(
             bool collects = queue.HasOutcome && IsHalfEmpty && MillisecondsUntilReport > 0;
             if (queue.Count == 0 && !_mayHaveMore)
                 isIdle = await WaitForMessageAsync(finished, idleLimit, cancellationToken).ConfigureAwait(false);
+            else if (HasBacklog && _lookAhead is { IsDue: true })
+                isIdle = await _lookAhead.LookAsync(cancellationToken).ConfigureAwait(false);
             else if (collects && !(_mayHaveMore && queue.Unfinished < Few))
                 await CollectAsync(_mayHaveMore ? finished : _nextChange, cancellationToken).ConfigureAwait(false);
             else if (collects && _relayed is not null && queue.Count < Few)
@@ -179,7 +188,8 @@ internal sealed class RelayLoop(
     {
         if (_nextRead.IsCompleted)
             _nextRead = Task.Delay(LongestUnread, clock, cancellationToken);
-        await Task.WhenAny(finished, _nextRead, _nextChange ?? _nextRead).ConfigureAwait(false);
+        Task look = HasBacklog && _lookAhead is not null ? _lookAhead.WaitAsync(cancellationToken) : _nextRead;
+        await Task.WhenAny(finished, _nextRead, _nextChange ?? _nextRead, look).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the store has a message, or the queue has published one of a handler.</summary>
@@ -197,6 +207,7 @@ internal sealed class RelayLoop(
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         progress?.Begin();
+        _lookAhead?.Rest();
         _lastRead = clock.GetTimestamp(); // The store has told of everything until now.
         if (!_nextMessage.IsCompleted)
             return !finished.IsCompleted && queue.TryClose();

@@ -1,5 +1,3 @@
-using Catga.Messaging;
-
 namespace Catga.Outbox;
 
 /// <summary>
@@ -17,18 +15,14 @@ namespace Catga.Outbox;
 internal sealed class RelayQueue(
     MessagePublisher publisher, OutboxRelayOptions options, CancellationToken cancellationToken)
 {
-    private const int MaxExpected = 10_000;
-
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, OutboxMessage> _messages = [];
     private readonly HashSet<Guid> _reserved = [];
-
-    // The messages with keys that handlers of this process have stored as if they were claimed.
-    private readonly HashSet<Guid> _expected = [];
+    private readonly ExpectedMessages _expected = new();
 
     // The messages behind the one that is being published; null after a failure, until the store knows it.
     private readonly Dictionary<string, Queue<OutboxMessage>?> _keys = new(StringComparer.Ordinal);
-    private readonly Queue<OutboxMessage> _next = [];
+    private readonly RelayLanes _lanes = new(options.Parallelism);
 
     // In real time, because a test that stops the clock must get its messages too.
     private readonly MessageGathering _gathering = new(options.Linger, TimeProvider.System);
@@ -36,7 +30,9 @@ internal sealed class RelayQueue(
     // Publications belong to the flow of the relay, also if a handler has given the message.
     private readonly ExecutionContext _flow = ExecutionContext.Capture()!;
     private RelayOutcome _outcome = new();
-    private int _publishing;
+
+    // The messages that may have been published, and that the store still has.
+    private int _begun;
     private bool _isClosed;
 
     /// <summary>Fires when a message was published or has failed.</summary>
@@ -62,22 +58,39 @@ internal sealed class RelayQueue(
         get
         {
             lock (_lock)
-                return _outcome.Published.Count + _outcome.Failed.Count;
+                return _outcome.Count;
         }
     }
 
     /// <summary>Adds messages that the store has returned. Ignores those that are here already.</summary>
-    internal void Add(IReadOnlyList<OutboxMessage> claimed)
+    /// <returns>How many are new.</returns>
+    internal int Add(IReadOnlyList<OutboxMessage> claimed)
     {
         lock (_lock)
         {
+            int before = _messages.Count;
             foreach (OutboxMessage message in claimed)
             {
                 if (_reserved.Remove(message.Id))
-                    Start(_messages[message.Id]);
+                    _lanes.Add(_messages[message.Id]);
                 else if (!_messages.ContainsKey(message.Id))
-                    AddInOrder(_expected.Remove(message.Id) ? AsFirst(message) : message);
+                    AddInOrder(_expected.Receive(message));
             }
+
+            StartPublishers();
+            return _messages.Count - before;
+        }
+    }
+
+    /// <summary>Finds what fills this queue, and counts the other messages.</summary>
+    internal (Crowd Crowd, int Others) FindCrowd()
+    {
+        lock (_lock)
+        {
+            IEnumerable<Guid> behind = _keys.Values.SelectMany(line => line ?? []).Select(message => message.Id);
+            int many = int.Max(2, int.Min(options.BatchSize / 10, options.Parallelism));
+            var crowd = Crowd.Among(_messages.Values, _messages.Values.ExceptBy(behind, message => message.Id), many);
+            return (crowd, _messages.Values.Count(message => !crowd.Contains(message)));
         }
     }
 
@@ -103,7 +116,7 @@ internal sealed class RelayQueue(
     internal bool TryExpect(EnqueuedMessage message)
     {
         lock (_lock)
-            return !_isClosed && _expected.Count < MaxExpected && _expected.Add(message.Envelope.Id);
+            return !_isClosed && _expected.TryAdd(message.Envelope.Id);
     }
 
     /// <summary>Forgets an expected message that was not stored.</summary>
@@ -124,7 +137,8 @@ internal sealed class RelayQueue(
             if (!isStored || _isClosed)
                 _messages.Remove(messageId);
             else if (!_gathering.TryHold(_messages[messageId], StartGathered))
-                Start(_messages[messageId]);
+                _lanes.Add(_messages[messageId]);
+            StartPublishers();
             return isStored && !_isClosed;
         }
     }
@@ -153,6 +167,9 @@ internal sealed class RelayQueue(
                 if (message.Key is not null && failure.RetryAfter is not null)
                     _keys.Remove(message.Key);
             }
+
+            _begun -= outcome.Count;
+            StartPublishers();
         }
     }
 
@@ -172,7 +189,7 @@ internal sealed class RelayQueue(
             lock (_lock)
             {
                 _isClosed = true;
-                if (_publishing == 0)
+                if (_lanes.Running == 0)
                     return;
             }
 
@@ -180,20 +197,12 @@ internal sealed class RelayQueue(
         }
     }
 
-    private static OutboxMessage AsFirst(OutboxMessage message) => message with
-    {
-        IsFirst = true,
-        Headers = message.Headers.Count == 1
-            ? MessageHeaders.None
-            : message.Headers.Where(header => header.Key != MessageHeaders.Redelivered).ToDictionary(),
-    };
-
     private void AddInOrder(OutboxMessage message)
     {
         if (message.Key is null || _keys.TryAdd(message.Key, []))
         {
             _messages.Add(message.Id, message);
-            Start(message);
+            _lanes.Add(message);
         }
         else if (_keys[message.Key] is { } behind)
         {
@@ -205,74 +214,67 @@ internal sealed class RelayQueue(
     /// <summary>Starts messages on this thread, so that they share the writes to the connection of the bus.</summary>
     private void StartGathered(List<OutboxMessage> messages)
     {
-        int publishers;
+        List<OutboxMessage> first = [];
         lock (_lock)
-            publishers = _isClosed ? 0 : messages.Count(Enqueue);
-        for (; publishers > 0; publishers--)
-            StartPublisher();
+        {
+            if (!_isClosed)
+                messages.ForEach(_lanes.Add);
+            while (TakeNext() is { } message)
+                first.Add(message);
+        }
+
+        first.ForEach(StartPublisher);
     }
 
-    private void Start(OutboxMessage message)
-    {
-        if (Enqueue(message))
-            ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.StartPublisher(), this, preferLocal: false);
-    }
-
-    /// <summary>Lets a message wait for its turn. Returns true if the caller must start another publisher.</summary>
-    private bool Enqueue(OutboxMessage message)
-    {
-        _next.Enqueue(message);
-        if (_publishing == options.Parallelism)
-            return false;
-        _publishing++;
-        return true;
-    }
-
-    private void StartPublisher() =>
-        ExecutionContext.Run(_flow, static queue => _ = ((RelayQueue)queue!).PublishAsync(), this);
-
-    private async Task PublishAsync()
+    private void StartPublishers()
     {
         while (TakeNext() is { } message)
+            ThreadPool.UnsafeQueueUserWorkItem(StartPublisher, message, preferLocal: false);
+    }
+
+    private void StartPublisher(OutboxMessage first) => ExecutionContext.Run(_flow, _ => _ = PublishAsync(first), null);
+
+    private async Task PublishAsync(OutboxMessage first)
+    {
+        for (OutboxMessage? next = first; next is { } message; Finished.Fire())
         {
             try
             {
-                OutboxFailure? failure =
-                    await publisher.PublishAsync(message, cancellationToken).ConfigureAwait(false);
-                Finish(message, failure);
+                OutboxFailure? failure = await publisher.PublishAsync(message, cancellationToken).ConfigureAwait(false);
+                next = Finish(message, failure);
             }
             catch (OperationCanceledException)
             {
                 // The relay stops, so the message stays in the store.
+                lock (_lock)
+                    _lanes.End(message, hasFailed: false);
+                next = null;
             }
         }
-
-        Finished.Fire();
     }
 
+    // The queue can have more messages than a batch, but a crash must not repeat more.
     private OutboxMessage? TakeNext()
     {
-        lock (_lock)
-        {
-            if (!_next.TryDequeue(out OutboxMessage? next))
-                _publishing--;
-            return next;
-        }
+        OutboxMessage? next =
+            _begun < options.BatchSize && !cancellationToken.IsCancellationRequested ? _lanes.Take() : null;
+        _begun += next is null ? 0 : 1;
+        return next;
     }
 
-    private void Finish(OutboxMessage message, OutboxFailure? failure)
+    /// <summary>Notes an outcome, and returns the next message for the same publisher.</summary>
+    private OutboxMessage? Finish(OutboxMessage message, OutboxFailure? failure)
     {
         lock (_lock)
         {
-            if (failure is null)
-                _outcome.Published.Add(message);
-            else
-                _outcome.Failed.Add((message, failure));
+            _outcome.Add(message, failure);
             if (message.Key is not null)
                 Continue(message.Key, isHeldBack: failure?.RetryAfter is not null);
+            _lanes.End(message, hasFailed: failure is not null);
+            OutboxMessage? next = TakeNext();
+            StartPublishers();
+            return next;
         }
-
-        Finished.Fire();
     }
 
     /// <summary>Starts the next message of a key, or forgets them all, because they must wait in the store.</summary>
@@ -287,7 +289,7 @@ internal sealed class RelayQueue(
         }
         else if (behind.TryDequeue(out OutboxMessage? next))
         {
-            Start(next);
+            _lanes.Add(next);
         }
         else
         {

@@ -36,6 +36,7 @@ internal static class Workshop
             .AddRequestHandler<Pages, Unit, PagesHandler>()
             .AddRequestHandler<Mail, Unit, MailHandler>()
             .AddListeners(release)
+            .AddTroubles()
             .AddSchedule(new Tick(), TimeSpan.FromSeconds(4), Job)
             .AddJobs(options => options.MaxConcurrency = release.IsWorker ? null : MaxConcurrency)
             .AddJobs(options => options.AddQueue(Queue, PerReplica, Total).StopTimeout = TimeSpan.FromSeconds(1));

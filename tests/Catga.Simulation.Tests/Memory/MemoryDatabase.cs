@@ -6,6 +6,9 @@ namespace Catga.Simulation.Tests.Memory;
 /// <summary>What the processes share. Runs and messages are in the product's own stores for memory.</summary>
 internal sealed class MemoryDatabase(World world)
 {
+    /// <summary>A run with this error cannot be stored, and the store does not say why.</summary>
+    internal const string RefusedText = "No store takes this text.";
+
     internal InMemoryJobStore Jobs { get; } = new();
 
     internal InMemoryOutboxStore Outbox { get; } = new(Options.Create(new InMemoryOutboxOptions()), world.Clock);
@@ -25,6 +28,8 @@ internal sealed class MemoryDatabase(World world)
 
     internal async ValueTask<bool> SaveAsync(Replica replica, JobChanges changes)
     {
+        if (changes.Runs.Any(run => run.Error?.Contains(RefusedText, StringComparison.Ordinal) == true))
+            throw new InvalidOperationException("The store refuses a row.");
         if (!await Jobs.SaveAsync(changes))
             return false;
 

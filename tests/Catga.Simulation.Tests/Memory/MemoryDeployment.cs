@@ -19,6 +19,8 @@ internal sealed class MemoryDeployment(World world) : Deployment
 
     private readonly MemoryDatabase _database = new(world);
 
+    internal override bool HasExactTime => true;
+
     internal override async Task StartAsync(Replica replica)
     {
         replica.Services = Registered.GetOrAdd(replica.Release, Register).BuildServiceProvider();

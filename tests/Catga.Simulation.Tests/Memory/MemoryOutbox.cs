@@ -5,7 +5,8 @@ using Microsoft.Extensions.Hosting;
 namespace Catga.Simulation.Tests.Memory;
 
 /// <summary>The way of one process to the shared outbox.</summary>
-internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, CommandScope commands) : IOutboxStore, IRelayedOutbox
+internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, CommandScope commands)
+    : IOutboxStore, IRelayedOutbox, IFairOutbox
 {
     private readonly InMemoryOutboxStore _outbox = database.Outbox;
 
@@ -24,6 +25,10 @@ internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, Com
     public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimAsync(
         FencingToken token, int max, CancellationToken cancellationToken = default) =>
         replica.CallAsync(() => _outbox.ClaimAsync(token, max, cancellationToken), cancellationToken);
+
+    public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimOthersAsync(
+        FencingToken token, Crowd crowd, int max, CancellationToken cancellationToken) =>
+        replica.CallAsync(() => _outbox.ClaimOthersAsync(token, crowd, max, cancellationToken), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> CompleteAsync(
         FencingToken token, IReadOnlyList<Guid> messageIds, CancellationToken cancellationToken = default) =>

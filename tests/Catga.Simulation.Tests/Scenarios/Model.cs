@@ -24,7 +24,7 @@ internal sealed class Model(World world, Fleet fleet)
         foreach (JobRun run in (JobRun[])[.. await FindAsync(JobRunState.Waiting), .. await FindAsync(JobRunState.Running)])
         {
             if (run.State == JobRunState.Running || run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
-                || (AwaitsHealth && !(await ReadHealthAsync()).Contains(run.Message, StringComparison.Ordinal)))
+                || (AwaitsHealth && !(await ReadHealthAsync(fleet.Serving[0])).Contains(run.Message, StringComparison.Ordinal)))
             {
                 return $"{run.Message} {run.Content}, which is {run.Stage}";
             }
@@ -78,6 +78,10 @@ internal sealed class Model(World world, Fleet fleet)
             effects.Length < Math.Max(1, runs.Length)
             || !work.CallsOf(Verb.Stop).Any(stop => stop.IsAccepted == true && adds.All(add => add.Ended < stop.Began)),
             $"{work} was stopped, and has an effect.");
+
+        // A cancelled command can be added again in the other table. The effect then belongs to the second run.
+        if (runs is [var one, var two] && IsOther(one) && IsOther(two) && runs.Any(run => run.State == JobRunState.Cancelled))
+            runs = [one.State == JobRunState.Cancelled ? two : one];
         if (runs.Length != 2 || runs.SingleOrDefault(run => run.Queue is null) is not { } other || !IsOther(other))
         {
             CheckCommand(work, adds, effects, runs, startsOfOther: 0);
@@ -163,9 +167,9 @@ internal sealed class Model(World world, Fleet fleet)
 
     private bool HasHandler(string name) => fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
 
-    private async Task<string> ReadHealthAsync()
+    internal static async Task<string> ReadHealthAsync(Replica replica)
     {
-        WorkMonitor monitor = Services.GetRequiredService<WorkMonitor>();
+        WorkMonitor monitor = replica.Services.GetRequiredService<WorkMonitor>();
         return (await monitor.CheckHealthAsync(new() { Registration = new("work", monitor, HealthStatus.Degraded, []) })).Description!;
     }
 

@@ -2,7 +2,7 @@ using Catga.Simulation.Tests.Applications;
 
 namespace Catga.Simulation.Tests.Scenarios;
 
-/// <summary>One history: callers and faults for half a minute, and then calm until all work has ended.</summary>
+/// <summary>One history: callers and faults for half a minute, calm until all work has ended, and then some trouble.</summary>
 internal sealed class Scenario(World world, Deployment deployment)
 {
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(30);
@@ -53,6 +53,10 @@ internal sealed class Scenario(World world, Deployment deployment)
         _ = (await last.Services.GetRequiredService<IJobScheduler>().ResumeAsync(Workshop.Job)).GetValueOrThrow();
         while (!_fleet.Serving.Any(replica => replica.Handlers.Values.Contains(nameof(Tick))))
             await world.PassAsync(TimeSpan.FromMilliseconds(500));
+
+        _awaited = "the sound work beside some trouble";
+        if (deployment.HasExactTime && world.Seed % 20 == 2)
+            await new Trouble(world, _fleet).CheckAsync();
 
         async Task RepeatAsync(Action act, double seconds)
         {

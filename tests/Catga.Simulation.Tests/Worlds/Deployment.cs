@@ -6,6 +6,9 @@ internal abstract class Deployment : IAsyncDisposable
     /// <summary>Whether a process that has ended can be replaced.</summary>
     internal virtual bool CanRestart => true;
 
+    /// <summary>Whether time stands still while the processes compute, so that a bound on time can be checked.</summary>
+    internal virtual bool HasExactTime => false;
+
     /// <summary>Creates the store for the first processes.</summary>
     internal virtual Task PrepareAsync(Replica[] replicas) => Task.CompletedTask;
 

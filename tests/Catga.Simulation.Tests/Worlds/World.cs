@@ -27,6 +27,9 @@ internal sealed class World
 
     internal ConcurrentDictionary<int, Assignment> Assignments { get; } = new();
 
+    /// <summary>The numbers of the work that was done beside some trouble, in its order.</summary>
+    internal ConcurrentQueue<int> Done { get; } = new();
+
     internal string? Violation { get; private set; }
 
     internal string History => string.Join('\n', _history.Select(line => $"{line.Time.TotalSeconds,9:0.000}  {line.Text}"));

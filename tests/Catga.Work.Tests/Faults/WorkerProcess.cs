@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using WorkNode;
 
 namespace Catga.Work.Tests.Faults;
 
@@ -9,7 +12,33 @@ internal sealed class WorkerProcess(string log, params string[] settings) : IAsy
 {
     private Process? _process;
 
-    internal void Start()
+    internal string Log => File.Exists(log) ? File.ReadAllText(log) : "";
+
+    /// <summary>The resident memory of the process, in bytes.</summary>
+    internal long Memory
+    {
+        get
+        {
+            _process!.Refresh();
+            return _process.WorkingSet64;
+        }
+    }
+
+    /// <summary>Creates the tables, and a host for the test that is never started.</summary>
+    internal static async Task<IHost> CreateClientAsync(string connection)
+    {
+        HostApplicationBuilder builder = Host.CreateApplicationBuilder();
+        builder.Logging.ClearProviders();
+        builder.Services.AddWorkshop(connection);
+        IHost client = builder.Build();
+        await using AsyncServiceScope scope = client.Services.CreateAsyncScope();
+        await scope.ServiceProvider.GetRequiredService<WorkContext>().Database
+            .EnsureCreatedAsync(TestContext.Current.CancellationToken);
+        return client;
+    }
+
+    /// <summary>Starts the process, with a limit for its managed heap unless that is 0.</summary>
+    internal void Start(long heapBytes = 0)
     {
         // The shell replaces itself with the program, so the process id is that of the worker.
         _process = Process.Start("/bin/sh",
@@ -17,6 +46,8 @@ internal sealed class WorkerProcess(string log, params string[] settings) : IAsy
             "-c",
             "exec \"$@\" >> \"$0\" 2>&1",
             log,
+            "env",
+            $"DOTNET_GCHeapHardLimit={heapBytes:x}",
             "dotnet",
             "exec",
             Path.Combine(AppContext.BaseDirectory, "WorkNode.dll"),

@@ -3,7 +3,6 @@ using Catga.TestKit.Databases;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using WorkNode;
 
 namespace Catga.Work.Tests.Faults;
@@ -80,12 +79,7 @@ public sealed class WorkersBehindAGateway(TestServers servers)
     /// <summary>Creates the tables and the work, with a host that is never started.</summary>
     private async Task<IHost> EnqueueAsync()
     {
-        HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Logging.ClearProviders();
-        builder.Services.AddWorkshop(options => options.UseNpgsql(Connection));
-        IHost client = builder.Build();
-        await using AsyncServiceScope scope = client.Services.CreateAsyncScope();
-        await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.EnsureCreatedAsync(Cancelled);
+        IHost client = await WorkerProcess.CreateClientAsync(Connection);
         IJobScheduler jobs = client.Services.GetRequiredService<IJobScheduler>();
         for (int number = 0; number < Keys * Steps; number++)
             (await jobs.EnqueueAsync(new Ship($"{number % Keys}", number / Keys), null, Cancelled)).GetValueOrThrow();

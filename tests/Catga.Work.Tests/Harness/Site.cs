@@ -32,6 +32,9 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
     /// <summary>The most connections of each replica.</summary>
     internal int PoolSize { get; init; } = 100;
 
+    /// <summary>The connection string for PostgreSQL or MariaDB; null for a new database.</summary>
+    internal string? Connection { get; init; }
+
     internal ConcurrentQueue<Call> Calls { get; } = [];
 
     /// <summary>Handlers can wait for this.</summary>
@@ -122,12 +125,13 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
     /// <param name="what">What is awaited.</param>
     /// <param name="condition">The condition.</param>
     /// <param name="only">The only replica whose clock moves. To it, the other one looks frozen.</param>
-    internal Task AdvanceUntilAsync(string what, Func<Task<bool>> condition, int? only = null) => UntilAsync(what, () =>
+    /// <param name="steps">By how many quarters of a second the clocks move at once.</param>
+    internal Task AdvanceUntilAsync(string what, Func<Task<bool>> condition, int? only = null, int steps = 1) => UntilAsync(what, () =>
     {
         IEnumerable<TimeProvider> clocks = Replicas.Where((_, number) => only is null || number == only)
             .Select(replica => replica.GetRequiredService<TimeProvider>());
         foreach (FakeTimeProvider clock in _cluster is null ? clocks.Cast<FakeTimeProvider>() : [_cluster.Clock])
-            clock.Advance(Step);
+            clock.Advance(Step * steps);
         return condition();
     });
 
@@ -162,6 +166,8 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
         string own = $"Database={_database};Maximum Pool Size={PoolSize};Application Name=replica{replica}";
         _ = store switch
         {
+            StoreKind.Postgres when Connection is not null => options.UseNpgsql(Connection),
+            StoreKind.MariaDb when Connection is not null => options.UseMySql(Connection, MariaDbServer.Version),
             StoreKind.Postgres =>
                 options.UseNpgsql($"{servers.Postgres};{own};Connection Idle Lifetime=2;Connection Pruning Interval=1"),
             StoreKind.MariaDb when OracleProvider.IsChosen =>

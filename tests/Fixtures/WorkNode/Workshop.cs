@@ -10,6 +10,12 @@ namespace WorkNode;
 
 internal static class Workshop
 {
+    /// <summary>Sets the service up on PostgreSQL or on MariaDB, whichever the connection string suits.</summary>
+    internal static IServiceCollection AddWorkshop(this IServiceCollection services, string connection) =>
+        services.AddWorkshop(options => _ = connection.StartsWith("Host=", StringComparison.Ordinal)
+            ? options.UseNpgsql(connection)
+            : options.UseMySql(connection, new MariaDbServerVersion("10.11")));
+
     /// <summary>Sets the service up on a database, or on the replicated store if there is none.</summary>
     internal static IServiceCollection AddWorkshop(
         this IServiceCollection services, Action<DbContextOptionsBuilder>? database)

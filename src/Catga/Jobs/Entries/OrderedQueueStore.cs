@@ -12,10 +12,12 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
 
     public ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
         string queue, IReadOnlyList<string> except, CancellationToken cancellationToken) => store.ReadAsync(
-            entries => RunLine.NeedWorker.SelectMany(stage =>
-                KeysOf(entries, new(queue, stage, 1) { Except = stage == RunStage.Ready ? except : [] })
-                    .Take(1).Select(key => (stage, JobKeys.TimeIn(key)))),
+            entries => RunLine.NeedWorker.SelectMany(stage => KeysOf(entries, RunLine.ToPeek(queue, stage, except))
+                .Take(1).Select(key => (stage, JobKeys.TimeIn(key)))),
             cancellationToken);
+
+    public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
+        store.SaveAsync(changes, cancellationToken);
 
     public ValueTask<bool> TryEndAsync(JobRun ended) => store.SaveAsync(new() { Runs = [ended] });
 
@@ -45,6 +47,9 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
 
     private static IEnumerable<string> KeysOf(IJobEntries entries, RunLine line)
     {
+        if (line.IsForWorker && entries.Get<string>(JobKeys.Marks + WorkMark.PauseOf(line.Queue)) is not null)
+            return [];
+
         HashSet<string> except = new(line.Except, StringComparer.Ordinal);
         return line.Stages
             .SelectMany(stage => line.Keys is null || stage == RunStage.AsksForKey

@@ -62,12 +62,16 @@ async Task CountAsync(int expected, Func<Task> operation, bool isRun = false)
     Assert.Contains(requests, request => request.Contains("pg_advisory_xact_lock_shared"));
 }
 
+// A claim looks for the pause of its queue in the table of the heartbeats.
+bool IsOfTimer(string request) =>
+    ofTimers.Any(text => request.Contains(text) && (text != "CatgaWorkers" || !request.Contains("EXISTS")));
+
 string[] TakeRequests()
 {
     List<string> requests = [];
     while (gateway.Requests.TryDequeue(out string? request))
         requests.Add(request);
-    return [.. requests.Where(request => request[0] != 'X' && !ofTimers.Any(request.Contains))];
+    return [.. requests.Where(request => request[0] != 'X' && !IsOfTimer(request))];
 }
 
 /// <summary>Timers run, but the date stands, so that no poll of a queue becomes due.</summary>

@@ -1,0 +1,117 @@
+using System.Transactions;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Transactions;
+using Catga.Jobs;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Jobs;
+
+/// <summary>Adds many runs to their queues, all or none, in the transaction of the caller if that has one.</summary>
+internal sealed class BulkInsertion(
+    ApplicationDatabase database, CurrentTransaction current, ServedDatabase served, QueueClaims claims)
+{
+    // The database ends a transaction of Catga whose process computes for as long as a lease.
+    private const int MostInOneSave = 1_000;
+
+    // A statement of PostgreSQL can have 1 GB.
+    private const long MostCharactersInStatement = 100_000_000;
+
+    /// <summary>Returns false if a run exists, or one that is replaced has changed.</summary>
+    internal async Task<bool> TryAddAsync(JobChanges changes, CancellationToken cancellationToken)
+    {
+        HandlerTransaction? transaction = current.Transaction;
+        await served.RequireAsync(transaction?.IsElsewhere, "its enqueued commands", cancellationToken)
+            .ConfigureAwait(false);
+        bool isAdded = await (transaction is null
+            ? database.RunAsync((context, token) => AddAsync(context, changes, token), cancellationToken)
+            : transaction.WriteAsync(context => AddAsync(context, changes, cancellationToken), cancellationToken))
+            .ConfigureAwait(false);
+        foreach (JobRun first in changes.Runs.Where(run => run.Stage == RunStage.Ready).DistinctBy(run => run.Queue))
+            claims.NoteStored(first);
+        return isAdded;
+    }
+
+    private async Task<bool> AddAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
+    {
+        // New ids meet no other rows, unless a retry repeats the statement.
+        if (changes.Runs.All(run => !run.HasOwnId)
+            && changes.Runs.Sum(run => (long)run.Content.Length) <= MostCharactersInStatement
+            && BatchTable.Find(context, typeof(WorkRow))?.InsertAll([.. changes.Runs.Select(JobRows.RowOf)]) is { } all)
+        {
+            await Statement.SendAsync(context, [all], read: null, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+
+        try
+        {
+            return await (current.Transaction is null && Transaction.Current is null
+                ? database.RunInTransactionAsync(SaveInPartsAsync, cancellationToken)
+                : SaveAsync(context, changes, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (DbUpdateException failure) when (Transaction.Current is null) // A scope has no savepoints.
+        {
+            if (failure is DbUpdateConcurrencyException || (context.IsDuplicateKey(failure)
+                ?? await ContainsAnyAsync(context, changes, cancellationToken).ConfigureAwait(false)))
+            {
+                return false;
+            }
+
+            throw;
+        }
+
+        // With one order, two calls with the same ids cannot wait for each other.
+        async Task<bool> SaveInPartsAsync(DbContext own, CancellationToken cancellationToken)
+        {
+            await SaveAsync(own, changes with { Runs = [] }, cancellationToken).ConfigureAwait(false);
+            foreach (JobRun[] some in changes.Runs.OrderBy(run => run.Id).Chunk(MostInOneSave))
+                await SaveAsync(own, new() { Runs = some }, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+    }
+
+    private static async Task<bool> ContainsAnyAsync(
+        DbContext context, JobChanges changes, CancellationToken cancellationToken)
+    {
+        IEnumerable<Guid> ids = changes.Runs.Where(run => run.Version == 0).Select(run => run.Id);
+        foreach (Guid[] some in ids.Chunk(OutboxRow.MaxParameters))
+        {
+            if (await context.Set<WorkRow>().AnyAsync(run => some.Contains(run.Id), cancellationToken)
+                .ConfigureAwait(false))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // The ids stand in the table of the scheduler for a moment, as that of a single run does.
+    private async Task<bool> SaveAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
+    {
+        JobRun[] probes =
+        [
+            .. changes.Runs.Where(run => run is { HasOwnId: true, Version: 0 })
+                .ExceptBy(changes.RemovedRuns.Select(run => run.Id), run => run.Id).Select(RunInsertion.ProbeOf),
+        ];
+        JobRun[] stored = [.. probes.Select(probe => probe with { Version = 1 })];
+        using SavepointScope savepoints = new(context, isEnabled: current.Transaction is not null);
+        await WriteAsync(new() { Runs = probes }, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await WriteAsync(changes with { RemovedRuns = [.. changes.RemovedRuns, .. stored] }, cancellationToken)
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception) when (current.Transaction is not null)
+        {
+            // The caller can go on, and commit.
+            await WriteAsync(new() { RemovedRuns = stored }, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        Task WriteAsync(JobChanges rows, CancellationToken cancellationToken) => JobRows.List(rows) is [_, ..] list
+            ? context.SaveRowsAsync([.. list], cancellationToken)
+            : Task.CompletedTask;
+    }
+}

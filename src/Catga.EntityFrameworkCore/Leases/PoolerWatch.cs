@@ -1,0 +1,62 @@
+using System.Data.Common;
+using Catga.Background;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.EntityFrameworkCore.Leases;
+
+/// <summary>Knows whether a pooler stands before the database, and makes room when the heartbeat waits in it.</summary>
+/// <remarks>
+/// A pooler such as PgBouncer lends a session for each transaction, so the heartbeat has none of its own. Nobody tells
+/// how many sessions there are. Only the wait shows that the transactions have them all.
+/// </remarks>
+internal sealed class PoolerWatch
+{
+    private const string Problem =
+        "The heartbeat waits for a session of a connection pooler such as PgBouncer; see the log.";
+
+    private readonly FailureStreaks _waits = new(forgetAfter: TimeSpan.FromMinutes(1), TimeProvider.System);
+    private readonly BackgroundConnections? _connections;
+    private readonly ILogger _logger;
+    private bool? _isFound;
+    private bool _isWaiting;
+
+    public PoolerWatch(WorkMonitor monitor, ILogger<ProcessHeartbeat> logger, BackgroundConnections? connections = null)
+    {
+        (_logger, _connections) = (logger, connections);
+        monitor.Troubles.Enqueue(() => _waits.Find(failures: 1, TimeSpan.Zero).Select(_ => Problem));
+    }
+
+    internal bool IsFound => _isFound == true;
+
+    /// <summary>Lets the first beat look for a pooler, and each one say that it has got through.</summary>
+    internal void AddTo(BeatBatch beat)
+    {
+        DbConnection connection = beat.Context.Database.GetDbConnection();
+        if (_isFound is null && beat.Context.Dialect().IsBehindPooler(connection) is { } question)
+        {
+            DbCommand command = connection.CreateCommand();
+            command.CommandText = question;
+            beat.Read(command, row => _isFound = row.GetBoolean(0));
+        }
+
+        beat.Then(_ =>
+        {
+            _isWaiting = false;
+            return Task.CompletedTask;
+        });
+    }
+
+    /// <summary>Takes note that the pooler has accepted a new connection, and does not answer its statement.</summary>
+    internal void NoteWait()
+    {
+        _waits.Extend(Problem);
+        if (Interlocked.Exchange(ref _isWaiting, value: true))
+            return;
+
+        WorkLeaseLog.WaitsForPooler(_logger);
+        if (_connections?.Halve() is { } limit)
+            WorkLeaseLog.ConnectionsLowered(_logger, limit);
+    }
+}

@@ -1,0 +1,55 @@
+namespace Catga.Jobs.Operating;
+
+/// <summary>Adds many runs together, in a process that can use the store. Each id has the rules of one run.</summary>
+internal sealed class BulkEnqueueHandler(IRunStore store, RepeatedIds repeats) : IRequestHandler<EnqueueRuns, Unit>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueRuns request, CancellationToken cancellationToken)
+    {
+        JobRun[] runs = [.. request.Runs.DistinctBy(run => (run.Id, run.Message, run.Content))];
+        if (runs.CountBy(run => run.Id).FirstOrDefault(id => id.Value > 1) is { Value: > 1, Key: var shared })
+            return CatgaError.Conflict($"Two different commands have the id {shared}. Nothing was enqueued.");
+
+        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
+        {
+            Guid[] ids = [.. runs.Where(run => attempt > 0 || run.HasOwnId).Select(run => run.Id)];
+            IReadOnlyList<JobRun> found = await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false);
+            if (!Plan(runs, found.ToLookup(run => run.Id)).TryGetValue(out JobChanges? changes, out CatgaError? error))
+                return error;
+            if (changes.Runs.Count > 0
+                && !await store.Queues.TryAddAllAsync(changes, cancellationToken).ConfigureAwait(false))
+            {
+                continue;
+            }
+
+            foreach (JobRun first in changes.Runs.DistinctBy(run => run.Queue))
+                store.Announce(first.Queue!);
+            return Unit.Value;
+        }
+
+        return JobChangeHandler.KeepsChanging;
+    }
+
+    private CatgaResult<JobChanges> Plan(JobRun[] runs, ILookup<Guid, JobRun> found)
+    {
+        (List<JobRun> added, List<JobRun> removed) = ([], []);
+        foreach (JobRun run in runs)
+        {
+            if (repeats.FindOwnerOfId([.. found[run.Id]], run) is not { } stored)
+            {
+                added.Add(run);
+            }
+            else if (stored.State == JobRunState.Cancelled && repeats.ReplacesCancelled(run))
+            {
+                JobChanges replacement = RepeatedIds.Replace(stored, run);
+                added.AddRange(replacement.Runs);
+                removed.AddRange(replacement.RemovedRuns);
+            }
+            else if (repeats.Answer(stored, run).Error is { } error)
+            {
+                return error;
+            }
+        }
+
+        return new JobChanges { Runs = added, RemovedRuns = removed };
+    }
+}

@@ -1,0 +1,94 @@
+using Catga.Background;
+using Catga.Jobs.Planning;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Running;
+
+/// <summary>The ends of a loop whose storage has failed. Each is tried alone, so that it holds up no other.</summary>
+internal sealed class RefusedEnds(IRunSource source, ActiveRuns process, TimeProvider clock, ILogger logger)
+{
+    private const int FailuresBeforeNaming = 3;
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+
+    private readonly List<End> _ends = [];
+
+    internal int Count => _ends.Count;
+
+    internal IEnumerable<JobRun> Runs => _ends.Select(end => end.Active.Run);
+
+    internal DateTimeOffset Next => _ends.Count == 0 ? DateTimeOffset.MaxValue : _ends.Min(end => end.Next);
+
+    internal void Add(ActiveRun active, AttemptOutcome outcome)
+    {
+        active.WaitsForStore = true;
+        _ends.Add(new(active, outcome) { Next = clock.GetUtcNow() });
+    }
+
+    /// <summary>Stores the ends whose pause is over. It stops at a failure, because the store may be down.</summary>
+    internal async Task SaveDueAsync(CancellationToken cancellationToken)
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        foreach (End end in _ends.Where(end => end.Next <= now || end.Next > now + LongestPause)
+            .OrderBy(end => end.Failures).ToArray())
+        {
+            if (!await TrySaveAsync(end, cancellationToken).ConfigureAwait(false))
+                return;
+        }
+    }
+
+    /// <summary>Names the ends that keep failing. The loop calls this after a turn that has succeeded.</summary>
+    internal void Report()
+    {
+        foreach (End end in _ends.Where(end => end.Failures >= FailuresBeforeNaming && !end.Active.IsEndRefused))
+        {
+            end.Active.IsEndRefused = true;
+            JobLog.EndRefused(logger, end.Failure!, end.Active.Run.Message, end.Active.Run.Id);
+        }
+    }
+
+    /// <summary>Makes a last attempt for each end, and forgets them all.</summary>
+    /// <returns>The last failure; null if all are stored.</returns>
+    internal async Task<Exception?> SaveLastAsync(CancellationToken cancellationToken)
+    {
+        foreach (End end in _ends.OrderBy(end => end.Failures).ToArray())
+            await TrySaveAsync(end, cancellationToken).ConfigureAwait(false);
+
+        Exception? failure = _ends.LastOrDefault()?.Failure;
+        _ends.ForEach(end => process.Remove(end.Active));
+        _ends.Clear();
+        return failure;
+    }
+
+    private async Task<bool> TrySaveAsync(End end, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await source.EndAsync([end.Outcome], cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            (end.Failure, end.Next) =
+                (failure, clock.GetUtcNow() + Pauses.After(++end.Failures, FirstPause, LongestPause));
+            return false;
+        }
+
+        _ends.Remove(end);
+        process.Remove(end.Active);
+        source.Signal.SetStoreChanged();
+        return true;
+    }
+
+    private sealed class End(ActiveRun active, AttemptOutcome outcome)
+    {
+        internal ActiveRun Active => active;
+
+        internal AttemptOutcome Outcome => outcome;
+
+        internal required DateTimeOffset Next { get; set; }
+
+        internal int Failures { get; set; }
+
+        internal Exception? Failure { get; set; }
+    }
+}

@@ -1,0 +1,61 @@
+namespace Catga.Outbox;
+
+/// <summary>Fetches the messages behind a backlog, while that fills the queue of the relay.</summary>
+/// <param name="store">The store.</param>
+/// <param name="queue">Gets the messages.</param>
+/// <param name="token">The fencing token of the relay.</param>
+/// <param name="options">The options of the relay.</param>
+/// <param name="clock">Measures real time, because a test that stops the clock must get its messages too.</param>
+internal sealed class RelayLookAhead(
+    IFairOutbox store, RelayQueue queue, FencingToken token, OutboxRelayOptions options, TimeProvider clock)
+{
+    /// <summary>A look can bring another flood. So it fills only this part of the room that is left.</summary>
+    private const int PartsOfRoom = 8;
+
+    /// <summary>A look can read the whole backlog. So a short pause lasts as long as this many looks.</summary>
+    private const int PausesPerLook = 3;
+
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(40);
+    private static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(1);
+
+    private long _pausesSince = clock.GetTimestamp();
+    private TimeSpan _pause = UsualPause;
+    private Task _waiting = Task.CompletedTask;
+
+    internal bool IsDue => clock.GetElapsedTime(_pausesSince) >= _pause;
+
+    /// <summary>Begins a whole pause, because there is no backlog. A short one then costs no look.</summary>
+    internal void Rest() => (_pausesSince, _pause) = (clock.GetTimestamp(), UsualPause);
+
+    internal Task WaitAsync(CancellationToken cancellationToken)
+    {
+        // Timers count whole milliseconds.
+        double rest = Math.Ceiling(double.Max((_pause - clock.GetElapsedTime(_pausesSince)).TotalMilliseconds, 0));
+        return _waiting.IsCompleted
+            ? _waiting = Task.Delay(TimeSpan.FromMilliseconds(rest), clock, cancellationToken)
+            : _waiting;
+    }
+
+    /// <summary>Adds the next messages outside of the crowd to the queue, and plans the next look.</summary>
+    /// <returns>False, or the error of the store.</returns>
+    internal async ValueTask<CatgaResult<bool>> LookAsync(CancellationToken cancellationToken)
+    {
+        (long start, int added) = (clock.GetTimestamp(), 0);
+        if (((2 * options.BatchSize) - queue.Count) / PartsOfRoom is > 0 and var room)
+        {
+            // The claim returns those messages of the queue again that are not in the crowd.
+            (Crowd crowd, int others) = queue.FindCrowd();
+            CatgaResult<IReadOnlyList<OutboxMessage>> claimed =
+                await store.ClaimOthersAsync(token, crowd, others + room, cancellationToken).ConfigureAwait(false);
+            if (!claimed.TryGetValue(out IReadOnlyList<OutboxMessage>? messages, out CatgaError? error))
+                return error;
+            added = queue.Add(messages);
+        }
+
+        long look = clock.GetElapsedTime(start).Ticks;
+        long wanted = long.Max(added > 0 ? ShortestPause.Ticks : _pause.Ticks * 2, look * PausesPerLook);
+        _pause = TimeSpan.FromTicks(long.Max(long.Min(wanted, UsualPause.Ticks), look));
+        (_pausesSince, _waiting) = (clock.GetTimestamp(), Task.CompletedTask);
+        return false;
+    }
+}

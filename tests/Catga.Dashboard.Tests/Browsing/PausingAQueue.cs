@@ -1,0 +1,79 @@
+using Catga.Dashboard.Tests.Endpoints;
+using Catga.Jobs;
+using Catga.TestKit.Browsers;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Catga.Dashboard.Tests.Browsing;
+
+[Collection(DashboardApplication.Collection)]
+[Trait("Kind", "RealTime")]
+public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
+{
+    private readonly Workshop _workshop = new();
+    private readonly int _proxy = FreePorts.Choose(1)[0];
+
+    public ValueTask InitializeAsync() => _workshop.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _workshop.DisposeAsync();
+
+    [Fact]
+    public Task An_operator_pauses_a_queue_and_resumes_it() => PauseAndResumeAsync(_workshop.Page);
+
+    [Theory]
+    [InlineData("/shop/catga")]
+    [InlineData("/operations/", Traits = ["Suite", "Full"])]
+    public async Task That_also_works_behind_a_proxy_that_changes_the_address(string path)
+    {
+        await using NginxServer nginx = await StartProxyAsync();
+
+        await PauseAndResumeAsync(new($"http://127.0.0.1:{_proxy}{path}"));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task The_page_names_the_remedy_if_a_proxy_hides_its_files()
+    {
+        await using NginxServer nginx = await StartProxyAsync();
+        await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
+        ILocator remedy = window.Page.GetByText("open the address with a slash at its end");
+        await Expect(remedy).ToBeHiddenAsync();
+
+        await window.Page.GotoAsync($"http://127.0.0.1:{_proxy}/operations");
+
+        await Expect(remedy).ToBeVisibleAsync();
+    }
+
+    private Task<NginxServer> StartProxyAsync() => NginxServer.StartAsync($$"""
+        server {
+          listen 127.0.0.1:{{_proxy}};
+          location /shop/ { proxy_pass http://{{_workshop.Page.Authority}}/; }
+          location /operations { proxy_pass {{_workshop.Page}}; }
+        }
+        """);
+
+    private async Task PauseAndResumeAsync(Uri page)
+    {
+        await using BrowserWindow window = await browser.OpenAsync(page);
+        ILocator queue = window.Page.Locator("#queues tr").Filter(new() { HasText = "Queue default" });
+
+        await window.Button("Pause the queue default").ClickAsync();
+        await Expect(window.Page.Locator("#attention")).ToContainTextAsync("The queue default is paused");
+        IJobScheduler jobs = _workshop.Application.Services.GetRequiredService<IJobScheduler>();
+        (await jobs.EnqueueAsync(new SweepFloor(), null, TestContext.Current.CancellationToken)).GetValueOrThrow();
+        await Expect(queue).ToContainTextAsync("Paused · 1 due");
+        await window.TakePicturesAsync("paused-queue");
+        Assert.Equal(0, _workshop.Repairs.Sweeps);
+
+        await window.Button("Resume the queue default").ClickAsync();
+        await Expect(queue.Locator("[data-label=Waiting]")).ToHaveTextAsync("0");
+        await Expect(window.Button("Pause the queue default")).ToBeVisibleAsync();
+        await Poll.UntilAsync("the run", () => Task.FromResult(_workshop.Repairs.Sweeps == 1));
+        Assert.Contains(_workshop.Application.Log.Lines, line => line.Contains("(anonymous)", StringComparison.Ordinal)
+            && line.Contains("queues/pause?name=default", StringComparison.Ordinal));
+        Assert.Empty(window.Errors);
+    }
+}

@@ -1,0 +1,35 @@
+using System.Diagnostics;
+using Catga;
+
+namespace WorkNode;
+
+/// <summary>An event whose handler needs a service that is down.</summary>
+[MessageName("hopeless")]
+internal sealed record Hopeless(string Text, string Filling) : INotification;
+
+[NotRegistered]
+internal sealed class HopelessHandler : INotificationHandler<Hopeless>
+{
+    public async ValueTask HandleAsync(Hopeless notification, CancellationToken cancellationToken)
+    {
+        using PeriodicTimer call = new(TimeSpan.FromSeconds(1));
+        await call.WaitForNextTickAsync(cancellationToken);
+        throw new HttpRequestException("The service is down.");
+    }
+}
+
+[MessageName("parcel")]
+internal sealed record Parcel(string Text, string Filling) : INotification;
+
+[NotRegistered]
+internal sealed class ParcelHandler(WorkContext context, Script script) : INotificationHandler<Parcel>
+{
+    public async ValueTask HandleAsync(Parcel notification, CancellationToken cancellationToken)
+    {
+        long began = Stopwatch.GetTimestamp();
+        using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
+        await work.WaitForNextTickAsync(cancellationToken);
+        context.Add(new Effect(Guid.NewGuid(), notification.Text, script.Replica, began, Stopwatch.GetTimestamp()));
+        await context.SaveChangesAsync(cancellationToken);
+    }
+}
