@@ -2,6 +2,7 @@ using Catga.EntityFrameworkCore;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.RabbitMQ.Load.Libraries.Shop;
+using Catga.Service;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -16,9 +17,8 @@ internal sealed class CatgaServices(string database, Uri broker) : IBrokerLibrar
     public string Queue => "catga-parcels";
 
     // Both services are in this program. The first one must not receive its own messages.
-    public IHost BuildSender() => Build("orders", services => services
-        .AddOutboxRelay()
-        .Replace(ServiceDescriptor.Singleton<IMessageReceiver, NoReceiver>()));
+    public IHost BuildSender() => Build("orders", services =>
+        services.Replace(ServiceDescriptor.Singleton<IMessageReceiver, NoReceiver>()));
 
     public IHost BuildReceiver() => Build(Queue, _ => { });
 
@@ -40,8 +40,8 @@ internal sealed class CatgaServices(string database, Uri broker) : IBrokerLibrar
         builder.Services
             .AddCatga()
             .AddDbContextPool<CatgaContext>(options => options.UseNpgsql(database))
-            .AddCatgaEntityFramework<CatgaContext>()
-            .AddRabbitMq(bus =>
+            .WithDatabase<CatgaContext>()
+            .UseRabbitMq(bus =>
             {
                 bus.Broker = broker;
                 bus.NameOf = _ => "order-placed";
@@ -69,7 +69,7 @@ public sealed class CatgaContext(DbContextOptions<CatgaContext> options) : ShopC
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         base.OnModelCreating(modelBuilder);
-        modelBuilder.AddCatgaTables();
+        modelBuilder.UseCatga();
     }
 }
 
@@ -77,8 +77,6 @@ internal sealed record PlaceOrder(long Number) : ICommand;
 
 internal sealed record CatgaOrderPlaced(long Number, string Text) : INotification;
 
-[Transactional]
-[UsesOutbox]
 internal sealed class PlaceOrderHandler(CatgaContext context, IOutbox outbox) : IRequestHandler<PlaceOrder>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken)
@@ -93,7 +91,6 @@ internal sealed class PlaceOrderHandler(CatgaContext context, IOutbox outbox) : 
 [FromBus]
 internal sealed record OrderReceived(long Number, string Text) : INotification;
 
-[Transactional]
 internal sealed class SendParcelHandler(CatgaContext context) : INotificationHandler<OrderReceived>
 {
     public ValueTask HandleAsync(OrderReceived notification, CancellationToken cancellationToken)
