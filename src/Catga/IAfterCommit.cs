@@ -3,7 +3,7 @@ using Catga.Dispatch;
 namespace Catga;
 
 /// <summary>Lets a handler or a behavior act when its changes are committed, for example to evict a cache.</summary>
-[NeedsCall(typeof(IAfterCommit), "UseDatabase<TContext>() or AddCatgaEntityFramework<TContext>()")]
+[NeedsCall(typeof(IAfterCommit), "WithDatabase<TContext>() or AddCatgaEntityFramework<TContext>()")]
 public interface IAfterCommit
 {
     /// <summary>

@@ -114,6 +114,18 @@ internal sealed class ContextRules(
             ContextLog.IsBrokenOff(logger, request.Name);
     }
 
+    internal void WarnOfCommittedPart(Type request)
+    {
+        if (IsFirst(nameof(WarnOfCommittedPart), request, request))
+            ContextLog.CommitsBrokenOffWork(logger, request.Name);
+    }
+
+    internal void WarnOfFailedEvent(Type request, Exception failure)
+    {
+        if (IsFirst(nameof(WarnOfFailedEvent), request, failure.GetType()))
+            ContextLog.IgnoresFailedEvent(logger, failure, request.Name);
+    }
+
     internal void WarnOfEmptyKey(Type request, Type entity, string place)
     {
         if (IsFirst(place, request, entity))

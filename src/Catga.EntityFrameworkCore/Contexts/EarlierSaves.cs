@@ -15,7 +15,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
     /// <summary>How many entities were saved so far.</summary>
     internal int Count { get; private set; }
 
-    /// <summary>The keys that the saves of Catga have generated.</summary>
+    /// <summary>The keys that were generated after the code that could copy them.</summary>
     internal GeneratedKeys Keys { get; } = new(rules);
 
     /// <summary>Whether the transaction has events. They can announce the changes of a failed save.</summary>
@@ -27,6 +27,13 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         context.SavingChanges += NoteBeginning;
         context.SavedChanges += NoteSuccess;
         context.SaveChangesFailed += NoteFailure;
+    }
+
+    /// <summary>Notes the keys of a running save, because the handlers of its domain events have come before.</summary>
+    internal void WatchKeys(DbContext context)
+    {
+        context.ChangeTracker.StateChanged -= NoteKey;
+        context.ChangeTracker.StateChanged += NoteKey;
     }
 
     /// <summary>Follows a rollback to a savepoint, which can have undone a save.</summary>
@@ -80,6 +87,8 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         }
     }
 
+    private void NoteKey(object? sender, EntityStateChangedEventArgs change) => Keys.Note(sender, change);
+
     private void NoteBeginning(object? sender, SavingChangesEventArgs saving) => _running++;
 
     private void NoteSuccess(object? sender, SavedChangesEventArgs saved)
@@ -87,6 +96,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         _running--;
         Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
+        context.ChangeTracker.StateChanged -= NoteKey;
         if (saved.AcceptAllChangesOnSuccess)
             _left.Remove(context);
         else
@@ -98,6 +108,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
     {
         _running--;
         var context = (DbContext)sender!;
+        context.ChangeTracker.StateChanged -= NoteKey;
         if (failed.Exception is DbUpdateException
             && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })
         {

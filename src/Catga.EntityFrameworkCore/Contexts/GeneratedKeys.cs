@@ -27,7 +27,7 @@ internal sealed partial class GeneratedKeys(ContextRules rules)
         Timeout.Infinite)]
     private static partial Regex EmptyId { get; }
 
-    /// <summary>Follows the entities during a save of Catga.</summary>
+    /// <summary>Follows the entities during a save.</summary>
     internal void Note(object? sender, EntityStateChangedEventArgs change)
     {
         if (change is { OldState: EntityState.Added, NewState: EntityState.Unchanged }

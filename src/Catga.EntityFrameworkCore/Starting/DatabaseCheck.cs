@@ -191,6 +191,18 @@ internal sealed class DatabaseCheck(
                 + $"{StartReport.List(unseen)}. Register them before the call of {call}. That includes a scan of "
                 + "assemblies, if it finds contexts.");
         }
+
+        string[] keyed =
+        [
+            .. from service in catalog.Services
+               where service.IsKeyedService && service.ServiceType.IsAssignableTo(typeof(DbContext))
+               select $"{service.ServiceType.Name} ({service.ServiceKey})",
+        ];
+        if (keyed.Length > 0)
+        {
+            report.Warn("Catga does not save a context that is registered with a key, and does not roll its changes "
+                + $"back: {StartReport.List(keyed)}. Register it without a key, as a class of its own.");
+        }
     }
 
     /// <summary>Opens the connection. Returns the reason if that is not possible in time.</summary>

@@ -24,7 +24,7 @@ internal sealed class TableCreation(DbContext context)
         {
             throw new InvalidOperationException(
                 $"The model of {context.GetType().Name} does not contain the tables of Catga. Call "
-                + "modelBuilder.AddCatgaModel() in OnModelCreating, and add a migration. For the outbox and the inbox "
+                + "modelBuilder.UseCatga() in OnModelCreating, and add a migration. For the outbox and the inbox "
                 + "alone, modelBuilder.AddCatgaTables() is enough.");
         }
     }

@@ -62,6 +62,7 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             {
                 transaction.EventDepth += round;
                 await transaction.Events.PublishAsync(events, cancellationToken).ConfigureAwait(false);
+                transaction.Others.Saves.WatchKeys(context);
             }
             catch (Exception failure)
             {

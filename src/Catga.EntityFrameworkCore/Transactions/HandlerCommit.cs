@@ -33,7 +33,10 @@ internal sealed class HandlerCommit(
             // The last save would notice the cancellation, but Catga has saved the changes of nested commands before.
             if (transaction is { IsBrokenOff: true, Nested.Exist: true })
                 cancellationToken.ThrowIfCancellationRequested();
-            return await RunStepsAsync(response, work.Token).ConfigureAwait(false);
+            CatgaError? error = await RunStepsAsync(response, work.Token).ConfigureAwait(false);
+            if (error is null)
+                NameIncompleteWork();
+            return error;
         }
         catch (OperationCanceledException) when (work.Token.IsCancellationRequested
             && parts.Commands.Leadership?.Lost.IsCancellationRequested != true)
@@ -99,6 +102,15 @@ internal sealed class HandlerCommit(
     {
         transaction.HasWritten |= canRepeat || transaction.Replies.Count > 0 || transaction.IsOfCaller;
         return isBatched ? Task.CompletedTask : BatchedCommit.RequireNoErrorAsync(transaction, cancellationToken);
+    }
+
+    // A correct program can go on in both cases, so neither is rolled back.
+    private void NameIncompleteWork()
+    {
+        if (transaction is { IsBrokenOff: true, Others.Saves.Count: > 0 })
+            parts.Contexts.WarnOfCommittedPart(transaction.Request);
+        if (transaction.EventFailure is { } caught)
+            parts.Contexts.WarnOfFailedEvent(transaction.Request, caught);
     }
 
     private void NameEmptyKeys<TResponse>(TResponse response, OutboxRow[] messages)

@@ -13,6 +13,7 @@ internal sealed class NestedCommand(HandlerTransaction transaction, Type request
     private readonly int _messages = transaction.Messages.Count;
     private readonly int _replies = transaction.Replies.Count;
     private readonly int _actions = transaction.Actions.Count;
+    private readonly Exception? _eventFailure = transaction.EventFailure;
     private Savepoint? _savepoint;
 
     /// <summary>What the command has thrown.</summary>
@@ -52,6 +53,7 @@ internal sealed class NestedCommand(HandlerTransaction transaction, Type request
             transaction.Messages.DiscardAfter(_messages);
             transaction.Replies.DiscardAfter(_replies);
             transaction.Actions.RemoveRange(_actions, transaction.Actions.Count - _actions);
+            transaction.EventFailure = _eventFailure;
             _sender.Restore(Failure);
             await _savepoint.RollBackAsync().ConfigureAwait(false);
         }

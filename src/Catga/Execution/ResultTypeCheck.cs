@@ -23,8 +23,8 @@ internal sealed class ResultTypeCheck(RouteCatalog catalog) : IStartCheck
         {
             report.Warn("Catga does not know how the responses of these commands fail, so it saves the changes and "
                 + $"events of their failures: {StartReport.List(commands[false])}. Let the type of the response, or "
-                + "each failing case of a OneOf, implement IResultType. If all responses are to be saved, put "
-                + "[RecognizeResultType(false)] on the commands.");
+                + "each failing case of a OneOf, implement IResultType, or return a CatgaError. If all responses are "
+                + "to be saved, put [RecognizeResultType(false)] on the commands.");
         }
 
         if (commands[true].Any())

@@ -57,6 +57,7 @@ internal class ResultType(Type type)
         Array.Exists(type.GetProperties(), static member => member.PropertyType == typeof(bool) && member.Name
             is "IsSuccess" or "IsSuccessful" or "Success" or "Succeeded" or "IsOk" or "IsSucc" or "IsRight"
             or "IsFailure" or "IsFailed" or "Failed" or "IsError" or "HasError" or "HasErrors")
+        || type.GetInterfaces().Append(type).Any(static each => each.FullName is "Microsoft.AspNetCore.Http.IResult")
         || (type.Namespace is "ErrorOr" or "Ardalis.Result" or "FluentResults" or "OneOf" && !type.IsEnum);
 
     internal CatgaError? FindError(object? result) =>

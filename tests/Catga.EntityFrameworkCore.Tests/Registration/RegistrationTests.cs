@@ -53,7 +53,7 @@ public sealed class RegistrationTests(TestServers servers)
         InvalidOperationException error =
             await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Cancelled));
 
-        Assert.Contains("Call modelBuilder.AddCatgaModel() in OnModelCreating", error.Message);
+        Assert.Contains("Call modelBuilder.UseCatga() in OnModelCreating", error.Message);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class StartTests(Databases databases)
     [Theory]
     [InlineData("no AddCatga", "Call AddCatga()")]
     [InlineData("no context", "Call AddDbContext<ShopContext>()")]
-    [InlineData("no model", "Call modelBuilder.AddCatgaModel()")]
+    [InlineData("no model", "Call modelBuilder.UseCatga()")]
     [InlineData("late context", "transactions of handlers: StockContext. Register them before the call of UseDatabase")]
     [InlineData("late interface", "transactions of handlers: IShop")]
     [InlineData("singleton", "All handlers would share one ShopContext")]

@@ -40,6 +40,14 @@ await InScopeAsync(first, async (Billing billing) =>
 });
 await first.DisposeAsync();
 
+await cases.RunAsync("A context with a key", async () =>
+{
+    WebApplicationBuilder builder = Begin();
+    builder.Services.AddKeyedScoped<Billing>("archive");
+    await (await LaunchAsync(builder)).StopAsync();
+    await (await LaunchAsync(Begin())).StopAsync();
+    Assert.Equal(1, Logged("Warning", "registered with a key", "Billing (archive)"));
+});
 await cases.RunAsync("Autofac", async () =>
 {
     WebApplicationBuilder builder = Begin();

@@ -43,13 +43,18 @@ foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, f
     await CheckAsync("Work that ends after its timeout is committed", request => SendAsync(new Dawdle()), "late");
     foreach (IRequest<Unit> import in new IRequest<Unit>[] { new Poll(), new Swallow(), new Forward() })
     {
-        await CheckAsync($"Work that {import} has broken off is rolled back", async request =>
+        await CheckAsync($"Work that {import.GetType().Name} has broken off is rolled back", async request =>
         {
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => SendAsync(import, request.Get<Card>().Client.Token));
             Assert.True(IsNamed("Warning", $"of {import.GetType().Name} has succeeded after its cancellation"));
         });
     }
 
+    await CheckAsync("Half of the work that its handler has saved is named", async request =>
+    {
+        await SendAsync(new Poll(Saves: true), request.Get<Card>().Client.Token);
+        Assert.True(IsNamed("Warning", "of Poll has succeeded after its cancellation, and what it has saved is committed"));
+    }, "half");
     await CheckAsync("A sender can give a command a budget", request => request.SendAsync(async () =>
         await request.Get<ISender>().SendAsync(new Poll(), request.Get<Card>().Client.Token)), "half");
 
@@ -119,6 +124,23 @@ foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, f
             await request.Ledger.SaveChangesAsync();
         }
     }));
+    await CheckAsync("A key that a domain event copies is named until the event comes after the save", async request =>
+    {
+        await SendAsync(new Announce(SavesFirst: true));
+        Assert.False(IsNamed("handler of Announce has added"));
+        await SendAsync(new Announce(SavesFirst: false));
+        Assert.True(IsNamed("Warning", "handler of Announce has added a Tag", nameof(NoteAdded), "domain event"));
+    });
+    await CheckAsync("A caught exception of a domain event is named", async request =>
+    {
+        await request.SendAsync(async () =>
+        {
+            request.Ledger.Add(new Tag { Events = { new Broke() } });
+            await Assert.ThrowsAnyAsync<Exception>(() => request.Ledger.SaveChangesAsync());
+            request.Write("on");
+        });
+        Assert.True(IsNamed("Warning", "handler of Do has caught the exception of a domain event"));
+    }, "on");
     await CheckAsync("Domain events that cause each other fail", async request => Assert.Contains(
         "cause each other's events",
         (await Assert.ThrowsAnyAsync<Exception>(() => request.SendAsync(async () => request.Ledger.Add(new Tag { Events = { new Tagged(Echoes: true) } })))).ToString()));
@@ -165,7 +187,7 @@ record ChargeAlone(Guid MessageId) : ICommand, IIdentified;
 
 record Dawdle : ICommand;
 
-record Poll : ICommand;
+record Poll(bool Saves = false) : ICommand;
 
 record Swallow : ICommand;
 
@@ -182,6 +204,29 @@ record NoteAdded(int NoteId) : INotification;
 record Subscribe(string Name) : ICommand<bool>;
 
 record Tagged(bool Echoes) : INotification;
+
+record Announce(bool SavesFirst) : ICommand;
+
+record Announced(Tag Tag) : INotification;
+
+record Broke : INotification;
+
+class AnnounceHandler(Ledger ledger, IOutbox outbox) : IRequestHandler<Announce>, INotificationHandler<Announced>, INotificationHandler<Broke>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Announce command, CancellationToken cancellationToken)
+    {
+        Tag tag = ledger.Add(new Tag()).Entity;
+        if (command.SavesFirst)
+            await ledger.SaveChangesAsync(cancellationToken);
+        tag.Events.Add(new Announced(tag));
+        await ledger.SaveChangesAsync(cancellationToken);
+        return Unit.Value;
+    }
+
+    public async ValueTask HandleAsync(Announced announced, CancellationToken cancellationToken) => outbox.Enqueue(new NoteAdded(announced.Tag.Id));
+
+    public ValueTask HandleAsync(Broke broke, CancellationToken cancellationToken) => throw new InvalidDataException();
+}
 
 class ChargeHandler(Ledger ledger, Card card) : IRequestHandler<Charge>
 {
@@ -226,6 +271,8 @@ class PollHandler(Ledger ledger, Card card) : IRequestHandler<Poll>
         for (int row = 0; row < 2 && !cancellationToken.IsCancellationRequested; row++)
         {
             ledger.Add(new Note { Text = "half" });
+            if (command.Saves)
+                await ledger.SaveChangesAsync(cancellationToken);
             await card.ChargeAsync();
         }
 

@@ -36,7 +36,7 @@ await cases.RunAsync("A request can have its failures saved", async () =>
 await cases.RunAsync("A behavior refuses with the type of the response", async () =>
     Assert.Equal(ErrorType.Validation, (await sender.SendAsync(new Check())).Value.FirstError.Type));
 await cases.RunAsync("Types without a declaration are named", async () =>
-    Assert.Equal(1, Logged("Warning", "does not know how", nameof(WithFlag), nameof(WithUnknownCase), "IResultType")));
+    Assert.Equal(1, Logged("Warning", "does not know how", nameof(WithFlag), nameof(WithUnknownCase), nameof(WithHttpResult), "IResultType")));
 
 record Count(Guid MessageId, bool Fails) : ICommand<ErrorOr<int>>, IIdentified;
 
@@ -50,6 +50,8 @@ record Check : IQuery<ErrorOr<int>>;
 record Flagged(bool IsSuccess);
 
 record WithFlag : ICommand<Flagged>;
+
+record WithHttpResult : ICommand<IResult>;
 
 record WithUnknownCase : ICommand<OneOf<int, string>>;
 
@@ -96,4 +98,13 @@ class UnknownHandler : IRequestHandler<WithFlag, Flagged>, IRequestHandler<WithU
 
     public async ValueTask<CatgaResult<OneOf<int, string>>> HandleAsync(WithUnknownCase command, CancellationToken cancellationToken) =>
         (OneOf<int, string>)"no";
+}
+
+class HttpResultHandler(IStoreTransaction store) : IRequestHandler<WithHttpResult, IResult>
+{
+    public async ValueTask<CatgaResult<IResult>> HandleAsync(WithHttpResult command, CancellationToken cancellationToken)
+    {
+        store.Put("http", 1);
+        return CatgaResult.Success<IResult>(TypedResults.BadRequest());
+    }
 }
