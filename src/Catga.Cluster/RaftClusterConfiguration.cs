@@ -190,6 +190,10 @@ public sealed class RaftClusterConfiguration
         ReadMembership(section.Section(nameof(Membership)));
         string[] parts = ["Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft"];
         section.Leave(parts);
+
+        // Applications can have had similar names since before this section, and those must not become mistakes.
+        if (configuration.GetSection($"{SectionName}:Tasks").Exists())
+            section.Leave("Tasks");
         if (!isStrict)
             TolerateSimilarNames(configuration, section, parts);
         section.CheckNames();

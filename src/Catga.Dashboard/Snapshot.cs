@@ -73,6 +73,8 @@ internal sealed record Snapshot
 
     public required IReadOnlyList<HeldLock>? Locks { get; init; }
 
+    public required KeyedTasks? KeyedTasks { get; init; }
+
     /// <summary>The names of the singleton tasks that have returned on the leader, so that no node runs them.</summary>
     public required IReadOnlyList<string> EndedTasks { get; init; }
 }

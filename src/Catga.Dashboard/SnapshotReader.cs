@@ -1,4 +1,6 @@
 using Catga.Cluster;
+using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Locks;
 using Catga.Cluster.SingletonTasks;
 using Catga.Dashboard.Asking;
 using Catga.Dashboard.Jobs;
@@ -15,7 +17,8 @@ internal sealed class SnapshotReader(
     WorkFigures work,
     TimeProvider clock,
     IClusterCoordinator? coordinator = null,
-    IClusterOperations? operations = null)
+    IClusterOperations? operations = null,
+    IKeyLocks? keys = null)
 {
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(3);
 
@@ -26,6 +29,7 @@ internal sealed class SnapshotReader(
         ClusterStatus? status = coordinator?.Status;
         IReadOnlyList<ClusterMember> members = NodeAddress.FindServers(coordinator);
         Task<IReadOnlyList<HeldLock>?> locks = ReadLocksAsync(status, cancellationToken);
+        Task<KeyedTasks?> keyedTasks = KeyedTaskReader.ReadAsync(keys, questions, status, members, cancellationToken);
         Task<string[]> endedTasks = ReadEndedTasksAsync(status, members, cancellationToken);
         Task<(Traffic All, Traffic Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<NamedRequests>?> byName = requests.ReadNamesAsync(members, cancellationToken);
@@ -77,6 +81,7 @@ internal sealed class SnapshotReader(
             DeadLetters = work.Outbox is null ? null : outbox.Value?.DeadLetters ?? [],
             Received = received.Value,
             Locks = await locks.ConfigureAwait(false),
+            KeyedTasks = await keyedTasks.ConfigureAwait(false),
             EndedTasks = await endedTasks.ConfigureAwait(false),
         };
     }
@@ -135,7 +140,10 @@ internal sealed class SnapshotReader(
             return [];
         CatgaResult<IReadOnlyList<HeldLock>> answer =
             await questions.TryAsync(operations.GetLocksAsync, cancellationToken).ConfigureAwait(false);
-        return answer.TryGetValue(out IReadOnlyList<HeldLock>? held, out CatgaError? error) ? held
+
+        // A leader of an earlier release also lists the locks of keyed tasks.
+        return answer.TryGetValue(out IReadOnlyList<HeldLock>? held, out CatgaError? error)
+            ? [.. held.Where(each => !HolderList.Includes(each))]
             : error.Code == CatgaErrorCodes.Invalid ? null // This engine has no locks.
             : [];
     }

@@ -67,6 +67,7 @@ public static class StoreRegistrationExtensions
             static provider => provider.GetRequiredService<HandlerTransactions>());
         services.TryAddSingleton<IRecordsAnswers>(
             static provider => provider.GetRequiredService<HandlerTransactions>());
+        AddKeyFences(services);
         services.TryAddSingleton<SenderCheck>();
         services.TryAddSingleton<StoreOutbox>();
         services.TryAddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<StoreOutbox>());
@@ -88,6 +89,15 @@ public static class StoreRegistrationExtensions
             failureStatus: null,
             tags: null)));
         return services;
+    }
+
+    private static void AddKeyFences(IServiceCollection services)
+    {
+        services.AddRequestHandler<ChangeKeyFence, Unit, StoreKeyFences>()
+            .AddForwardToLeaderBehavior<ChangeKeyFence, Unit>();
+        services.TryAddSingleton<IKeyFences>(static provider => provider.GetRequiredService<StoreKeyFences>());
+        services.Configure<Messaging.MessageSerializerOptions>(
+            static options => options.Json.TypeInfoResolverChain.Insert(0, KeyFenceJson.Default));
     }
 
     private static string Describe(IServiceProvider services) =>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Cluster;
 using Catga.Jobs;
 using Catga.Testing.Clusters;
 using Catga.Testing.Engines;
@@ -95,6 +96,29 @@ public sealed class TestCluster : IAsyncDisposable
         if (hasLed)
             _log.Elect(_nodes.Find(other => other.IsRunning)?.Node);
     }
+
+    /// <summary>Stops a node as a deployment does, so that it hands its keys and its leadership over.</summary>
+    /// <param name="node">The node.</param>
+    /// <returns>A task that completes when the node has stopped. Its background work gets ten seconds to end.</returns>
+    public async Task StopAsync(TestNode node)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        using CancellationTokenSource limit = new(LongestStop);
+        await node.Application.StopAsync(limit.Token).ConfigureAwait(false);
+        Kill(node);
+    }
+
+    /// <summary>
+    /// Lets the nodes read the keys of their tasks again, and waits until each key has its node, and its task has
+    /// reached its first await. This skips no time.
+    /// </summary>
+    /// <typeparam name="TTask">A task that was registered with <c>AddSingletonTasks</c>.</typeparam>
+    /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
+    /// <returns>The node of each key of this task.</returns>
+    /// <exception cref="TimeoutException">The keys have not come to rest.</exception>
+    public Task<IReadOnlyDictionary<string, TestNode>> SpreadKeysAsync<TTask>(TimeSpan? timeout = null)
+        where TTask : IKeyedTask =>
+        KeySpread.RunAsync(this, typeof(TTask), timeout ?? DefaultTimeout);
 
     /// <summary>
     /// Lets the leader die after it has handled the next command of a type: the changes are committed, but nobody gets

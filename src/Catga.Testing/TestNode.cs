@@ -13,7 +13,7 @@ public sealed class TestNode
     /// <summary>The services of the application on this node.</summary>
     public IServiceProvider Services => Application.Services;
 
-    /// <summary>False after the node was killed.</summary>
+    /// <summary>False after the node was killed or stopped.</summary>
     public bool IsRunning => Node.IsRunning;
 
     internal FakeNode Node { get; }

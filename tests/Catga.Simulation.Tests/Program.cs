@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Simulation.Tests.Keys;
 using Catga.Simulation.Tests.Memory;
 using Catga.Simulation.Tests.Scenarios;
 using Microsoft.Extensions.Configuration;
@@ -32,22 +33,35 @@ internal static class Program
         int? only = options.GetValue<int?>("seed");
         (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
+        (string subject, int refused) = (options["subject"] ?? "work", 0);
         for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
             World world = new(first + (done * options.GetValue("step", 1)));
-            await using (MemoryDeployment deployment = new(world))
+            if (subject == "keys")
+            {
+                KeyScenario keys = new(world);
+                await keys.RunAsync();
+                refused += keys.Refused;
+            }
+            else
+            {
+                await using MemoryDeployment deployment = new(world);
                 await new Scenario(world, deployment).RunAsync();
+            }
+
             if (only is not null || (world.Violation is not null && failures == 0))
                 Console.WriteLine(world.History);
             if (world.Violation is null)
                 continue;
 
             failures++;
-            Console.WriteLine($"eng/simulate work --seed {world.Seed}: {world.Violation}");
+            Console.WriteLine($"eng/simulate {subject} --seed {world.Seed}: {world.Violation}");
         }
 
         if (only is null)
             Console.WriteLine($"{done} seeds, {failures} with a violation, {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s");
+        if (only is null && subject == "keys")
+            Console.WriteLine($"{refused} commits of former holders were refused");
         return failures == 0 ? 0 : 1;
     }
 }

@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Cluster.DependencyInjection;
 using Catga.Jobs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -49,6 +50,20 @@ public sealed class GuideSamples
 
         Assert.Equal((1, 2), (first.Value, second.Value));
         Assert.Equal("node2", cluster.Leader.Name);
+    }
+
+    [Fact]
+    public async Task Another_node_reads_the_feed_of_a_killed_one()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            services => services.AddShop().AddSingletonTasks<FeedReader>(keys: ["nyse", "lse", "tse"]));
+        IReadOnlyDictionary<string, TestNode> before = await cluster.SpreadKeysAsync<FeedReader>();
+
+        cluster.Kill(before["nyse"]);
+        IReadOnlyDictionary<string, TestNode> after = await cluster.SpreadKeysAsync<FeedReader>();
+
+        Assert.True(after["nyse"].IsRunning);
+        Assert.Same(before["lse"], after["lse"]);
     }
 
     [Fact]

@@ -41,6 +41,12 @@ internal sealed class Mailbox
     }
 }
 
+internal sealed class FeedReader : IKeyedTask
+{
+    public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken) =>
+        new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+}
+
 internal sealed record CloseShop : ICommand;
 
 [LeaderOnly]

@@ -87,6 +87,7 @@ public static class ClusterRegistrationExtensions
         services.AddForwarding();
         services.AddMessenger();
         services.AddLocks();
+        services.AddKeyLocks();
         services.AddMembership();
         services.AddOperations();
         services.AddEmbeddedRaft();
@@ -207,7 +208,11 @@ public static class ClusterRegistrationExtensions
         services.AddRequestHandler<LockRequest, LockReply, LockService>()
             .AddRequestHandler<RenewLocks, Renewals, LockService>()
             .AddRequestHandler<CollectRenewals, RenewLocks, NodeLocks>()
-            .AddForwardToLeaderBehavior<LockRequest, LockReply>();
+            .AddRequestHandler<LockBatch, LockBatchReply, LockService>()
+            .AddRequestHandler<ListHolders, HolderList, LockService>()
+            .AddForwardToLeaderBehavior<LockRequest, LockReply>()
+            .AddForwardToLeaderBehavior<LockBatch, LockBatchReply>()
+            .AddForwardToLeaderBehavior<ListHolders, HolderList>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, LockJson.Default));
         new SettingsSection("Cluster:Locks", typeof(LockOptions)).AddTo<LockOptions>(services);

@@ -12,6 +12,7 @@ namespace Catga.Cluster.Forwarding;
 internal sealed record ForwardedCommand
 {
     private const string WholePrefix = "whole:";
+    private const string FencedPrefix = "fenced:";
 
     /// <summary>The command's id, the same on every attempt.</summary>
     public required Guid CommandId { get; init; }
@@ -71,6 +72,9 @@ internal sealed record ForwardedCommand
     /// <summary>The message in which the outbox or a bus has delivered the body; null for other origins.</summary>
     public ForwardedDelivery? Delivery { get; init; }
 
+    /// <summary>The key of the keyed task that sends the command; null if there is none.</summary>
+    public KeyFence? Fence { get; init; }
+
     /// <summary>Whether the receiver must refuse the command if its own type would lose a value of it.</summary>
     [JsonIgnore]
     public bool RefusesLostValues { get; init; }
@@ -79,16 +83,28 @@ internal sealed record ForwardedCommand
     [JsonIgnore]
     public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the time limit of {Origin}";
 
+    /// <summary>Whether a node that ignores <see cref="Fence"/> must not run the command.</summary>
+    [JsonIgnore]
+    public bool NeedsFence => Fence is not null && !Message.StartsWith("catga.", StringComparison.Ordinal);
+
     /// <summary>
-    /// Puts <see cref="RefusesLostValues"/> into the name. A node whose version of Catga cannot compare the members
-    /// would ignore a further property, but it refuses a name that it does not know.
+    /// Puts <see cref="RefusesLostValues"/> and <see cref="NeedsFence"/> into the name. A node whose version of Catga
+    /// cannot check them would ignore a further property, but it refuses a name that it does not know.
     /// </summary>
-    public ForwardedCommand AsSent() => RefusesLostValues ? this with { Message = WholePrefix + Message } : this;
+    public ForwardedCommand AsSent() => RefusesLostValues || NeedsFence
+        ? this with { Message = (NeedsFence ? FencedPrefix : "") + (RefusesLostValues ? WholePrefix : "") + Message }
+        : this;
 
     /// <summary>Reverses <see cref="AsSent"/>.</summary>
-    public ForwardedCommand AsReceived() => Message.StartsWith(WholePrefix, StringComparison.Ordinal)
-        ? this with { Message = Message[WholePrefix.Length..], RefusesLostValues = true }
-        : this;
+    public ForwardedCommand AsReceived()
+    {
+        ForwardedCommand command = Fence is not null && Message.StartsWith(FencedPrefix, StringComparison.Ordinal)
+            ? this with { Message = Message[FencedPrefix.Length..] }
+            : this;
+        return command.Message.StartsWith(WholePrefix, StringComparison.Ordinal)
+            ? command with { Message = command.Message[WholePrefix.Length..], RefusesLostValues = true }
+            : command;
+    }
 
     public CommandContext ToContext() => new()
     {
@@ -96,6 +112,7 @@ internal sealed record ForwardedCommand
         Timeout = Timeout,
         Caller = Caller,
         Origin = Origin,
+        Fence = Fence,
         Headers = Headers is null ? MessageHeaders.None : ContextHeaders.Join(Headers),
         Attempt = Delivery?.Attempt ?? 1,
         Envelope = Delivery is null ? null : new()
@@ -119,6 +136,11 @@ internal sealed record ForwardedDelivery(
 /// Marks a request that contains another message. <see cref="ForwardingOptions.MaxRequestBytes"/> does not apply to it.
 /// </summary>
 internal interface ICarriesMessage;
+
+/// <summary>
+/// Marks a request that does no harm if it runs twice, so that its answer takes no room in the record.
+/// </summary>
+internal interface IRepeatable;
 
 /// <summary>The authenticated user of the HTTP request that caused a command.</summary>
 /// <param name="AuthenticationType">How the user was authenticated.</param>

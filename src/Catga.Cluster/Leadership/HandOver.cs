@@ -60,7 +60,8 @@ internal sealed class HandOver(
 }
 
 /// <summary>Hands leadership over before the node stops, so that the cluster has a new leader immediately.</summary>
-internal sealed class HandOverOnStop(IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger)
+internal sealed class HandOverOnStop(
+    IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IHandsOver? keys = null)
     : IHostedLifecycleService
 {
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -72,6 +73,9 @@ internal sealed class HandOverOnStop(IClusterCoordinator coordinator, ILogger<Ha
     // At this moment, the node is still connected to the others and still answers requests.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
+        if (keys is not null)
+            await keys.HandOverAsync(cancellationToken).ConfigureAwait(false);
+
         ClusterStatus status = coordinator.Status;
         bool canBeReplaced = coordinator.Members.Any(
             member => member.Role == MemberRole.Voter && member.NodeId != status.NodeId);

@@ -43,6 +43,10 @@ internal sealed record LockReply(bool IsHeld, long Token = 0, bool IsInGracePeri
 
 [JsonSerializable(typeof(LockRequest))]
 [JsonSerializable(typeof(LockReply))]
+[JsonSerializable(typeof(LockBatch))]
+[JsonSerializable(typeof(LockBatchReply))]
+[JsonSerializable(typeof(ListHolders))]
+[JsonSerializable(typeof(HolderList))]
 [JsonSerializable(typeof(RenewLocks))]
 [JsonSerializable(typeof(CollectRenewals))]
 internal sealed partial class LockJson : JsonSerializerContext;

@@ -13,6 +13,8 @@ internal sealed class LockService(
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock)
     : IRequestHandler<LockRequest, LockReply>,
+    IRequestHandler<LockBatch, LockBatchReply>,
+    IRequestHandler<ListHolders, HolderList>,
     IRequestHandler<RenewLocks, Renewals>,
     IRequestHandler<ListLocks, IReadOnlyList<HeldLock>>
 {
@@ -40,6 +42,42 @@ internal sealed class LockService(
 
             table.Release(request);
             return new LockReply(IsHeld: false);
+        }
+    }
+
+    public async ValueTask<CatgaResult<LockBatchReply>> HandleAsync(
+        LockBatch request, CancellationToken cancellationToken)
+    {
+        List<int> refused = [];
+        lock (_lock)
+        {
+            if (TableOf(tracker.Current) is not { } table)
+                return ClusterErrors.NotLeader(null);
+            foreach ((int index, LockRequest one) in request.Locks.Select(request.RequestFor).Index())
+            {
+                if (one.Action == LockAction.Release)
+                    table.Release(one);
+                else if (!(one.Action == LockAction.Renew ? table.TryRenew(one) : table.TryTake(one)))
+                    refused.Add(index);
+            }
+        }
+
+        if (request.Action != LockAction.Acquire || refused.Count == request.Locks.Length)
+            return new LockBatchReply([.. refused]);
+
+        // One token is enough, because it is greater than that of each former holder.
+        return await engine.NextFencingTokenAsync(cancellationToken).ConfigureAwait(false) is { } token
+            ? new LockBatchReply([.. refused], token.Value)
+            : ClusterErrors.NotLeader(null);
+    }
+
+    public ValueTask<CatgaResult<HolderList>> HandleAsync(ListHolders request, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            return TableOf(tracker.Current) is { } table
+                ? new(table.DescribeKeys(request.KnownDigest))
+                : new(ClusterErrors.NotLeader(null));
         }
     }
 

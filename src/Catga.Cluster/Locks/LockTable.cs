@@ -18,6 +18,11 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
 
     private TimeSpan GraceLeft => timeToLive - clock.GetElapsedTime(beganAt);
 
+    private IEnumerable<HeldLock> Held => _queues
+        .Where(queue => !IsInGracePeriod || queue.Value.IsReclaimed)
+        .Select(queue => queue.Value.Describe(queue.Key))
+        .OfType<HeldLock>();
+
     /// <summary>Keeps the place of a caller in the queue of a lock, or gives it the last one.</summary>
     public LockQueue Enter(LockRequest request)
     {
@@ -31,6 +36,20 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
     /// <returns>Null when the caller has no place in the queue any more.</returns>
     public TimeSpan? TimeUntilGrant(LockQueue queue, Guid holder) =>
         queue.TimeUntilFree(holder) is { } taken ? TimeSpan.FromTicks(long.Max(taken.Ticks, GraceLeft.Ticks)) : null;
+
+    /// <summary>Gives a caller a lock that is free. Otherwise, the caller keeps no place in the queue.</summary>
+    public bool TryTake(LockRequest request)
+    {
+        if (IsInGracePeriod)
+            return false;
+
+        LockQueue queue = Enter(request);
+        if (TimeUntilGrant(queue, request.Holder) <= TimeSpan.Zero)
+            return true;
+
+        queue.Leave(request.Holder);
+        return false;
+    }
 
     /// <summary>Lets a holder keep its lock for another time to live.</summary>
     /// <returns>False when the caller does not hold the lock.</returns>
@@ -57,15 +76,12 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
             _queues.Remove(request.Resource);
     }
 
-    /// <summary>Lists the locks that are held, sorted by their names.</summary>
+    /// <summary>Lists the locks that the application holds, sorted by their names.</summary>
     public IReadOnlyList<HeldLock> Describe() =>
-    [
-        .. _queues
-            .Where(queue => !IsInGracePeriod || queue.Value.IsReclaimed)
-            .Select(queue => queue.Value.Describe(queue.Key))
-            .OfType<HeldLock>()
-            .OrderBy(held => held.Resource, StringComparer.Ordinal),
-    ];
+        [.. Held.Where(held => !HolderList.Includes(held)).OrderBy(held => held.Resource, StringComparer.Ordinal)];
+
+    /// <summary>Lists the locks of keyed tasks.</summary>
+    public HolderList DescribeKeys(long? knownDigest) => HolderList.Of(Held, IsInGracePeriod, knownDigest);
 
     private LockQueue QueueOf(string resource)
     {

@@ -1,6 +1,7 @@
 // Shows the nodes, the last changes of the leader, and the locks.
 import { pageOf } from "./connection.js";
 import { byId, count, duration, element, list, setText } from "./elements.js";
+import { showKeyedTasks } from "./tasks.js";
 
 const buttons = [];
 let latest;
@@ -22,6 +23,7 @@ export function showCluster(snapshot) {
   list(byId("nodes"), snapshot.members, member => member.name, createNode, showNode);
   showChanges(snapshot.changes);
   showLocks(snapshot.locks);
+  showKeyedTasks(snapshot.keyedTasks);
 }
 
 // Without a connection, the last roles are not true any more. The nodes stay, because their buttons may start them.

@@ -25,6 +25,7 @@ export function findWorkProblems(snapshot) {
         + "the task has finished.",
       target: "#nodes",
     })),
+    ...(snapshot.keyedTasks?.problems ?? []).map(text => ({ text, target: "#nodes" })),
     outbox?.hasNoSender && {
       text: "Nothing sends the messages of the outbox",
       advice: "Call AddOutboxProcessor() where you register the services, or AddOutboxRelay() without a cluster.",

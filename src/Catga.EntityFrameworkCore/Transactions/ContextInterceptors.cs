@@ -29,7 +29,8 @@ internal sealed class ContextInterceptors<TContext>(
         if (!isOwn)
             return;
 
-        optionsBuilder.AddInterceptors(serviceProvider.GetRequiredService<RowCounts>());
+        optionsBuilder.AddInterceptors(
+            serviceProvider.GetRequiredService<RowCounts>(), serviceProvider.GetRequiredService<KeyFences>());
 
         // Entity Framework refuses a factory of loggers beside an internal service provider of the application.
         if (defaults.QuietsOwnStatements

@@ -71,7 +71,8 @@ internal sealed class HandlerCommit(
 
         transaction.Others.RequireNoChangesOutside();
         Proof = proof;
-        return await PassFenceAsync().ConfigureAwait(false)
+        return await PassKeyFenceAsync().ConfigureAwait(false)
+            ?? await PassFenceAsync().ConfigureAwait(false)
             ?? await EndRunAsync().ConfigureAwait(false)
             ?? await CommitAsync().ConfigureAwait(false);
     }
@@ -134,6 +135,12 @@ internal sealed class HandlerCommit(
 
         await _context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
     }
+
+    // The commit of a caller's own transaction checks the key itself.
+    private ValueTask<CatgaError?> PassKeyFenceAsync() =>
+        transaction.IsOfCaller && _context.Database.CurrentTransaction is not null
+            ? default
+            : parts.Keys.PassAsync(_context, Boundary.Limit);
 
     private async ValueTask<CatgaError?> PassFenceAsync() =>
         parts.Fence is { } fence

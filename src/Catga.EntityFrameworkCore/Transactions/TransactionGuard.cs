@@ -1,17 +1,20 @@
 using System.Data.Common;
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps a handler from ending the transaction around it, and follows its savepoints.</summary>
 internal sealed class TransactionGuard(
-    CurrentTransaction current, CallerTransactions callers, CommitActions actions, ContextRules rules)
+    CurrentTransaction current, CallerTransactions callers, CommitActions actions, ContextRules rules, KeyFences keys)
     : DbTransactionInterceptor
 {
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
+        if (Find(eventData) is null)
+            return keys.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
         if (Find(eventData) is not { IsCommitting: false } own)
             return result;
 
@@ -28,16 +31,18 @@ internal sealed class TransactionGuard(
         CancellationToken cancellationToken = default) =>
         Find(eventData) is { IsCommitting: true, Batch: { } batch }
             ? batch.CommitAsync(transaction, cancellationToken)
+            : Find(eventData) is null ? keys.RequireAsync(eventData.Context, transaction, result)
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
         TransactionCommittedAsync(transaction, eventData).GetAwaiter().GetResult();
 
-    public override Task TransactionCommittedAsync(
+    public override async Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
         callers.NoteCommit(eventData.Context, eventData.TransactionId);
-        return actions.RunWaitingAsync(eventData.Context);
+        await keys.NoteEndAsync(eventData.Context).ConfigureAwait(false);
+        await actions.RunWaitingAsync(eventData.Context).ConfigureAwait(false);
     }
 
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)

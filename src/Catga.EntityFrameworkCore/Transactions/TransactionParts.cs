@@ -18,6 +18,7 @@ internal sealed record TransactionParts(
     CallerTransactions Callers,
     CommitActions Actions,
     HandlerReach Reach,
+    KeyFences Keys,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
     Pitfalls? Pitfalls = null) : IRecordsAnswers

@@ -44,14 +44,11 @@ internal sealed class StoreTransactions(
                 bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
                 if (!hasSucceeded)
                     transaction.Undo();
-                CommitCommand command = transaction.Close(capacity);
                 using FinishedWork finished = new(
                     !hasSucceeded || !HasFinished(request, cancellationToken),
                     commands.Leadership?.Lost,
                     cancellationToken);
-                error = command.WritesNothing
-                    ? await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false)
-                    : await CommitAsync(command, finished.Token).ConfigureAwait(false);
+                error = await EndAsync(transaction, hasSucceeded, finished, cancellationToken).ConfigureAwait(false);
                 if (error is null)
                     return result;
                 if (error.Code == CatgaErrorCodes.Invalid)
@@ -86,6 +83,20 @@ internal sealed class StoreTransactions(
     {
         current.Reader = transaction;
         return await work(transaction, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<CatgaError?> EndAsync(
+        StoreTransaction transaction, bool hasSucceeded, FinishedWork finished, CancellationToken cancellationToken)
+    {
+        KeyFence? lost = commands.Context.Fence is { } key && !StoreKeyFences.Holds(transaction, key) ? key : null;
+        CommitCommand command = transaction.Close(capacity);
+        if (command.WritesNothing)
+            return await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false);
+
+        // A new leader can have read the fence before it had applied the newest one.
+        return lost is null
+            ? await CommitAsync(command, finished.Token).ConfigureAwait(false)
+            : await ConfirmAsync(command, hasSucceeded: true, cancellationToken).ConfigureAwait(false) ?? lost.Refuse();
     }
 
     /// <summary>

@@ -12,6 +12,7 @@ internal sealed class ApplicationFactory(
     TestCluster cluster, LostReply lostReply, Action<IServiceCollection> configure)
 {
     private readonly MessageHistory _messages = new();
+    private readonly TestKeyLocks _keyLocks = new();
 
     public WebApplication Create(FakeNode node, IReadOnlyList<FakeNode> all)
     {
@@ -23,6 +24,7 @@ internal sealed class ApplicationFactory(
             .AddFakeNode(node)
             .JoinCluster(Endpoints.Format(node.Endpoint), all.Select(each => Endpoints.Format(each.Endpoint)))
             .Replace(ServiceDescriptor.Singleton<TimeProvider>(cluster.Clock))
+            .Replace(ServiceDescriptor.Singleton(_keyLocks.Of(node)))
             .AddSingleton(_messages)
             .AddRecordingMessageBus()
             .AddSingleton(lostReply)

@@ -40,6 +40,9 @@ public sealed record CommandContext
     /// <summary>The headers that travel with the command; null for those of the code that sends it.</summary>
     internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 
+    /// <summary>The key of the keyed task on another node that has sent the command.</summary>
+    internal KeyFence? Fence { get; init; }
+
     /// <summary>Describes a request that no behavior has described yet.</summary>
     internal static CommandContext Of(
         object? request, TimeSpan timeout, CommandCaller caller, TimeProvider clock) => new()

@@ -46,7 +46,7 @@ public sealed class DistributedLock : IAsyncDisposable
         _expiry = timers.CreateTimer(
             _ => Expire(timers is DedicatedTimers), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _expiry.Change(TimeLeft, Timeout.InfiniteTimeSpan);
-        _renewing = RenewAsync(_released.Token);
+        _renewing = grant.IsBatched ? Task.CompletedTask : RenewAsync(_released.Token);
     }
 
     /// <summary>The name of the lock.</summary>
@@ -127,6 +127,9 @@ public sealed class DistributedLock : IAsyncDisposable
         }
     }
 
+    /// <summary>Takes note that the leader has refused a renewal.</summary>
+    internal void Lose() => Lose(onOwnThread: true);
+
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
         while (IsValid)
@@ -142,7 +145,7 @@ public sealed class DistributedLock : IAsyncDisposable
             else if (isHeld)
                 Extend(askedAt);
             else
-                Lose(onOwnThread: true);
+                Lose();
         }
     }
 
@@ -164,7 +167,7 @@ public sealed class DistributedLock : IAsyncDisposable
             _isOver = true;
         }
 
-        if (onOwnThread)
+        if (onOwnThread && !_grant.IsBatched)
             _ = DedicatedThread.RunAsync("catga lost lock", () => _grant.Lose(_lost));
         else
             _grant.Lose(_lost);
@@ -174,6 +177,9 @@ public sealed class DistributedLock : IAsyncDisposable
 /// <summary>Connects a <see cref="DistributedLock"/> to the cluster that has granted it.</summary>
 internal interface ILockGrant
 {
+    /// <summary>Whether its owner renews the lock with many others, and registers only short callbacks.</summary>
+    bool IsBatched => false;
+
     /// <summary>Asks the leader to let the lock last longer.</summary>
     /// <returns>Whether the lock is still held; or an error when no leader answered.</returns>
     ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken);

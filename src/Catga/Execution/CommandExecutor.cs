@@ -39,6 +39,7 @@ internal sealed class CommandExecutor(
             Headers = context.Headers ?? commands.Context.Headers,
             IsDelivery = context.Envelope is not null || received.Run is not null,
             Run = received.Run,
+            Fence = context.Fence,
             ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
         };
         using TimeLimit limit =

@@ -3,6 +3,9 @@ namespace Catga.Inbox;
 /// <summary>Decides which replies of a handler every repeat of the message gets.</summary>
 internal static class FinalReplies
 {
+    /// <summary>The detail of an error that refuses the former holder of a key. The next one may succeed.</summary>
+    internal const string FormerHolder = "lostKey";
+
     /// <summary>Whether the message is answered for good. Otherwise, a repeat runs the handler again.</summary>
     /// <param name="error">The error that the handler returned; null after a success.</param>
     /// <remarks>
@@ -11,7 +14,8 @@ internal static class FinalReplies
     /// </remarks>
     internal static bool Contains(CatgaError? error) =>
         error?.Code is not (CatgaErrorCodes.Unavailable or CatgaErrorCodes.TimedOut or CatgaErrorCodes.Unauthorized
-            or CatgaErrorCodes.Forbidden or CatgaErrorCodes.Uninitialized or NoLeader or NotLeader or OutcomeUnknown);
+            or CatgaErrorCodes.Forbidden or CatgaErrorCodes.Uninitialized or NoLeader or NotLeader or OutcomeUnknown)
+        && error?.Details?.ContainsKey(FormerHolder) != true;
 
     // The packages for clusters define these codes. A handler returns them when a request that it has sent needed a
     // leader.

@@ -13,6 +13,7 @@ internal sealed class SettingsCheck(
         "Catga:Database", "Catga:Events", "Catga:Http", "Catga:InMemoryInbox", "Catga:InMemoryOutbox", "Catga:Jobs",
         "Catga:Messages", "Catga:Outbox", "Catga:RabbitMq", "Catga:Retry", "Catga:Store", "Catga:Timeout",
         "Cluster:Broadcast", "Cluster:Etcd", "Cluster:Lease", "Cluster:Locks", "Cluster:QuickTakeover", "Cluster:Raft",
+        "Cluster:Tasks",
     ];
 
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)

@@ -22,11 +22,12 @@ internal sealed class LockingCluster : IAsyncDisposable
     public static readonly string[] ShortTimes = ["Cluster__Locks__TimeToLive=00:00:03"];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-locking-").FullName;
+    private readonly Dictionary<string, string> _settings;
 
     private LockingCluster(string? database, string[] more, string?[] clones)
     {
         string[] endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
-        Dictionary<string, string> settings = more.Select(each => each.Split('=')).ToDictionary(
+        Dictionary<string, string> settings = _settings = more.Select(each => each.Split('=')).ToDictionary(
             each => each[0], each => each[1], StringComparer.Ordinal);
         (settings["Folder"], settings["Cluster__Secret"]) = (_folder, "a secret that all nodes share");
         if (database is not null)
@@ -50,7 +51,7 @@ internal sealed class LockingCluster : IAsyncDisposable
         ];
     }
 
-    public IReadOnlyList<LedgerProcess> Nodes { get; }
+    public IReadOnlyList<LedgerProcess> Nodes { get; private set; }
 
     /// <summary>What all processes have written down, in the order in which it happened.</summary>
     public IReadOnlyList<Note> Notes =>
@@ -86,6 +87,19 @@ internal sealed class LockingCluster : IAsyncDisposable
         foreach (LedgerProcess node in Nodes)
             node.Start();
         return LeaderAsync();
+    }
+
+    /// <summary>Starts a further node, which joins the others.</summary>
+    public LedgerProcess Join()
+    {
+        string endpoint = $"http://127.0.0.1:{FreePorts.Choose(1)[0]}";
+        Dictionary<string, string> settings = new(_settings);
+        if (!settings.ContainsKey("Database"))
+            settings["Cluster__JoinsExisting"] = "true";
+        LedgerProcess node = new(endpoint, LogOf(endpoint), settings);
+        Nodes = [.. Nodes, node];
+        node.Start();
+        return node;
     }
 
     public Task<LedgerProcess> LeaderAsync(LedgerProcess? except = null) =>

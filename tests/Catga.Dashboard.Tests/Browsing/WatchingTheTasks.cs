@@ -1,7 +1,9 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Locks;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.TestKit.Browsers;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using static Microsoft.Playwright.Assertions;
 
@@ -22,6 +24,35 @@ public sealed class WatchingTheTasks(Browser browser)
 
         await Expect(window.Page).ToHaveTitleAsync("The singleton task price import has ended");
         Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task The_page_finds_the_node_of_a_key_and_names_a_key_that_is_refused()
+    {
+        string[] keys = ["", "<b>bold</b>", .. Enumerable.Range(100, 50).Select(number => $"feed-{number}")];
+        await using DashboardApplication application = await DashboardApplication.StartAsync(
+            "Development",
+            configure: services => services.AddSingletonTasks<FeedReader>(keys)
+                .Configure<LockOptions>(locks => locks.TimeToLive = TimeSpan.FromSeconds(2)));
+
+        await using BrowserWindow window =
+            await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga#nodes"));
+
+        await Expect(window.Page.Locator("#tasks strong")).ToHaveTextAsync(
+            $"FeedReader on {application.Services.GetRequiredService<IClusterCoordinator>().NodeId}: 51 keys");
+        await Expect(window.Page.Locator("#tasks span")).ToContainTextAsync("<b>bold</b>, feed-100");
+        await Expect(window.Page.Locator("#no-locks")).ToBeVisibleAsync();
+        await window.Page.GetByLabel("Find a key").FillAsync("149");
+        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync("feed-149");
+        await Expect(window.Page).ToHaveTitleAsync("FeedReader refuses some keys, and runs the others: a key is empty.");
+        Assert.Empty(window.Errors);
+    }
+
+    private sealed class FeedReader : IKeyedTask
+    {
+        public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken) =>
+            new TaskCompletionSource().Task.WaitAsync(cancellationToken);
     }
 
     private sealed class PriceImport(IClusterCoordinator coordinator, ILogger<PriceImport> logger)

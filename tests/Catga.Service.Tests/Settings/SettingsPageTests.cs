@@ -113,7 +113,7 @@ public sealed class SettingsPageTests
 
     private static IEnumerable<SettingsSection> FindSections() =>
         new ServiceCollection().UseDatabase<ShopContext>().UseLeader().UseRabbitMq()
-            .Concat(new ServiceCollection().UseReplicatedStore().AddMessageBroadcast())
+            .Concat(new ServiceCollection().UseReplicatedStore().AddMessageBroadcast().AddSingletonTasks<IKeyedTask>([]))
             .Concat(new ServiceCollection().AddInMemoryInbox().AddInMemoryOutbox().AddEtcdEngine("http://127.0.0.1:2379"))
             .Where(service => service.ServiceType == typeof(SettingsSection))
             .Select(service => (SettingsSection)service.ImplementationInstance!)

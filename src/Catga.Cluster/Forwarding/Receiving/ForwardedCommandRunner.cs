@@ -199,7 +199,9 @@ internal sealed class ForwardedCommandRunner(
         }
 
         ForwardedAnswer answer = Describe(command, outcome) with { Node = coordinator.NodeId };
-        if (received.RecordedSince is null)
+        if (message is IRepeatable)
+            answers.Withdraw(record, answer);
+        else if (received.RecordedSince is null)
             answers.Complete(record, answer);
         else if (!received.MayHaveRun || outcome.IsCertain)
             answers.Withdraw(record, answer); // If the command has changed anything, the transaction has recorded it.

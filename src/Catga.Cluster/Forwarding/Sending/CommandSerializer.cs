@@ -68,6 +68,7 @@ internal sealed class CommandSerializer(
             Timeout = context.Timeout,
             Caller = context.Caller,
             Origin = context.Origin,
+            Fence = commands.Context.Fence,
             User = _options.SendsUser && context.Envelope is null
                 ? ForwardedUser.Of(FindUser(), _options.UserClaims)
                 : null,
@@ -92,6 +93,16 @@ internal sealed class CommandSerializer(
             releases.Report(command.Message, differences);
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
+        if (command.NeedsFence && answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
+            && refusal == ClusterErrors.UnknownMessage(command.AsSent().Message))
+        {
+            return refusal with
+            {
+                Message = $"{command.Message} comes from a keyed task, and the receiver has an earlier version of "
+                    + "Catga, which cannot check its fence. Nothing was done; send it again when that node is updated.",
+            };
+        }
+
         if (answer.Outcome != ForwardedOutcome.Succeeded)
             return answer.Error!;
         try

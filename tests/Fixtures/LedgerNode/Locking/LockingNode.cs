@@ -29,7 +29,9 @@ internal static class LockingNode
         if (builder.Configuration["Seed"] == "in a hosted service")
             builder.Services.AddHostedService<Seeding>();
 
+        Keys.KeyedWork.AddTo(builder);
         WebApplication app = builder.Build();
+        Keys.KeyedWork.Map(app);
         if (builder.Configuration["Seed"] == "before Run")
             await app.Services.GetRequiredService<Holders>().SeedAsync();
 

@@ -1,0 +1,25 @@
+namespace Catga.Cluster.KeyedTasks;
+
+/// <summary>The locks of keyed tasks. The clusters of tests have their own, which do not expire.</summary>
+internal interface IKeyLocks
+{
+    /// <summary>Completes when another node has released locks. Get it before you read the holders.</summary>
+    Task NextRelease { get; }
+
+    /// <summary>Asks the leader which node holds what.</summary>
+    Task<CatgaResult<KeyView>> ReadAsync(CancellationToken cancellationToken);
+
+    /// <summary>Takes the locks that are free, without waiting for the others.</summary>
+    /// <returns>The lock for each name, in the same order; null where it was not granted.</returns>
+    Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken);
+
+    /// <summary>Renews all locks that this node holds.</summary>
+    Task RenewAsync(CancellationToken cancellationToken);
+
+    /// <summary>Releases locks, and tells the other nodes. If that fails, their time to live ends them.</summary>
+    Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken);
+}
+
+/// <summary>Tells a node that keys have become free, so that it need not wait for its next round.</summary>
+[MessageName("catga.keys.released.v1")]
+internal sealed record KeysReleased : ICommand;

@@ -1,0 +1,226 @@
+using System.Collections.Concurrent;
+using Catga.Background;
+using Catga.Cluster.Engines;
+using Catga.Cluster.Leadership;
+using Catga.Cluster.Locks;
+using Catga.Cluster.Operations;
+
+namespace Catga.Cluster.KeyedTasks;
+
+/// <summary>Holds the locks of keyed tasks, with one request to the leader for all of them.</summary>
+/// <remarks>A leader of an earlier release knows no such requests, and gets one for each lock.</remarks>
+[Lifetime(ServiceLifetime.Singleton)]
+internal sealed class KeyLocks(
+    IMediator mediator,
+    IClusterMessenger messenger,
+    IClusterEngine engine,
+    NodeLocks kept,
+    ThreadPoolWatch pool,
+    IOptions<LockOptions> options,
+    TimeProvider clock)
+    : IKeyLocks, IRequestHandler<KeysReleased>
+{
+    // With the longest keys, a batch still fits into a request between nodes.
+    private const int MostPerBatch = 2_000;
+    private const int MostSingleRequests = 100;
+
+    private static readonly TimeSpan LongestRequest = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestNotice = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<DistributedLock, BatchedLock> _held = new();
+    private readonly ChangeSignal _released = new();
+    private volatile Known _known = new(Digest: null, KeyHolders.Read(new Dictionary<string, string[]>(0)));
+
+    public Task NextRelease => _released.Next;
+
+    private string Node => engine.Status.NodeId;
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(KeysReleased request, CancellationToken cancellationToken)
+    {
+        _released.Fire();
+        return new(CatgaResult.Success());
+    }
+
+    public async Task<CatgaResult<KeyView>> ReadAsync(CancellationToken cancellationToken)
+    {
+        Known known = _known;
+        CatgaResult<HolderList> answer =
+            await SendAsync(new ListHolders(known.Digest), cancellationToken).ConfigureAwait(false);
+        if (answer.Error?.Code == ClusterErrorCodes.UnknownMessage)
+            answer = await AskAsync(ListAllAsync, LongestRequest, cancellationToken).ConfigureAwait(false);
+        if (!answer.TryGetValue(out HolderList? list, out CatgaError? error))
+            return error;
+
+        if (list.ByNode is not null)
+            _known = known = new(list.Digest, KeyHolders.Read(list.ByNode));
+        return new KeyView(known.Tasks, list.IsInGracePeriod);
+
+        async ValueTask<CatgaResult<HolderList>> ListAllAsync(CancellationToken token) =>
+            (await messenger.SendToLeaderAsync(new ListLocks(), token).ConfigureAwait(false)).Result
+                .TryGetValue(out IReadOnlyList<HeldLock>? all, out CatgaError? failure)
+                ? HolderList.Of(all, isInGracePeriod: false, known.Digest)
+                : failure;
+    }
+
+    public async Task<DistributedLock?[]> TryTakeAsync(
+        IReadOnlyList<string> resources, CancellationToken cancellationToken)
+    {
+        BatchedLock[] asked = [.. resources.Select(resource => new BatchedLock(resource, Guid.NewGuid()))];
+        long askedAt = clock.GetTimestamp();
+        LockReply?[] replies = await SendAsync(LockAction.Acquire, asked, cancellationToken).ConfigureAwait(false);
+        DistributedLock?[] granted =
+        [
+            .. asked.Zip(replies, (one, reply) =>
+                reply is { IsHeld: true } ? Hold(one with { Token = reply.Token }, askedAt) : null),
+        ];
+
+        // Without an answer, the leader can have granted a lock that nobody uses.
+        BatchedLock[] uncertain = [.. asked.Where((_, index) => replies[index] is null)];
+        await SendAsync(LockAction.Release, uncertain, cancellationToken).ConfigureAwait(false);
+        return granted;
+    }
+
+    public Task RenewAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        _held.ToArray().Where(held => held.Key.IsValid).Chunk(MostPerBatch).Select(async part =>
+        {
+            long askedAt = clock.GetTimestamp();
+            LockReply?[] replies = await SendAsync(
+                LockAction.Renew, [.. part.Select(held => held.Value)], cancellationToken).ConfigureAwait(false);
+            foreach ((DistributedLock held, LockReply? reply) in part.Select(each => each.Key).Zip(replies))
+            {
+                if (reply is { IsHeld: true })
+                    held.Extend(askedAt);
+                else if (reply is not null)
+                    held.Lose();
+            }
+        }));
+
+    public async Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
+    {
+        BatchedLock[] released = [.. locks.Select(_held.GetValueOrDefault).OfType<BatchedLock>()];
+        foreach (DistributedLock held in locks)
+            await held.DisposeAsync().ConfigureAwait(false);
+
+        // The next leader will not know the locks.
+        if (released.Length == 0 || engine.Status.LeaderNodeId is null)
+            return;
+
+        foreach (BatchedLock[] part in released.Chunk(MostPerBatch))
+            await SendAsync(LockAction.Release, part, cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(_known.Tasks.Values.SelectMany(task => task.Nodes).Distinct().Except([Node]).Select(
+            node => AskAsync<Unit>(
+                async token =>
+                    (await messenger.SendToNodeAsync(node, new KeysReleased(), token).ConfigureAwait(false)).Result,
+                LongestNotice,
+                cancellationToken))).ConfigureAwait(false);
+    }
+
+    // Unlike the locks of the application, those of the leader's own node outlive its leadership too.
+    private DistributedLock Hold(BatchedLock granted, long askedAt)
+    {
+        Grant grant = new(this);
+        DistributedLock held = grant.Held = new(
+            granted.Resource, new FencingToken(granted.Token), options.Value.TimeToRely, askedAt, grant, clock,
+            pool.Timers);
+        _held[held] = granted;
+        kept.Add(held, new(LockAction.Renew, granted.Resource, granted.Holder, Node: Node, Token: granted.Token));
+        if (!held.IsValid)
+            Forget(held);
+        return held;
+    }
+
+    private void Forget(DistributedLock? held)
+    {
+        if (held is not null && _held.TryRemove(held, out BatchedLock? batched))
+            kept.Remove(batched.Holder);
+    }
+
+    /// <summary>Returns the answer of the leader for each lock; null where there is none.</summary>
+    private async Task<LockReply?[]> SendAsync(
+        LockAction action, BatchedLock[] locks, CancellationToken cancellationToken)
+    {
+        LockReply?[] replies = new LockReply?[locks.Length];
+        if (locks.Length == 0)
+            return replies;
+
+        LockBatch batch = new(action, Node, locks);
+        CatgaResult<LockBatchReply> answer = await SendAsync(batch, cancellationToken).ConfigureAwait(false);
+        if (answer.Error?.Code == ClusterErrorCodes.UnknownMessage)
+            return await SendSinglyAsync(batch, cancellationToken).ConfigureAwait(false);
+        if (answer.TryGetValue(out LockBatchReply? reply, out _))
+        {
+            Array.Fill(replies, new LockReply(IsHeld: true, reply.Token));
+            foreach (int index in reply.Refused)
+                replies[index] = new(IsHeld: false);
+        }
+
+        return replies;
+    }
+
+    private async Task<LockReply?[]> SendSinglyAsync(LockBatch batch, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(LongestRequest, clock, cancellationToken);
+        LockReply?[] replies = new LockReply?[batch.Locks.Length];
+        foreach (int[] part in Enumerable.Range(0, replies.Length).Chunk(MostSingleRequests))
+        {
+            if (limit.Token.IsCancellationRequested)
+                break;
+            await Task.WhenAll(part.Select(async index =>
+            {
+                CatgaResult<LockReply> answer =
+                    await SendAsync(batch.RequestFor(batch.Locks[index]), limit.Token).ConfigureAwait(false);
+
+                // Such a request keeps a place in the queue if it is refused, and only a release removes that.
+                if (answer.TryGetValue(out LockReply? reply, out _)
+                    && (reply.IsHeld || batch.Action != LockAction.Acquire))
+                {
+                    replies[index] = reply;
+                }
+            })).ConfigureAwait(false);
+        }
+
+        return replies;
+    }
+
+    private Task<CatgaResult<T>> SendAsync<T>(IRequest<T> request, CancellationToken cancellationToken) =>
+        AskAsync(token => mediator.SendAsync(request, token), LongestRequest, cancellationToken);
+
+    // The next round asks again, so no failure is an exception, not even a cancellation.
+    private async Task<CatgaResult<T>> AskAsync<T>(
+        Func<CancellationToken, ValueTask<CatgaResult<T>>> ask, TimeSpan within, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(within, clock, cancellationToken);
+        try
+        {
+            return await ask(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            return CatgaError.Unavailable(limit.HasPassed ? "The leader did not answer in time." : failure.Message);
+        }
+    }
+
+    private sealed record Known(long? Digest, IReadOnlyDictionary<string, KeyHolders> Tasks);
+
+    private sealed class Grant(KeyLocks locks) : ILockGrant
+    {
+        public DistributedLock? Held { get; set; }
+
+        public bool IsBatched => true;
+
+        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) =>
+            throw new NotSupportedException("These locks are renewed together.");
+
+        public ValueTask ReleaseAsync()
+        {
+            locks.Forget(Held);
+            return default;
+        }
+
+        public void Lose(CancellationTokenSource lost)
+        {
+            locks.Forget(Held);
+            lost.Cancel();
+        }
+    }
+}

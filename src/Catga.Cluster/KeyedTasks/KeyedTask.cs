@@ -1,0 +1,210 @@
+namespace Catga.Cluster.KeyedTasks;
+
+/// <summary>
+/// The part of one keyed task on this node: it takes keys, and gives them up. Its rounds never overlap.
+/// </summary>
+/// <param name="task">The task.</param>
+/// <param name="self">The name of this node.</param>
+/// <param name="parts">The services.</param>
+/// <param name="wake">Begins the next round early.</param>
+internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTaskParts parts, Action wake)
+{
+    // A leader of an earlier release draws a token for each lock, and the first ones must not expire meanwhile.
+    private const int MostPerTake = 500;
+
+    private readonly KeyList _list = new(task, parts);
+    private readonly KeyProblems _problems = new(task.Name, parts);
+    private readonly Dictionary<string, KeyRun> _runs = new(StringComparer.Ordinal);
+
+    // A key that comes back, because no other node knows it, must not move again and again.
+    private readonly HashSet<string> _givenUp = new(StringComparer.Ordinal);
+    private DistributedLock? _membership;
+    private long _joinedAt;
+    private string[] _nodes = [];
+    private long _steadySince;
+    private volatile KeyRun[] _current = [];
+
+    public KeyedTaskDefinition Definition => task;
+
+    /// <summary>The runs of this node, also those that are ending. Every thread can read them.</summary>
+    public IReadOnlyList<KeyRun> Runs => _current;
+
+    /// <summary>Sentences that say what was wrong in the last round. Every thread can read them.</summary>
+    public IReadOnlyList<string> Problems => _problems.Sentences;
+
+    /// <summary>Whether the last round has found nothing to do, now or later.</summary>
+    public bool IsSettled { get; private set; }
+
+    /// <summary>
+    /// Ends all tasks, and takes no keys any more. The other nodes then deal the keys among themselves.
+    /// </summary>
+    public async Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        foreach (KeyRun run in _current)
+            run.End();
+        if (_membership is { } membership)
+        {
+            _membership = null;
+            await parts.Locks.ReleaseAsync([membership], cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Releases the locks of the tasks that have ended. A lock is never released while its task runs.
+    /// </summary>
+    public async Task ReleaseEndedAsync(CancellationToken cancellationToken)
+    {
+        KeyRun[] ended = [.. _current.Where(run => run.Completion.IsCompleted)];
+        if (ended.Length == 0)
+            return;
+
+        string[] lost = [.. ended.Where(run => !run.Held.IsValid).Select(run => run.Key)];
+        if (lost.Length > 0)
+            KeyedTaskLog.Lost(parts.Logger, task.Name, KeyNames.Join(lost), parts.TimeToLive);
+        await parts.Locks.ReleaseAsync([.. ended.Select(run => run.Held)], cancellationToken).ConfigureAwait(false);
+        foreach (KeyRun run in ended)
+        {
+            _runs.Remove(run.Key);
+            run.Dispose();
+        }
+
+        _current = [.. _runs.Values];
+    }
+
+    /// <summary>Brings this node closer to its share.</summary>
+    /// <param name="view">The locks of the cluster, or why they are not known.</param>
+    /// <param name="hurries">Whether a test has asked for the round, so that nothing waits for its time.</param>
+    /// <param name="cancellationToken">Cancelled when the node stops.</param>
+    public async Task FollowAsync(CatgaResult<KeyView> view, bool hurries, CancellationToken cancellationToken)
+    {
+        bool isFresh = hurries || _list.IsDue;
+        if (isFresh)
+            await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
+
+        KeyHolders holders = (view.IsSuccess ? view.Value.Tasks.GetValueOrDefault(task.Name) : null) ?? new();
+        bool isMember = _membership is { IsValid: true } && holders.Nodes.Contains(self);
+        bool grants = view is { IsSuccess: true, Value.IsInGracePeriod: false };
+        NoteNodes(holders, isSteady: grants && isMember);
+
+        // The other nodes that start, or that have lost their locks too, need a round to join.
+        bool takes = grants && isMember && (hurries || parts.Clock.GetElapsedTime(_joinedAt) > parts.Round * 1.5);
+        KeyPlan plan = Plan(holders);
+        if (takes && !isFresh && Choose(plan).Length > 0)
+        {
+            // The key can be free because it was removed, and its holder has learned that first.
+            await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            plan = Plan(holders);
+        }
+
+        IEnumerable<KeyRun> removed = _current.Where(run => _list.Keys?.Contains(run.Key) == false);
+        End("they are no longer listed", removed, isRemoved: true);
+        if (takes && (hurries || parts.Clock.GetElapsedTime(_steadySince) > parts.TimeToLive))
+            GiveUp(FindSurplus(plan));
+        if (takes)
+            await TakeAsync(Choose(plan), cancellationToken).ConfigureAwait(false);
+        else if (view.IsSuccess && _list.Keys is not null)
+            await JoinAsync(cancellationToken).ConfigureAwait(false);
+
+        _problems.Update(_list, plan, _runs, view.Error);
+        IsSettled = _list.Keys is null
+            ? _list.Problems.Any()
+            : takes && plan.Free.Length == 0 && FindSurplus(plan).Length == 0
+                && _current.All(run => run.Ending is null);
+    }
+
+    private KeyPlan Plan(KeyHolders holders) =>
+        KeyPlan.Create(task.Name, self, _list.Keys ?? Enumerable.Empty<string>(), holders, parts.Options.MaxKeys);
+
+    // A node that crashes again and again, or a new leader, must not make the keys of the others move.
+    private void NoteNodes(KeyHolders holders, bool isSteady)
+    {
+        if (isSteady && holders.Nodes.SequenceEqual(_nodes, StringComparer.Ordinal))
+            return;
+
+        _nodes = [.. holders.Nodes];
+        _steadySince = parts.Clock.GetTimestamp();
+        _givenUp.Clear();
+    }
+
+    private async Task JoinAsync(CancellationToken cancellationToken)
+    {
+        if (_membership is { IsValid: true })
+            return;
+
+        if (_membership is { } lost)
+            await parts.Locks.ReleaseAsync([lost], cancellationToken).ConfigureAwait(false);
+        _membership = (await parts.Locks.TryTakeAsync([KeyHolders.LockOfNode(task.Name, self)], cancellationToken)
+            .ConfigureAwait(false))[0];
+        _joinedAt = parts.Clock.GetTimestamp();
+    }
+
+    // A key that stays free was dealt to a node that does not know it, or that cannot start it.
+    private string[] Choose(KeyPlan plan)
+    {
+        TimeSpan longest = parts.TimeToLive * 1.5;
+        IEnumerable<string> left = parts.Clock.GetElapsedTime(_steadySince) > longest
+            ? plan.Free.Where(key => _problems.FreeFor(key) > longest)
+            : [];
+        return [.. plan.Own.Union(left, StringComparer.Ordinal).Where(key => !_runs.ContainsKey(key))];
+    }
+
+    private async Task TakeAsync(string[] keys, CancellationToken cancellationToken)
+    {
+        List<string> taken = [];
+        foreach (string[] part in keys.Chunk(MostPerTake))
+        {
+            DistributedLock?[] locks = await parts.Locks
+                .TryTakeAsync([.. part.Select(key => KeyHolders.LockOfKey(task.Name, key))], cancellationToken)
+                .ConfigureAwait(false);
+            foreach ((string key, DistributedLock? held) in part.Zip(locks).Where(each => each.Second is not null))
+            {
+                KeyRun run = _runs[key] = new(task, key, held!, parts);
+                _ = run.Completion.ContinueWith(_ => wake(), TaskScheduler.Default);
+                taken.Add(key);
+            }
+
+            _current = [.. _runs.Values];
+            if (Array.TrueForAll(locks, held => held is null))
+                break;
+        }
+
+        if (KeyNames.Join(taken) is { Length: > 0 } names)
+            KeyedTaskLog.Took(parts.Logger, task.Name, names);
+    }
+
+    // The locks can still show keys that this node has released, so it counts its own tasks.
+    private KeyRun[] FindSurplus(KeyPlan plan)
+    {
+        if (plan.MostKeys is not { } most)
+            return [];
+
+        KeyRun[] running = [.. _current.Where(run => run.Ending is null)];
+        return
+        [
+            .. running.Where(run => !_givenUp.Contains(run.Key)).OrderBy(run => KeyPlan.Hash(run.Key))
+                .Take(running.Length - most),
+        ];
+    }
+
+    private void GiveUp(KeyRun[] surplus)
+    {
+        if (surplus.Length == 0)
+            return;
+
+        _givenUp.IntersectWith(_list.Keys!);
+        _givenUp.UnionWith(surplus.Select(run => run.Key));
+        End("other nodes have fewer", surplus, isRemoved: false);
+    }
+
+    private void End(string reason, IEnumerable<KeyRun> runs, bool isRemoved)
+    {
+        KeyRun[] ending = [.. runs.Where(run => run.Ending is null)];
+        if (ending.Length == 0)
+            return;
+
+        string names = KeyNames.Join([.. ending.Select(run => run.Key)]);
+        KeyedTaskLog.GivesUp(parts.Logger, task.Name, names, reason);
+        foreach (KeyRun run in ending)
+            run.End(isRemoved);
+    }
+}

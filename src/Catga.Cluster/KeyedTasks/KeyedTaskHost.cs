@@ -1,0 +1,188 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Catga.Background;
+using Catga.Cluster.Engines;
+using Catga.Cluster.Leadership;
+using Catga.Cluster.Operations;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Catga.Cluster.KeyedTasks;
+
+/// <summary>Runs the keyed tasks of this node in rounds, and hands their keys over when it stops.</summary>
+internal sealed class KeyedTaskHost(
+    IEnumerable<KeyedTaskDefinition> definitions,
+    KeyedTaskParts parts,
+    IClusterEngine engine,
+    NodeReports reports,
+    IOptions<RaftClusterConfiguration> cluster)
+    : IHostedLifecycleService, IHandsOver, IHealthCheck, IDisposable
+{
+    public const string HealthCheck = "catga-tasks";
+
+    /// <summary>The name of the report, which is a JSON array with the sentences of the health check.</summary>
+    public const string Report = "keyed-tasks.v1";
+
+    private static readonly TimeSpan PauseWhileLeaving = TimeSpan.FromMilliseconds(20);
+
+    private readonly ChangeSignal _changed = new();
+    private readonly CancellationTokenSource _leaving = new();
+    private readonly CancellationTokenSource _stopped = new();
+    private volatile KeyedTask[] _tasks = [];
+    private Task _rounds = Task.CompletedTask;
+    private TaskCompletionSource<bool>? _hurried;
+
+    public IReadOnlyList<KeyedTask> Tasks => _tasks;
+
+    private string[] Problems => [.. _tasks.SelectMany(task => task.Problems)];
+
+    public Task StartingAsync(CancellationToken cancellationToken) => engine.FencingRefusal is { } reason
+        ? throw new InvalidOperationException(
+            $"AddSingletonTasks() needs locks, and this cluster grants none. {reason}")
+        : Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // Late, because the tasks need what other services prepare, such as the tables of a database.
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        _tasks = [.. definitions.Select(task => new KeyedTask(task, engine.Status.NodeId, parts, _changed.Fire))];
+        reports.Add(Report, () => JsonSerializer.Serialize(Problems, KeyedTaskJson.Default.StringArray));
+
+        // The code that starts the host must not pass on its context, such as its transaction.
+        WorkRunner runner =
+            new(parts.Round, (failure, _) => KeyedTaskLog.RoundFailed(parts.Logger, failure), parts.Clock);
+        CancellationToken stopped = _stopped.Token;
+        using (ExecutionContext.SuppressFlow())
+        {
+            _ = Task.Run(() => runner.RunAsync(RenewAsync, stopped), CancellationToken.None);
+            _rounds = Task.Run(() => runner.RunAsync(RunAsync, stopped), CancellationToken.None);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public async Task HandOverAsync(CancellationToken cancellationToken)
+    {
+        Cancel(_leaving);
+        await _rounds.WaitAsync(cluster.Value.HandOverTimeout, parts.Clock, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // A task that needs longer than the hand-over keeps its key for as long as the host waits.
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        Cancel(_leaving);
+        await _rounds.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (KeyedTask task in _tasks.Where(task => task.Runs.Count > 0))
+        {
+            KeyedTaskLog.NotEnded(
+                parts.Logger, task.Definition.Name, KeyNames.Join([.. task.Runs.Select(run => run.Key)]));
+        }
+
+        Dispose();
+    }
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>
+    /// Cancels all tasks, and releases nothing. The sources stay usable, because they have no timers.
+    /// </summary>
+    public void Dispose()
+    {
+        Cancel(_stopped);
+        Cancel(_leaving);
+    }
+
+    // A probe that restarts a node which is not healthy would only move the failure, so the check is degraded.
+    public Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Problems is { Length: > 0 } problems
+            ? new HealthCheckResult(context.Registration.FailureStatus, string.Join(' ', problems))
+            : HealthCheckResult.Healthy($"This node has {_tasks.Sum(task => task.Runs.Count)} keys"));
+
+    /// <summary>Lets a test have a round in which nothing waits for its time.</summary>
+    /// <returns>Whether the round has found nothing to do.</returns>
+    public Task<bool> HurryAsync()
+    {
+        TaskCompletionSource<bool> round = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        round = Interlocked.CompareExchange(ref _hurried, round, null) ?? round;
+        _changed.Fire();
+        return round.Task;
+    }
+
+    private void Cancel(CancellationTokenSource source)
+    {
+        _ = source.CancelAsync();
+        foreach (KeyRun run in _tasks.SelectMany(task => task.Runs))
+            run.End();
+    }
+
+    // Apart from the rounds, because a slow source of keys must not cost any lock.
+    private async Task RenewAsync(CancellationToken cancellationToken)
+    {
+        using PeriodicTimer rounds = new(parts.Round, parts.Clock);
+        while (await rounds.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
+            await parts.Locks.RenewAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        CancellationToken leaving = _leaving.Token;
+        while (!leaving.IsCancellationRequested)
+        {
+            (Task changed, Task released) = (_changed.Next, parts.Locks.NextRelease);
+            TaskCompletionSource<bool>? hurried = Interlocked.Exchange(ref _hurried, null);
+            await Task.WhenAll(_tasks.Select(task => task.ReleaseEndedAsync(cancellationToken))).ConfigureAwait(false);
+            CatgaResult<KeyView> view = await parts.Locks.ReadAsync(leaving).ConfigureAwait(false);
+            if (!leaving.IsCancellationRequested)
+            {
+                bool hurries = hurried is not null;
+                await Task.WhenAll(_tasks.Select(task => task.FollowAsync(view, hurries, cancellationToken)))
+                    .ConfigureAwait(false);
+            }
+
+            hurried?.SetResult(Array.TrueForAll(_tasks, task => task.IsSettled));
+            await PauseAsync(changed, released, leaving).ConfigureAwait(false);
+        }
+
+        await LeaveAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task PauseAsync(Task changed, Task released, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await Task.WhenAny(changed, released, Task.Delay(parts.Round, parts.Clock, over.Token)).ConfigureAwait(false);
+        await over.CancelAsync().ConfigureAwait(false);
+    }
+
+    private async Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        (string Task, string Key)[] keys =
+            [.. _tasks.SelectMany(task => task.Runs, (task, run) => (task.Definition.Name, run.Key))];
+        await Task.WhenAll(_tasks.Select(task => task.LeaveAsync(cancellationToken))).ConfigureAwait(false);
+        while (Array.Exists(_tasks, task => task.Runs.Count > 0))
+        {
+            Task changed = _changed.Next;
+            await Task.WhenAll(_tasks.Select(task => task.ReleaseEndedAsync(cancellationToken))).ConfigureAwait(false);
+            if (Array.Exists(_tasks, task => task.Runs.Count > 0))
+                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        // The next leader will grant nothing during its grace period, so this one stays until it has granted its keys.
+        using TimeLimit limit = new(parts.Round * 3, parts.Clock, cancellationToken);
+        while (engine.Leadership is not null && !limit.Token.IsCancellationRequested
+            && await parts.Locks.ReadAsync(limit.Token).ConfigureAwait(false)
+                is { IsSuccess: true, Value: { IsInGracePeriod: false } view }
+            && Array.Exists(keys, each => view.Tasks.GetValueOrDefault(each.Task) is { Nodes.Count: > 0 } holders
+                && !holders.NodeOfKey.ContainsKey(each.Key)))
+        {
+            await Task.Delay(PauseWhileLeaving, parts.Clock, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}
+
+[JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(KeysReleased))]
+internal sealed partial class KeyedTaskJson : JsonSerializerContext;

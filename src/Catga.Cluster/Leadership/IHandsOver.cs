@@ -1,0 +1,13 @@
+namespace Catga.Cluster.Leadership;
+
+/// <summary>
+/// Work that a stopping node gives to others before its leadership, because a new leader grants no locks.
+/// </summary>
+internal interface IHandsOver
+{
+    /// <summary>
+    /// Hands the work over, or gives up after <see cref="RaftClusterConfiguration.HandOverTimeout"/>.
+    /// </summary>
+    /// <param name="cancellationToken">Ends the waiting without an exception.</param>
+    Task HandOverAsync(CancellationToken cancellationToken);
+}

@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+using Catga.Cluster;
+using Catga.Store.Transactions;
+
+namespace Catga.Store.Adapters;
+
+/// <summary>
+/// Keeps the newest fencing token of each key of a keyed task in an entry that applications do not see.
+/// </summary>
+/// <remarks>A transaction of the task reads the entry, so it has a conflict if a new holder is faster.</remarks>
+[Lifetime(ServiceLifetime.Singleton)]
+internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions transactions)
+    : IKeyFences, IRequestHandler<ChangeKeyFence>
+{
+    /// <summary>Whether a transaction sees the token as the newest one.</summary>
+    public static bool Holds(StoreTransaction transaction, KeyFence fence) => Read(transaction, fence) == fence.Token;
+
+    public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken)
+    {
+        ChangeKeyFence change = new(fence, IsRemoved: false);
+        CatgaError? error = (await mediator.SendAsync(change, cancellationToken).ConfigureAwait(false)).Error;
+        return error?.Code != ClusterErrorCodes.UnknownMessage ? error : error with
+        {
+            Message = "The leader has an earlier version of Catga, whose replicated store cannot refuse the former "
+                + "holder of a key. The task starts when an updated node leads.",
+        };
+    }
+
+    public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) =>
+        mediator.SendAsync(new ChangeKeyFence(fence, IsRemoved: true), cancellationToken).AsTask();
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(ChangeKeyFence request, CancellationToken cancellationToken) =>
+        transactions.RunAsync<Unit>((transaction, _) => new(Change(transaction, request)), cancellationToken);
+
+    private static CatgaResult<Unit> Change(StoreTransaction transaction, ChangeKeyFence request)
+    {
+        KeyFence fence = request.Fence;
+        long? newest = Read(transaction, fence);
+        if (newest > fence.Token)
+            return new CatgaError(CatgaErrorCodes.Fenced, $"The store has the newer token {newest} for the key.");
+        if (request.IsRemoved)
+            transaction.Delete(EntryOf(fence));
+        else if (newest != fence.Token)
+            transaction.Put(EntryOf(fence), fence.Token.ToString(CultureInfo.InvariantCulture));
+        return CatgaResult.Success();
+    }
+
+    private static long? Read(StoreTransaction transaction, KeyFence fence) =>
+        transaction.TryGet<string>(EntryOf(fence), out string? text)
+            ? long.Parse(text, CultureInfo.InvariantCulture)
+            : null;
+
+    private static string EntryOf(KeyFence fence) => $"{StoreKeys.Reserved}task/{fence.CreateId()}";
+}
+
+/// <summary>
+/// Asks the leader to store the fencing token of a key's new holder, or to remove that of its last one.
+/// </summary>
+[MessageName("catga.keys.fence.v1")]
+internal sealed record ChangeKeyFence(KeyFence Fence, bool IsRemoved) : ICommand, Cluster.Forwarding.IRepeatable;
+
+[JsonSerializable(typeof(ChangeKeyFence))]
+internal sealed partial class KeyFenceJson : JsonSerializerContext;

@@ -1,0 +1,100 @@
+using Catga.Cluster;
+using Catga.Cluster.KeyedTasks;
+using Catga.Testing.Engines;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Catga.Testing.Clusters;
+
+/// <summary>
+/// The locks of the keyed tasks of a test. They end with their node and not with the time, so a test can skip hours
+/// without moving a key, and need not wait for a failover.
+/// </summary>
+internal sealed class TestKeyLocks
+{
+    private static readonly TimeSpan AnyTime = TimeSpan.FromDays(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, (FakeNode Node, DistributedLock Lock)> _held = new(StringComparer.Ordinal);
+    private readonly ChangeSignal _released = new();
+    private readonly FakeTimeProvider _standing = new();
+
+    // A database can outlive the cluster of a test, and has its tokens.
+    private long _token = TimeProvider.System.GetUtcNow().UtcTicks;
+
+    public IKeyLocks Of(FakeNode node)
+    {
+        node.Death.Register(() =>
+        {
+            foreach (DistributedLock held in Remove(each => each.Node == node))
+                held.Lose();
+        });
+        return new OfNode(this, node);
+    }
+
+    private DistributedLock[] Remove(Func<(FakeNode Node, DistributedLock Lock), bool> isRemoved)
+    {
+        DistributedLock[] removed;
+        lock (_lock)
+        {
+            removed = [.. _held.Values.Where(isRemoved).Select(each => each.Lock)];
+            foreach (DistributedLock held in removed)
+                _held.Remove(held.Resource);
+        }
+
+        if (removed.Length > 0)
+            _released.Fire();
+        return removed;
+    }
+
+    private sealed class OfNode(TestKeyLocks all, FakeNode node) : IKeyLocks, ILockGrant
+    {
+        public Task NextRelease => all._released.Next;
+
+        public bool IsBatched => true;
+
+        public Task<CatgaResult<KeyView>> ReadAsync(CancellationToken cancellationToken)
+        {
+            lock (all._lock)
+            {
+                Dictionary<string, string[]> byNode = all._held
+                    .GroupBy(each => each.Value.Node.Name.Value, each => each.Key, StringComparer.Ordinal)
+                    .ToDictionary(each => each.Key, each => each.ToArray(), StringComparer.Ordinal);
+                KeyView view = new(KeyHolders.Read(byNode), IsInGracePeriod: false);
+                return Task.FromResult(CatgaResult.Success(view));
+            }
+        }
+
+        public Task<DistributedLock?[]> TryTakeAsync(
+            IReadOnlyList<string> resources, CancellationToken cancellationToken)
+        {
+            lock (all._lock)
+                return Task.FromResult<DistributedLock?[]>([.. resources.Select(TryTake)]);
+        }
+
+        public Task RenewAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
+        {
+            HashSet<DistributedLock> released = [.. locks];
+            all.Remove(each => released.Contains(each.Lock));
+            return Task.WhenAll(locks.Select(held => held.DisposeAsync().AsTask()));
+        }
+
+        ValueTask<CatgaResult<bool>> ILockGrant.RenewAsync(CancellationToken cancellationToken) => new(true);
+
+        ValueTask ILockGrant.ReleaseAsync() => default;
+
+        void ILockGrant.Lose(CancellationTokenSource lost) => lost.Cancel();
+
+        private DistributedLock? TryTake(string resource)
+        {
+            if (!node.IsRunning || all._held.ContainsKey(resource))
+                return null;
+
+            DistributedLock held = new(
+                resource, new(++all._token), AnyTime, all._standing.GetTimestamp(), this, all._standing, all._standing);
+            all._held[resource] = (node, held);
+            return held;
+        }
+    }
+}

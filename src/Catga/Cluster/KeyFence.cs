@@ -1,0 +1,36 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Catga.Cluster;
+
+/// <summary>The key under which a keyed task works. Stores refuse its commits when the key has a newer token.</summary>
+/// <param name="Task">The name of the task.</param>
+/// <param name="Key">The key.</param>
+/// <param name="Token">The fencing token of the key's lock.</param>
+internal sealed record KeyFence(string Task, string Key, long Token)
+{
+    /// <summary>Returns a name that each store can keep and compare, whatever characters the key has.</summary>
+    public string CreateId() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Task}/{Key}")));
+
+    /// <summary>Returns the error of a refused transaction.</summary>
+    public CatgaError Refuse() => new(
+        CatgaErrorCodes.Fenced,
+        $"Nothing was saved, because the task {Task} no longer has the key '{Key}' with the fencing token {Token}.")
+    {
+        Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
+        {
+            [Inbox.FinalReplies.FormerHolder] = [Key],
+        },
+    };
+}
+
+/// <summary>Keeps the newest fencing token of each key in the store whose transactions check it.</summary>
+internal interface IKeyFences
+{
+    /// <summary>Stores the token of a new holder. From then on, no commit of a former holder succeeds.</summary>
+    /// <returns>Null when the token is stored; otherwise the reason.</returns>
+    Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken);
+
+    /// <summary>Removes the token of a key that no longer exists, unless there is a newer one.</summary>
+    Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken);
+}

@@ -1,0 +1,185 @@
+using System.Collections.Concurrent;
+using Catga.Cluster.Database.Tests.Notes;
+using Catga.Cluster.DependencyInjection;
+using Catga.EntityFrameworkCore;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.Testing;
+using Catga.TestKit.Databases;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Database.Tests.Keys;
+
+/// <summary>A killed node of a test still reaches its database, so its tasks are like those of a paused process.</summary>
+public sealed class FencedKeys(TestServers servers)
+{
+    private static readonly Func<IServiceProvider, Task>[] WaysToCommit =
+    [
+        async scope => (await scope.GetRequiredService<IMediator>().SendAsync(new SaveNote())).GetValueOrThrow(),
+        scope => AddNote(scope).SaveChangesAsync(),
+        scope => Task.FromResult(AddNote(scope).SaveChanges()),
+        async scope =>
+        {
+            NoteContext database = scope.GetRequiredService<NoteContext>();
+            await using var transaction = await database.Database.BeginTransactionAsync();
+            (await scope.GetRequiredService<IMediator>().SendAsync(new SaveNote())).GetValueOrThrow();
+            await transaction.CommitAsync();
+        },
+    ];
+
+    private readonly Writers _writers = new();
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [EveryDatabase(AlsoSqlServer = true)]
+    public async Task The_database_refuses_each_kind_of_commit_once_another_node_has_the_key(DatabaseKind kind)
+    {
+        string connection = await NoteContext.CreateAsync(servers, kind);
+        await using TestCluster cluster = await StartAsync(kind, connection, "acme", "ACME", "acme ", "a\0'🙂");
+        TestNode node = (await cluster.SpreadKeysAsync<Writer>())["acme"];
+        Writer former = _writers.Last("acme");
+        foreach (Func<IServiceProvider, Task> commit in WaysToCommit)
+            await former.RunAsync(commit);
+
+        cluster.Kill(node);
+        IReadOnlyDictionary<string, TestNode> keys = await cluster.SpreadKeysAsync<Writer>();
+
+        foreach (Func<IServiceProvider, Task> commit in WaysToCommit)
+        {
+            CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => former.RunAsync(commit));
+            Assert.Equal(CatgaErrorCodes.Fenced, refusal.Error.Code);
+        }
+
+        foreach (string key in keys.Keys)
+            await _writers.Last(key).RunAsync(WaysToCommit[0]);
+        await using NoteContext database = NoteContext.Open(kind, connection);
+        Assert.Equal(WaysToCommit.Length + 4, await database.Notes.CountAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task The_leader_refuses_the_forwarded_command_of_a_task_whose_key_has_a_newer_token()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
+        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, connection, "a", "b", "c");
+        Writer writer = _writers.Last((await cluster.SpreadKeysAsync<Writer>()).First(key => key.Value != cluster.Leader).Key);
+        await writer.RunAsync(ForwardAsync);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, connection);
+
+        await Fences(database).ExecuteUpdateAsync(row => row.SetProperty(each => each.Token, each => each.Token + 1), Cancelled);
+        CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => writer.RunAsync(ForwardAsync));
+
+        Assert.Equal(CatgaErrorCodes.Fenced, refusal.Error.Code);
+        Assert.Equal(1, await database.Notes.CountAsync(Cancelled));
+
+        static async Task ForwardAsync(IServiceProvider scope) =>
+            (await scope.GetRequiredService<IMediator>().SendAsync(new WriteNote("milk"))).GetValueOrThrow();
+    }
+
+    [Fact]
+    public async Task A_removed_key_leaves_no_row_and_its_late_commit_is_refused()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
+        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, connection, "kept", "removed");
+        await cluster.SpreadKeysAsync<Writer>();
+
+        _writers.Keys = ["kept"];
+        await cluster.SpreadKeysAsync<Writer>();
+
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, connection);
+        Assert.Equal(1, await Fences(database).CountAsync(Cancelled));
+        await Assert.ThrowsAsync<CatgaException>(() => _writers.Last("removed").RunAsync(WaysToCommit[0]));
+    }
+
+    [Fact]
+    public async Task A_task_that_saves_in_the_database_of_its_tenant_is_refused_there_too()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
+        string ofTenant = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
+        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, connection, "acme");
+        TestNode node = (await cluster.SpreadKeysAsync<Writer>())["acme"];
+        Writer former = _writers.Last("acme");
+        await former.RunAsync(SaveAsync);
+
+        cluster.Kill(node);
+        await cluster.SpreadKeysAsync<Writer>();
+
+        await Assert.ThrowsAsync<CatgaException>(() => former.RunAsync(SaveAsync));
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, ofTenant);
+        Assert.Equal(1, await database.Notes.CountAsync(Cancelled));
+
+        Task SaveAsync(IServiceProvider scope)
+        {
+            scope.GetRequiredService<NoteContext>().Database.SetConnectionString(ofTenant);
+            return AddNote(scope).SaveChangesAsync();
+        }
+    }
+
+    private static IQueryable<FenceRow> Fences(NoteContext database) =>
+        database.Set<FenceRow>().Where(row => row.Resource.StartsWith("task/"));
+
+    private static NoteContext AddNote(IServiceProvider scope)
+    {
+        NoteContext database = scope.GetRequiredService<NoteContext>();
+        database.Notes.Add(new Note { Text = "milk", Term = 0 });
+        return database;
+    }
+
+    private Task<TestCluster> StartAsync(DatabaseKind kind, string connection, params string[] keys)
+    {
+        _writers.Keys = keys;
+        return TestCluster.StartAsync(
+            services => services
+                .AddDbContext<NoteContext>(options => NoteContext.Connect(options, kind, connection, retries: false))
+                .AddCatga()
+                .AddCatgaEntityFramework<NoteContext>()
+                .AddOutboxProcessor()
+                .AddSingleton(_writers)
+                .AddSingletonTasks<Writer, Writers>(),
+            cancellationToken: Cancelled);
+    }
+
+    private sealed class Writers : IKeySource
+    {
+        public string[] Keys { get; set; } = [];
+
+        public ConcurrentQueue<(string Key, Writer Writer)> Starts { get; } = new();
+
+        public Writer Last(string key) => Starts.Last(start => start.Key == key).Writer;
+
+        public Task<IEnumerable<string>> ListKeysAsync(CancellationToken cancellationToken) =>
+            Task.FromResult<IEnumerable<string>>(Keys);
+    }
+
+    /// <summary>Does in its flow of calls what the test gives it, also after its cancellation.</summary>
+    private sealed class Writer(Writers writers, IServiceScopeFactory scopes) : IKeyedTask
+    {
+        private ExecutionContext? _flow;
+
+        public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
+        {
+            _flow = ExecutionContext.Capture();
+            writers.Starts.Enqueue((key, this));
+            return new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+        }
+
+        public async Task RunAsync(Func<IServiceProvider, Task> work)
+        {
+            ExecutionContext.Restore(_flow!);
+            await using AsyncServiceScope scope = scopes.CreateAsyncScope();
+            await work(scope.ServiceProvider);
+        }
+    }
+}
+
+internal sealed record SaveNote : ICommand;
+
+[Transactional]
+internal sealed class SaveNoteHandler(NoteContext database) : IRequestHandler<SaveNote>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(SaveNote request, CancellationToken cancellationToken)
+    {
+        database.Notes.Add(new Note { Text = "milk", Term = 0 });
+        return new(CatgaResult.Success());
+    }
+}
