@@ -1,6 +1,8 @@
 using Catga;
 using Catga.AspNetCore;
+using Catga.Cluster.DependencyInjection;
 using Catga.Service;
+using OrderSystem.Carriers;
 using OrderSystem.Hosting;
 using OrderSystem.Http;
 using OrderSystem.Orders;
@@ -14,6 +16,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 // Each command is now validated, and runs on the leader, in one transaction with its events and its reply.
 // The same line serves one node and three.
 builder.Services.AddCatga().WithReplicatedStore();
+builder.Services.AddSingletonTasks<CarrierFeed>(keys: ["dhl", "dpd", "fedex", "gls", "ups", "usps"]);
 
 return await ShopNode.RunAsync(builder, args, app =>
 {

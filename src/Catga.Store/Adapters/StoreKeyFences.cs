@@ -36,6 +36,7 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions trans
     private static CatgaResult<Unit> Change(StoreTransaction transaction, ChangeKeyFence request)
     {
         KeyFence fence = request.Fence;
+        transaction.UsesReserve = true; // The task may be the one that empties the store.
         long? newest = Read(transaction, fence);
         if (newest > fence.Token)
             return new CatgaError(CatgaErrorCodes.Fenced, $"The store has the newer token {newest} for the key.");

@@ -27,6 +27,9 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
     private long _writtenBytes;
     private bool _isClosed;
 
+    /// <summary>Whether its new entries may use the last tenth of the store, which keeps a full one working.</summary>
+    internal bool UsesReserve { get; set; }
+
     public void Put<T>(string key, T value) => Put(key, value, mostOfTransaction: null);
 
     public void Delete(string key) => Write(StoreKeys.Of(key, Options), value: null);
@@ -155,7 +158,8 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
                 Messages = [.. _messages],
                 Reply = _reply,
                 CommandReply = recordsCommand ? _commandReply : null,
-                MaxCost = capacity.GetLimit(addsEntries: _entries.Count > State[StoreTable.Entries].Count),
+                MaxCost = capacity.GetLimit(
+                    addsEntries: !UsesReserve && _entries.Count > State[StoreTable.Entries].Count),
                 OutboxCapacity = Options.OutboxCapacity,
             };
         }

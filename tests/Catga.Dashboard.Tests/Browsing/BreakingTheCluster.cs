@@ -25,6 +25,20 @@ public sealed class BreakingTheCluster(Browser browser)
     }
 
     [Fact]
+    public async Task The_carriers_of_a_stopped_node_move_to_the_others()
+    {
+        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 3);
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
+        ILocator places = window.Page.Locator("#tasks strong");
+        await Expect(places).ToHaveTextAsync([.. Enumerable.Range(0, 3).Select(node => $"CarrierFeed on node{node}: 2 keys")]);
+        await window.TakePicturesAsync("carriers");
+
+        await window.PressAsync("Stop node2");
+
+        await Expect(places).ToHaveTextAsync(["CarrierFeed on node0: 3 keys", "CarrierFeed on node1: 3 keys"]);
+    }
+
+    [Fact]
     public async Task A_dead_cluster_looks_dead_and_comes_back_by_the_page_also_if_that_is_loaded_again()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
