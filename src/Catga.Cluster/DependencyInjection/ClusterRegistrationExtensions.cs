@@ -211,8 +211,7 @@ public static class ClusterRegistrationExtensions
             .AddRequestHandler<LockBatch, LockBatchReply, LockService>()
             .AddRequestHandler<ListHolders, HolderList, LockService>()
             .AddForwardToLeaderBehavior<LockRequest, LockReply>()
-            .AddForwardToLeaderBehavior<LockBatch, LockBatchReply>()
-            .AddForwardToLeaderBehavior<ListHolders, HolderList>();
+            .AddForwardToLeaderBehavior<LockBatch, LockBatchReply>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, LockJson.Default));
         new SettingsSection("Cluster:Locks", typeof(LockOptions)).AddTo<LockOptions>(services);

@@ -26,7 +26,7 @@ internal sealed class KeyHolders
 
     /// <summary>Reads the names of locks.</summary>
     /// <returns>The holders by the names of the tasks.</returns>
-    public static IReadOnlyDictionary<string, KeyHolders> Read(IReadOnlyDictionary<string, string[]> locksByNode)
+    public static IReadOnlyDictionary<string, KeyHolders> Read(IEnumerable<LocksOfNode> locksByNode)
     {
         Dictionary<string, KeyHolders> tasks = new(StringComparer.Ordinal);
         foreach ((string node, string[] locks) in locksByNode)

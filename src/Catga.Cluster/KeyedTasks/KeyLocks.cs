@@ -29,7 +29,7 @@ internal sealed class KeyLocks(
 
     private readonly ConcurrentDictionary<DistributedLock, BatchedLock> _held = new();
     private readonly ChangeSignal _released = new();
-    private volatile Known _known = new(Digest: null, KeyHolders.Read(new Dictionary<string, string[]>(0)));
+    private volatile Known _known = new(Digest: null, KeyHolders.Read([]));
 
     public Task NextRelease => _released.Next;
 
@@ -45,21 +45,20 @@ internal sealed class KeyLocks(
     {
         Known known = _known;
         CatgaResult<HolderList> answer =
-            await SendAsync(new ListHolders(known.Digest), cancellationToken).ConfigureAwait(false);
+            await QueryAsync(new ListHolders(known.Digest), cancellationToken).ConfigureAwait(false);
         if (answer.Error?.Code == ClusterErrorCodes.UnknownMessage)
-            answer = await AskAsync(ListAllAsync, LongestRequest, cancellationToken).ConfigureAwait(false);
+        {
+            CatgaResult<IReadOnlyList<HeldLock>> all =
+                await QueryAsync(new ListLocks(), cancellationToken).ConfigureAwait(false);
+            answer = all.IsSuccess ? HolderList.Of(all.Value, isInGracePeriod: false, known.Digest) : all.Error;
+        }
+
         if (!answer.TryGetValue(out HolderList? list, out CatgaError? error))
             return error;
 
         if (list.ByNode is not null)
             _known = known = new(list.Digest, KeyHolders.Read(list.ByNode));
         return new KeyView(known.Tasks, list.IsInGracePeriod);
-
-        async ValueTask<CatgaResult<HolderList>> ListAllAsync(CancellationToken token) =>
-            (await messenger.SendToLeaderAsync(new ListLocks(), token).ConfigureAwait(false)).Result
-                .TryGetValue(out IReadOnlyList<HeldLock>? all, out CatgaError? failure)
-                ? HolderList.Of(all, isInGracePeriod: false, known.Digest)
-                : failure;
     }
 
     public async Task<DistributedLock?[]> TryTakeAsync(
@@ -184,6 +183,12 @@ internal sealed class KeyLocks(
 
     private Task<CatgaResult<T>> SendAsync<T>(IRequest<T> request, CancellationToken cancellationToken) =>
         AskAsync(token => mediator.SendAsync(request, token), LongestRequest, cancellationToken);
+
+    // The dashboard of every application asks too, so this does not pass a forwarder that the application has written.
+    private Task<CatgaResult<T>> QueryAsync<T>(IQuery<T> query, CancellationToken cancellationToken) => AskAsync<T>(
+        async token => (await messenger.SendToLeaderAsync(query, token).ConfigureAwait(false)).Result,
+        LongestRequest,
+        cancellationToken);
 
     // The next round asks again, so no failure is an exception, not even a cancellation.
     private async Task<CatgaResult<T>> AskAsync<T>(

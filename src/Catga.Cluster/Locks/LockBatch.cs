@@ -32,7 +32,7 @@ internal sealed record ListHolders(long? KnownDigest) : IQuery<HolderList>, IRep
 /// <param name="Digest">Changes with the content.</param>
 /// <param name="IsInGracePeriod">Whether the leader is new, so that it grants nothing, and can miss some locks.</param>
 /// <param name="ByNode">The names of the locks by their nodes; null if the digest is the known one.</param>
-internal sealed record HolderList(long? Digest, bool IsInGracePeriod, Dictionary<string, string[]>? ByNode)
+internal sealed record HolderList(long? Digest, bool IsInGracePeriod, LocksOfNode[]? ByNode)
 {
     /// <summary>The names of the locks of keyed tasks begin with this.</summary>
     public const string Prefix = "catga.tasks/";
@@ -44,8 +44,13 @@ internal sealed record HolderList(long? Digest, bool IsInGracePeriod, Dictionary
     {
         HeldLock[] held = [.. locks.Where(each => Includes(each) && each.NodeId is not null)];
         long digest = held.Sum(each => (long)HashCode.Combine(each.Resource, each.NodeId));
-        return new(digest, isInGracePeriod, digest == knownDigest ? null : held
-            .GroupBy(each => each.NodeId!, each => each.Resource, StringComparer.Ordinal)
-            .ToDictionary(node => node.Key, node => node.ToArray(), StringComparer.Ordinal));
+        return new(digest, isInGracePeriod, digest == knownDigest ? null :
+        [
+            .. held.GroupBy(each => each.NodeId!, each => each.Resource, StringComparer.Ordinal)
+                .Select(node => new LocksOfNode(node.Key, [.. node])),
+        ]);
     }
 }
+
+/// <summary>Not a dictionary, because the JSON options of an application can change the keys of one.</summary>
+internal sealed record LocksOfNode(string Node, string[] Resources);

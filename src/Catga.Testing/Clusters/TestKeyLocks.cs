@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Locks;
 using Catga.Testing.Engines;
 using Microsoft.Extensions.Time.Testing;
 
@@ -56,9 +57,9 @@ internal sealed class TestKeyLocks
         {
             lock (all._lock)
             {
-                Dictionary<string, string[]> byNode = all._held
+                IEnumerable<LocksOfNode> byNode = all._held
                     .GroupBy(each => each.Value.Node.Name.Value, each => each.Key, StringComparer.Ordinal)
-                    .ToDictionary(each => each.Key, each => each.ToArray(), StringComparer.Ordinal);
+                    .Select(each => new LocksOfNode(each.Key, [.. each]));
                 KeyView view = new(KeyHolders.Read(byNode), IsInGracePeriod: false);
                 return Task.FromResult(CatgaResult.Success(view));
             }

@@ -1,7 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Locks;
-using Catga.Cluster.Operations;
 
 namespace Catga.Simulation.Tests.Keys;
 
@@ -10,7 +9,6 @@ namespace Catga.Simulation.Tests.Keys;
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
     : IRequestHandler<LockBatch, LockBatchReply>,
-    IRequestHandler<ListHolders, HolderList>,
     IRequestHandler<LockRequest, LockReply>,
     IClusterMessenger,
     IKeyFences
@@ -24,11 +22,6 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
             (leader, locks) => leader.IsEarlierRelease ? new(Unknown) : locks.HandleAsync(request, CancellationToken.None),
             cancellationToken);
 
-    public ValueTask<CatgaResult<HolderList>> HandleAsync(ListHolders request, CancellationToken cancellationToken) =>
-        AskLeaderAsync<HolderList>(
-            (leader, locks) => leader.IsEarlierRelease ? new(Unknown) : locks.HandleAsync(request, CancellationToken.None),
-            cancellationToken);
-
     // An earlier release ignores the token with which a holder reclaims its lock.
     public ValueTask<CatgaResult<LockReply>> HandleAsync(LockRequest request, CancellationToken cancellationToken) =>
         AskLeaderAsync(
@@ -39,12 +32,18 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
     public async ValueTask<NodeAnswer<TResponse>> SendToLeaderAsync<TResponse>(
         IRequest<TResponse> request, CancellationToken cancellationToken = default)
     {
-        Assert.IsType<ListLocks>(request);
-        HolderList list = (await AskLeaderAsync(
-            (_, locks) => locks.HandleAsync(new ListHolders(null), CancellationToken.None), cancellationToken))
-            .GetValueOrThrow();
-        HeldLock[] held = [.. list.ByNode!.SelectMany(node => node.Value, (node, name) => new HeldLock(name, node.Key, 0))];
-        return new(null, MessageOutcome.Executed, CatgaResult.Success((TResponse)(object)held));
+        CatgaResult<HolderList> answer = await AskLeaderAsync<HolderList>(
+            (leader, locks) => request is not ListHolders holders ? locks.HandleAsync(new ListHolders(null), CancellationToken.None)
+                : leader.IsEarlierRelease ? new(Unknown)
+                : locks.HandleAsync(holders, CancellationToken.None),
+            cancellationToken);
+        if (!answer.TryGetValue(out HolderList? list, out CatgaError? error))
+            return new(null, MessageOutcome.NotExecuted, error);
+
+        object response = request is ListHolders
+            ? list
+            : list.ByNode!.SelectMany(node => node.Resources, (node, name) => new HeldLock(name, node.Node, 0)).ToArray();
+        return new(null, MessageOutcome.Executed, CatgaResult.Success((TResponse)response));
     }
 
     public async ValueTask<NodeAnswer<TResponse>> SendToNodeAsync<TResponse>(

@@ -41,7 +41,6 @@ internal sealed class KeyNode : IClusterEngine
             .AddSingleton<LeadershipTracker>()
             .AddSingleton<LockService>()
             .AddRequestHandler<LockBatch, LockBatchReply, KeyNetwork>()
-            .AddRequestHandler<ListHolders, HolderList, KeyNetwork>()
             .AddRequestHandler<LockRequest, LockReply, KeyNetwork>();
         services.AddKeyLocks();
         if (hasTask)
