@@ -9,7 +9,8 @@ namespace Catga.Dispatch;
 /// <para>
 /// The length of the array is a power of two, and no two chains share a place. A lookup is therefore one read and one
 /// comparison. The array grows with the number of message types that a container or a scope has sent, not with the
-/// number that exist. Many scopes send a single type, so the first array has a single place.
+/// number that exist. Most mediators of a scope send a single message, so they keep only the chains that follow their
+/// first one, and the first array has a single place.
 /// </para>
 /// <para>
 /// The map is a cache and needs no lock. If two threads add chains at the same time, one chain can get lost. It is
@@ -22,7 +23,13 @@ internal static class ChainMap
 
     internal static readonly Chain[] Empty = [Chain.None];
 
-    internal static Chain[] Add(Chain[] chains, Chain added)
+    /// <summary>An empty map that does not keep the first chain.</summary>
+    internal static readonly Chain[] Unused = [Chain.None];
+
+    internal static Chain[] Add(Chain[] chains, Chain added) =>
+        ReferenceEquals(chains, Unused) ? Empty : Keep(chains, added);
+
+    private static Chain[] Keep(Chain[] chains, Chain added)
     {
         if (ReferenceEquals(chains, Empty))
         {

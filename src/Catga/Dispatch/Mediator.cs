@@ -13,13 +13,14 @@ internal sealed class Mediator : IMediator
 {
     private readonly MediatorRoot _root;
     private readonly IServiceProvider _services;
-    private Chain[] _chains = ChainMap.Empty;
+    private Chain[] _chains;
 
     /// <summary>The container calls this constructor, so it must be public.</summary>
     public Mediator(MediatorRoot root, IServiceProvider services)
     {
         _root = root;
         _services = services;
+        _chains = root.Owns(services) ? ChainMap.Empty : ChainMap.Unused;
     }
 
     /// <inheritdoc/>
