@@ -9,75 +9,83 @@ namespace Catga.Cluster.Forwarding;
 /// <summary>
 /// A command that one node sends to another. The body of a request is a JSON array of these.
 /// </summary>
+/// <remarks>
+/// Nobody changes the properties of an instance that others can see. They are not init-only, because the serializer
+/// would then box each value and collect it in an array.
+/// </remarks>
 internal sealed record ForwardedCommand
 {
     private const string WholePrefix = "whole:";
     private const string FencedPrefix = "fenced:";
 
     /// <summary>The command's id, the same on every attempt.</summary>
-    public required Guid CommandId { get; init; }
+    [JsonRequired]
+    public Guid CommandId { get; set; }
 
     /// <summary>
     /// Whether the message should have an id, and has none. <see cref="CommandId"/> is then not the id of the message.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasNoMessageId { get; init; }
+    public bool HasNoMessageId { get; set; }
 
     /// <summary>The registered name of the message.</summary>
-    public required string Message { get; init; }
+    [JsonRequired]
+    public string Message { get; set; } = "";
 
     /// <summary>The message itself, written with the application's own JSON options.</summary>
     [JsonConverter(typeof(RawJsonConverter))]
-    public required ReadOnlyMemory<byte> Body { get; init; }
+    [JsonRequired]
+    public ReadOnlyMemory<byte> Body { get; set; }
 
     /// <summary>
     /// Whether the command is for the node that receives it, which then runs it even if another node leads.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsForThisNode { get; init; }
+    public bool IsForThisNode { get; set; }
 
     /// <summary>How long the sender still waits for the answer.</summary>
-    public required TimeSpan Timeout { get; init; }
+    [JsonRequired]
+    public TimeSpan Timeout { get; set; }
 
     /// <summary>How long ago the sender made its first attempt.</summary>
-    public TimeSpan Age { get; init; }
+    public TimeSpan Age { get; set; }
 
     /// <summary>The term in which an earlier attempt may have begun; null when no earlier attempt can have.</summary>
-    public long? BegunTerm { get; init; }
+    public long? BegunTerm { get; set; }
 
     /// <summary>
     /// When set, the leader must record the answer together with the command's changes, or not run the command. The
     /// value is the commit index that the sender knew before its first attempt: the record can only lie behind it.
     /// </summary>
-    public long? RecordedSince { get; init; }
+    public long? RecordedSince { get; set; }
 
     /// <summary>The name that <see cref="Inbox.IInboxCaller"/> gave on the sending node.</summary>
-    public string? Caller { get; init; }
+    public string? Caller { get; set; }
 
     /// <inheritdoc cref="CommandContext.Origin"/>
-    public string? Origin { get; init; }
+    public string? Origin { get; set; }
 
     /// <summary>The authenticated user on whose behalf the command is sent.</summary>
-    public ForwardedUser? User { get; init; }
+    public ForwardedUser? User { get; set; }
 
     /// <summary>The W3C trace context that the command belongs to.</summary>
-    public string? TraceParent { get; init; }
+    public string? TraceParent { get; set; }
 
     /// <summary>What tracing systems add to <see cref="TraceParent"/>.</summary>
-    public string? TraceState { get; init; }
+    public string? TraceState { get; set; }
 
     /// <summary>The headers that travel with the command; null if there are none.</summary>
-    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+    public IReadOnlyDictionary<string, string>? Headers { get; set; }
 
     /// <summary>The message in which the outbox or a bus has delivered the body; null for other origins.</summary>
-    public ForwardedDelivery? Delivery { get; init; }
+    public ForwardedDelivery? Delivery { get; set; }
 
     /// <summary>The key of the keyed task that sends the command; null if there is none.</summary>
-    public KeyFence? Fence { get; init; }
+    public KeyFence? Fence { get; set; }
 
     /// <summary>Whether the receiver must refuse the command if its own type would lose a value of it.</summary>
     [JsonIgnore]
-    public bool RefusesLostValues { get; init; }
+    public bool RefusesLostValues { get; set; }
 
     /// <summary>Names the time limit in errors.</summary>
     [JsonIgnore]

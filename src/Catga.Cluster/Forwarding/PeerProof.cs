@@ -1,9 +1,11 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Unicode;
 using Catga.Raft.Hosting.Transport;
 
 namespace Catga.Cluster.Forwarding;
@@ -29,11 +31,14 @@ internal sealed class PeerProof
     /// <summary>The length of every proof, in hexadecimal digits.</summary>
     public const int Length = 2 * HMACSHA256.HashSizeInBytes;
 
+    // A header has two numbers, a counter, a digest and a proof.
+    private const int LongestHeader = 256;
+
     private readonly byte[] _key;
     private readonly bool _isSecret;
     private readonly Func<X509Certificate2, bool>? _validateCertificate;
     private readonly TimeProvider _clock;
-    private readonly ConcurrentBag<IncrementalHash> _idleHashes = [];
+    private readonly ConcurrentQueue<IncrementalHash> _idleHashes = [];
     private readonly ConcurrentDictionary<string, ReplayWindow> _senders = new(StringComparer.Ordinal);
     private long _counter;
 
@@ -65,10 +70,22 @@ internal sealed class PeerProof
     /// <returns>The value of the header.</returns>
     public string SignRequest(string recipient, ReadOnlySpan<byte> body)
     {
-        string signed = string.Create(
+        Span<byte> header = stackalloc byte[LongestHeader];
+        Span<byte> digest = stackalloc byte[Length];
+        Hash(body, digest);
+        long counter = Interlocked.Increment(ref _counter);
+        if (!Utf8.TryWrite(
+            header[..^(Length + 1)],
             CultureInfo.InvariantCulture,
-            $"{recipient} {Number} {Interlocked.Increment(ref _counter)} {DigestOf(body)}");
-        return $"{signed} {Sign($"request {signed}", [])}";
+            $"{recipient} {Number} {counter} {digest}",
+            out int end))
+        {
+            throw new ArgumentException("The number of the recipient is too long.", nameof(recipient));
+        }
+
+        Sign("request "u8, header[..end], header.Slice(end + 1, Length));
+        header[end] = (byte)' ';
+        return Encoding.UTF8.GetString(header[..(end + 1 + Length)]);
     }
 
     /// <summary>Checks who sent a request, before anything of its body is read.</summary>
@@ -85,16 +102,28 @@ internal sealed class PeerProof
         if (!_isSecret && !needsCertificate)
             return "this node has no Cluster:Secret, and the request shows no certificate";
 
-        if (context.Request.Headers[Header].ToString().Split(' ')
-                is not [var recipient, var sender, var counter, var digest, var proof]
-            || !AreEqual(Sign($"request {recipient} {sender} {counter} {digest}", []), proof))
-        {
+        string text = context.Request.Headers[Header].ToString();
+        Span<byte> header = stackalloc byte[LongestHeader];
+        Span<byte> expected = stackalloc byte[Length];
+        Span<Range> words = stackalloc Range[6];
+        if (text.AsSpan().Split(words, ' ') != 5 || Ascii.FromUtf16(text, header, out _) != OperationStatus.Done)
             return "its proof is wrong";
-        }
 
-        request = new ProvedRequest(
-            recipient, sender, long.Parse(counter, CultureInfo.InvariantCulture), digest, proof);
+        Sign("request "u8, header[..words[3].End], expected);
+        if (!CryptographicOperations.FixedTimeEquals(expected, header[words[4]]))
+            return "its proof is wrong";
+
+        long counter = long.Parse(header[words[2]], CultureInfo.InvariantCulture);
+        request = new ProvedRequest(text[words[0]], text[words[1]], counter, text[words[3]], text[words[4]]);
         return null;
+    }
+
+    /// <summary>Whether a body is the one that the proof of its request covers.</summary>
+    public static bool Covers(ProvedRequest request, ReadOnlySpan<byte> body)
+    {
+        Span<byte> digest = stackalloc byte[Length];
+        Hash(body, digest);
+        return Ascii.Equals(digest, request.Digest);
     }
 
     /// <summary>Whether this node sees a request for the first time.</summary>
@@ -104,7 +133,29 @@ internal sealed class PeerProof
     /// <summary>Proves an answer to a request.</summary>
     /// <param name="requestProof">The proof of the request: the last word of its header.</param>
     /// <param name="answer">The answer.</param>
-    public string SignAnswer(string requestProof, ReadOnlySpan<byte> answer) => Sign($"answer {requestProof} ", answer);
+    /// <param name="proof">Gets the proof, which has <see cref="Length"/> bytes.</param>
+    public void SignAnswer(string requestProof, ReadOnlySpan<byte> answer, Span<byte> proof)
+    {
+        Span<byte> head = stackalloc byte[LongestHeader];
+        Utf8.TryWrite(head, CultureInfo.InvariantCulture, $"answer {requestProof} ", out int length);
+        Sign(head[..length], answer, proof);
+    }
+
+    /// <summary>Returns the proof of an answer as text.</summary>
+    public string SignAnswer(string requestProof, ReadOnlySpan<byte> answer)
+    {
+        Span<byte> proof = stackalloc byte[Length];
+        SignAnswer(requestProof, answer, proof);
+        return Encoding.ASCII.GetString(proof);
+    }
+
+    /// <summary>Whether a node has given this answer to this request.</summary>
+    public bool IsAnswer(string requestProof, ReadOnlySpan<byte> answer, ReadOnlySpan<byte> proof)
+    {
+        Span<byte> expected = stackalloc byte[Length];
+        SignAnswer(requestProof, answer, expected);
+        return CryptographicOperations.FixedTimeEquals(expected, proof);
+    }
 
     /// <summary>Proves that nothing of a request was executed, and names the number of this process.</summary>
     /// <returns>The value of the header.</returns>
@@ -138,28 +189,27 @@ internal sealed class PeerProof
             : null;
 
     /// <summary>Compares two proofs in a time that does not depend on where they differ.</summary>
-    public static bool AreEqual(string expected, string given) => CryptographicOperations.FixedTimeEquals(
+    private static bool AreEqual(string expected, string given) => CryptographicOperations.FixedTimeEquals(
         MemoryMarshal.AsBytes(expected.AsSpan()), MemoryMarshal.AsBytes(given.AsSpan()));
 
-    /// <summary>The SHA-256 digest of a text, in hexadecimal digits.</summary>
-    public static string DigestOf(ReadOnlySpan<byte> text)
+    private static void Hash(ReadOnlySpan<byte> text, Span<byte> hexadecimal)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(text, digest);
-        return Convert.ToHexStringLower(digest);
+        Convert.TryToHexStringLower(digest, hexadecimal, out _);
     }
 
     // Preparing a keyed hash takes longer than hashing a short text, so prepared ones are used again.
-    private string Sign(string head, ReadOnlySpan<byte> body)
+    private void Sign(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, Span<byte> hexadecimal)
     {
-        if (!_idleHashes.TryTake(out IncrementalHash? hash))
+        if (!_idleHashes.TryDequeue(out IncrementalHash? hash))
             hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _key);
         Span<byte> proof = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        hash.AppendData(Encoding.UTF8.GetBytes(head));
+        hash.AppendData(head);
         hash.AppendData(body);
         hash.GetHashAndReset(proof);
-        _idleHashes.Add(hash);
-        return Convert.ToHexStringLower(proof);
+        _idleHashes.Enqueue(hash);
+        Convert.TryToHexStringLower(proof, hexadecimal, out _);
     }
 
     /// <summary>Lets each counter of one sender pass once. Requests may overtake each other.</summary>

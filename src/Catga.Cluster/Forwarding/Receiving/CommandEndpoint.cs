@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using System.Text;
 using System.Text.Json;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Http.Features;
@@ -67,7 +66,7 @@ internal sealed class CommandEndpoint(
         }
 
         byte[] body = reason is null ? await ReadBodyAsync(context).ConfigureAwait(false) : [];
-        if (reason is null && PeerProof.DigestOf(body) != request!.Digest)
+        if (reason is null && !PeerProof.Covers(request!, body))
             reason = "its body is not the one that was proved";
         if (reason is null)
             await AnswerAsync(context, body, request!).ConfigureAwait(false);
@@ -150,8 +149,9 @@ internal sealed class CommandEndpoint(
     {
         try
         {
-            return await runner.RunAsync(command.AsReceived(), cancellationToken).ConfigureAwait(false)
-                with { Index = index };
+            ForwardedAnswer answer =
+                await runner.RunAsync(command.AsReceived(), cancellationToken).ConfigureAwait(false);
+            return answer.Index == index ? answer : answer with { Index = index };
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -164,8 +164,10 @@ internal sealed class CommandEndpoint(
     private void Write(PipeWriter writer, ForwardedAnswer answer, string requestProof)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(answer, ForwardingJson.Default.ForwardedAnswer);
-        writer.Write(Encoding.ASCII.GetBytes(proof.SignAnswer(requestProof, json)));
-        writer.Write(" "u8);
+        Span<byte> head = stackalloc byte[PeerProof.Length + 1];
+        proof.SignAnswer(requestProof, json, head[..^1]);
+        head[^1] = (byte)' ';
+        writer.Write(head);
         writer.Write(json);
         writer.Write("\n"u8);
     }

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Http.Json;
+using System.Text.Json;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Raft.Hosting.Transport;
 
@@ -53,17 +53,18 @@ internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof
     public async Task<(HttpResponseMessage Response, string Proof)> SendAsync(
         ForwardedCommand[] commands, KnownPeer peer, CancellationToken cancellationToken)
     {
+        // JsonContent does not fit: the proof is in a header, and covers the raw bytes.
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(commands, ForwardingJson.Default.ForwardedCommandArray);
         using HttpRequestMessage request = new(HttpMethod.Post, _address)
         {
-            Content = JsonContent.Create(commands, ForwardingJson.Default.ForwardedCommandArray),
+            Content = new ByteArrayContent(body),
             Version = http.DefaultRequestVersion,
             VersionPolicy = http.DefaultVersionPolicy,
         };
         if (peer.NeedsHttp2)
             request.UseHttp2();
 
-        // The proof is in a header, and covers the raw bytes. The content keeps them, and sends exactly these.
-        byte[] body = await request.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+        request.Content.Headers.TryAddWithoutValidation("Content-Type", "application/json; charset=utf-8");
         string header = proof.SignRequest(peer.Number, body);
         request.Headers.TryAddWithoutValidation(PeerProof.Header, header);
         HttpResponseMessage response = await http

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
-using System.Text;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Catga.Cluster.Forwarding.Sending;
@@ -70,7 +70,7 @@ internal sealed class NodePosts(
             int count = 0;
             for (int bytes = 0; count < Math.Min(_waiting.Count, MostCommands) && bytes < EnoughBytes; count++)
                 bytes += _waiting[count].Command.Body.Length + (_waiting[count].Command.User?.TextLength ?? 0);
-            batch = [.. _waiting.Take(count)];
+            batch = CollectionsMarshal.AsSpan(_waiting)[..count].ToArray();
             _waiting.RemoveRange(0, count);
         }
 
@@ -105,8 +105,19 @@ internal sealed class NodePosts(
     {
         try
         {
-            (HttpResponseMessage response, string requestProof) =
-                await StartAsync(batch, peer, cancellationToken).ConfigureAwait(false);
+            HttpResponseMessage response;
+            string requestProof;
+            try
+            {
+                ForwardedCommand[] commands = Array.ConvertAll(batch, each => each.Command.AsSent());
+                (response, requestProof) =
+                    await connection.SendAsync(commands, peer, cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                NoteSign();
+            }
+
             using (response)
             {
                 if (connection.IsRefusal(response, requestProof, peer))
@@ -134,21 +145,6 @@ internal sealed class NodePosts(
     {
         command.Answer = answer;
         ThreadPool.UnsafeQueueUserWorkItem(command, preferLocal: false);
-    }
-
-    /// <summary>Sends a request, and waits for the first sign of the node.</summary>
-    private async Task<(HttpResponseMessage Response, string Proof)> StartAsync(
-        WaitingCommand[] batch, KnownPeer peer, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await connection.SendAsync([.. batch.Select(each => each.Command.AsSent())], peer, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        finally
-        {
-            NoteSign();
-        }
     }
 
     private void NoteSign()
@@ -229,10 +225,9 @@ internal sealed class NodePosts(
         if (line.Length <= PeerProof.Length)
             throw new IOException("An answer has no proof.");
         ReadOnlySpan<byte> json = line[(PeerProof.Length + 1)..];
-        return PeerProof.AreEqual(
-            proof.SignAnswer(requestProof, json), Encoding.ASCII.GetString(line[..PeerProof.Length]))
-                ? JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedAnswer)!
-                : throw new IOException("The proof of an answer is wrong.");
+        return proof.IsAnswer(requestProof, json, line[..PeerProof.Length])
+            ? JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedAnswer)!
+            : throw new IOException("The proof of an answer is wrong.");
     }
 }
 
