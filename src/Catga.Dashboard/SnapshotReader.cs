@@ -49,19 +49,13 @@ internal sealed class SnapshotReader(
             ("jobs", jobs.IsKnown), ("runs", runs.IsKnown), ("outbox", outbox.IsKnown), ("received", received.IsKnown),
         ];
 
-        long newest = answers.Max(answer => answer?.CommitIndex) ?? 0;
         (Traffic all, Traffic forwarded) = await traffic.ConfigureAwait(false);
         return new Snapshot
         {
             Node = status?.NodeId ?? Environment.MachineName,
             Leader = status?.LeaderNodeId,
             Term = status?.Term ?? 0,
-            Members =
-            [
-                .. members.Zip(answers, (member, answer) => new Member(
-                    member.NodeId ?? member.Endpoint, NodeAddress.Of(member), member.Role, answer?.Role, answer?.Term,
-                    answer is { CommitIndex: > 0 and var index } ? newest - index : null)),
-            ],
+            Members = Describe(members, answers),
             Changes = history.Changes,
             Requests = all,
             Forwarded = forwarded,
@@ -84,6 +78,17 @@ internal sealed class SnapshotReader(
             KeyedTasks = await keyedTasks.ConfigureAwait(false),
             EndedTasks = await endedTasks.ConfigureAwait(false),
         };
+    }
+
+    private static Member[] Describe(IReadOnlyList<ClusterMember> members, NodeStatus?[] answers)
+    {
+        long newest = answers.Max(answer => answer?.CommitIndex) ?? 0;
+        return
+        [
+            .. members.Zip(answers, (member, answer) => new Member(
+                member.NodeId ?? member.Endpoint, NodeAddress.Of(member), member.Role, answer?.Role, answer?.Term,
+                answer is { CommitIndex: > 0 and var index } ? newest - index : null)),
+        ];
     }
 
     private static Task<Reading<T>> GetAsync<T>(KeptReading<T>? figure, CancellationToken cancellationToken)
