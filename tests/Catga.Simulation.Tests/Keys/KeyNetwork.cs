@@ -84,7 +84,8 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
 
     private async Task<CatgaError?> ChangeStoreAsync(Func<CatgaError?> change)
     {
-        await TravelAsync(World.Clock);
+        // A slow store gives former holders the time to commit, if a task does not wait for its fence.
+        await World.PassAsync(World.UpTo(World.Chance(World.Slowness * 10) ? 8 : 0.01));
         CatgaError? refusal = change();
         await TravelAsync(sender.Clock);
         return World.Chance(World.Failures) ? throw new IOException("The answer of the store is lost.") : refusal;
