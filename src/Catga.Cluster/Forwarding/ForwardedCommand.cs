@@ -9,86 +9,110 @@ namespace Catga.Cluster.Forwarding;
 /// <summary>
 /// A command that one node sends to another. The body of a request is a JSON array of these.
 /// </summary>
+/// <remarks>
+/// Nobody changes the properties of an instance that others can see. They are not init-only, because the serializer
+/// would then box each value and collect it in an array.
+/// </remarks>
 internal sealed record ForwardedCommand
 {
     private const string WholePrefix = "whole:";
+    private const string FencedPrefix = "fenced:";
 
     /// <summary>The command's id, the same on every attempt.</summary>
-    public required Guid CommandId { get; init; }
+    [JsonRequired]
+    public Guid CommandId { get; set; }
 
     /// <summary>
     /// Whether the message should have an id, and has none. <see cref="CommandId"/> is then not the id of the message.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasNoMessageId { get; init; }
+    public bool HasNoMessageId { get; set; }
 
     /// <summary>The registered name of the message.</summary>
-    public required string Message { get; init; }
+    [JsonRequired]
+    public string Message { get; set; } = "";
 
     /// <summary>The message itself, written with the application's own JSON options.</summary>
     [JsonConverter(typeof(RawJsonConverter))]
-    public required ReadOnlyMemory<byte> Body { get; init; }
+    [JsonRequired]
+    public ReadOnlyMemory<byte> Body { get; set; }
 
     /// <summary>
     /// Whether the command is for the node that receives it, which then runs it even if another node leads.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsForThisNode { get; init; }
+    public bool IsForThisNode { get; set; }
 
     /// <summary>How long the sender still waits for the answer.</summary>
-    public required TimeSpan Timeout { get; init; }
+    [JsonRequired]
+    public TimeSpan Timeout { get; set; }
 
     /// <summary>How long ago the sender made its first attempt.</summary>
-    public TimeSpan Age { get; init; }
+    public TimeSpan Age { get; set; }
 
     /// <summary>The term in which an earlier attempt may have begun; null when no earlier attempt can have.</summary>
-    public long? BegunTerm { get; init; }
+    public long? BegunTerm { get; set; }
 
     /// <summary>
     /// When set, the leader must record the answer together with the command's changes, or not run the command. The
     /// value is the commit index that the sender knew before its first attempt: the record can only lie behind it.
     /// </summary>
-    public long? RecordedSince { get; init; }
+    public long? RecordedSince { get; set; }
 
     /// <summary>The name that <see cref="Inbox.IInboxCaller"/> gave on the sending node.</summary>
-    public string? Caller { get; init; }
+    public string? Caller { get; set; }
 
     /// <inheritdoc cref="CommandContext.Origin"/>
-    public string? Origin { get; init; }
+    public string? Origin { get; set; }
 
     /// <summary>The authenticated user on whose behalf the command is sent.</summary>
-    public ForwardedUser? User { get; init; }
+    public ForwardedUser? User { get; set; }
 
     /// <summary>The W3C trace context that the command belongs to.</summary>
-    public string? TraceParent { get; init; }
+    public string? TraceParent { get; set; }
 
     /// <summary>What tracing systems add to <see cref="TraceParent"/>.</summary>
-    public string? TraceState { get; init; }
+    public string? TraceState { get; set; }
 
     /// <summary>The headers that travel with the command; null if there are none.</summary>
-    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+    public IReadOnlyDictionary<string, string>? Headers { get; set; }
 
     /// <summary>The message in which the outbox or a bus has delivered the body; null for other origins.</summary>
-    public ForwardedDelivery? Delivery { get; init; }
+    public ForwardedDelivery? Delivery { get; set; }
+
+    /// <summary>The key of the keyed task that sends the command; null if there is none.</summary>
+    public KeyFence? Fence { get; set; }
 
     /// <summary>Whether the receiver must refuse the command if its own type would lose a value of it.</summary>
     [JsonIgnore]
-    public bool RefusesLostValues { get; init; }
+    public bool RefusesLostValues { get; set; }
 
     /// <summary>Names the time limit in errors.</summary>
     [JsonIgnore]
     public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the time limit of {Origin}";
 
+    /// <summary>Whether a node that ignores <see cref="Fence"/> must not run the command.</summary>
+    [JsonIgnore]
+    public bool NeedsFence => Fence is not null && !Message.StartsWith("catga.", StringComparison.Ordinal);
+
     /// <summary>
-    /// Puts <see cref="RefusesLostValues"/> into the name. A node whose version of Catga cannot compare the members
-    /// would ignore a further property, but it refuses a name that it does not know.
+    /// Puts <see cref="RefusesLostValues"/> and <see cref="NeedsFence"/> into the name. A node whose version of Catga
+    /// cannot check them would ignore a further property, but it refuses a name that it does not know.
     /// </summary>
-    public ForwardedCommand AsSent() => RefusesLostValues ? this with { Message = WholePrefix + Message } : this;
+    public ForwardedCommand AsSent() => RefusesLostValues || NeedsFence
+        ? this with { Message = (NeedsFence ? FencedPrefix : "") + (RefusesLostValues ? WholePrefix : "") + Message }
+        : this;
 
     /// <summary>Reverses <see cref="AsSent"/>.</summary>
-    public ForwardedCommand AsReceived() => Message.StartsWith(WholePrefix, StringComparison.Ordinal)
-        ? this with { Message = Message[WholePrefix.Length..], RefusesLostValues = true }
-        : this;
+    public ForwardedCommand AsReceived()
+    {
+        ForwardedCommand command = Fence is not null && Message.StartsWith(FencedPrefix, StringComparison.Ordinal)
+            ? this with { Message = Message[FencedPrefix.Length..] }
+            : this;
+        return command.Message.StartsWith(WholePrefix, StringComparison.Ordinal)
+            ? command with { Message = command.Message[WholePrefix.Length..], RefusesLostValues = true }
+            : command;
+    }
 
     public CommandContext ToContext() => new()
     {
@@ -96,6 +120,7 @@ internal sealed record ForwardedCommand
         Timeout = Timeout,
         Caller = Caller,
         Origin = Origin,
+        Fence = Fence,
         Headers = Headers is null ? MessageHeaders.None : ContextHeaders.Join(Headers),
         Attempt = Delivery?.Attempt ?? 1,
         Envelope = Delivery is null ? null : new()
@@ -119,6 +144,11 @@ internal sealed record ForwardedDelivery(
 /// Marks a request that contains another message. <see cref="ForwardingOptions.MaxRequestBytes"/> does not apply to it.
 /// </summary>
 internal interface ICarriesMessage;
+
+/// <summary>
+/// Marks a request that does no harm if it runs twice, so that its answer takes no room in the record.
+/// </summary>
+internal interface IRepeatable;
 
 /// <summary>The authenticated user of the HTTP request that caused a command.</summary>
 /// <param name="AuthenticationType">How the user was authenticated.</param>
