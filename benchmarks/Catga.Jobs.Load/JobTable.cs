@@ -14,7 +14,7 @@ internal static class JobTable
             $"{settings.Due:N0} jobs are due at the same second, and {settings.Waiting:N0} are due tomorrow. The "
             + $"processor times are those of the idle process and of its database server.{comparison.Network}"));
         writer.WriteLine();
-        writer.WriteLine("| | First job late by | All have run after | Idle process | Idle server | Gives less |");
+        writer.WriteLine("| | First job late by | All have run after | Idle process | Idle server | Remark |");
         writer.WriteLine("|---|---:|---:|---:|---:|---|");
         foreach (IGrouping<string, Measurement> library in all.GroupBy(each => each.Library))
         {

@@ -1,5 +1,3 @@
-using Catga.TestKit.Waiting;
-
 namespace Catga.Jobs.Tests;
 
 /// <summary>These further tests are about runs in no queue.</summary>

@@ -25,7 +25,7 @@ public sealed partial class ReleasedInterfaces
         string[] required =
         [
             .. Directory.GetFiles(AppContext.BaseDirectory, "Catga*.dll")
-                .Where(file => !file.EndsWith(".Tests.dll", StringComparison.Ordinal))
+                .Where(file => !file.EndsWith(".Tests.dll", StringComparison.Ordinal) && Path.GetFileName(file) != "Catga.TestKit.dll")
                 .SelectMany(file => Assembly.LoadFrom(file).GetExportedTypes())
                 .Where(type => Shipped.Contains(NameOf(type)))
                 .SelectMany(type => type.GetMethods(

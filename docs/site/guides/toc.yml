@@ -16,6 +16,8 @@
     href: ../docs/guides/outbox.md
   - name: Events and their handlers
     href: ../docs/guides/events.md
+  - name: Background work
+    href: ../docs/guides/background.md
   - name: RabbitMQ
     href: ../docs/guides/rabbitmq.md
   - name: Tenants, correlation ids and traces

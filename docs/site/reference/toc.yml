@@ -6,6 +6,8 @@
   href: ../docs/error-codes.md
 - name: Performance
   href: ../docs/performance.md
+- name: Methods of the benchmarks
+  href: ../benchmarks/README.md
 - name: Glossary
   href: ../docs/glossary.md
 - name: API
@@ -50,6 +52,8 @@
     href: ../docs/diagnostics/CATGA017.md
   - name: CATGA018
     href: ../docs/diagnostics/CATGA018.md
+  - name: CATGA019
+    href: ../docs/diagnostics/CATGA019.md
   - name: CATGA101
     href: ../docs/diagnostics/CATGA101.md
   - name: CATGA102

@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
+using Catga.Store;
 using OrderSystem.Hosting;
 using OrderSystem.Page;
 
@@ -30,11 +31,14 @@ internal static class ClusterSetup
         if (builder.Configuration[StatePath] is "")
             builder.Services.PostConfigure<RaftClusterConfiguration>(node => node.PersistentStatePath = null);
 
-        // The section Store belongs to Catga here. Under its whole name, a mistake in it stops the start.
+        // The section Store belongs to Catga here. Under its whole name, a misspelled setting stops the start too.
         builder.Configuration.AddInMemoryCollection(
         [
-            .. builder.Configuration.GetSection("Store").AsEnumerable().Where(setting => setting.Value is not null)
-                .Select(setting => KeyValuePair.Create($"Catga:{setting.Key}", setting.Value)),
+            .. from setting in builder.Configuration.GetSection("Store").GetChildren()
+               where !Array.Exists(
+                   typeof(StoreOptions).GetProperties(),
+                   option => option.Name.Equals(setting.Key, StringComparison.OrdinalIgnoreCase))
+               select KeyValuePair.Create($"Catga:{setting.Path}", setting.Value),
         ]);
 
         RaftClusterConfiguration clusterConfig = RaftClusterConfiguration.FromConfiguration(builder.Configuration);

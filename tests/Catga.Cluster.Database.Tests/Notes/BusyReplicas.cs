@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Catga.TestKit.Databases;
-using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 

@@ -1,5 +1,4 @@
 using Catga.Cluster.Tests.Clusters;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Runtime;
 using Catga.Raft.Identity;

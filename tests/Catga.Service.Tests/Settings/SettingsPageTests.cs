@@ -44,6 +44,7 @@ public sealed class SettingsPageTests
         string[] missing =
         [
             .. from file in Directory.GetFiles(AppContext.BaseDirectory, "Catga*.dll")
+               where Path.GetFileName(file) != "Catga.TestKit.dll"
                from type in Assembly.LoadFrom(file).GetExportedTypes()
                where type.Name.EndsWith("Options", StringComparison.Ordinal) && type != typeof(PeerTlsOptions)
                from option in type.GetProperties()

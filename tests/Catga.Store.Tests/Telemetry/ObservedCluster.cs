@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Catga.Cluster.Tests.Clusters;
-using Catga.Cluster.Tests.Fakes;
 using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Raft.Hosting.Storage.Files;
