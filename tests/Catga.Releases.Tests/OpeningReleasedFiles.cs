@@ -32,7 +32,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     };
 
     [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     public async Task A_single_node_finds_everything_in_its_folder(Release release)
     {
         await release.UnpackAsync("one-node", _folder);
@@ -43,7 +43,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     [Trait("Suite", "Full")]
     public async Task Three_nodes_find_everything_in_their_folders(Release release)
     {
@@ -66,7 +66,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     [Trait("Suite", "Full")]
     public async Task A_backup_is_restored_whole(Release release)
     {
@@ -82,7 +82,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     [Trait("Suite", "Full")]
     public async Task The_tables_of_Entity_Framework_Core_keep_their_messages_and_replies(Release release)
     {
@@ -94,7 +94,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     [Trait("Suite", "Full")]
     public async Task The_replicated_store_keeps_its_jobs_and_delayed_commands(Release release)
     {
@@ -106,7 +106,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     [Trait("Suite", "Full")]
     public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_without_a_migration(Release release)
     {
@@ -119,7 +119,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Queues)]
     public async Task A_database_keeps_its_queues_half_delivered_events_and_fences(Release release)
     {
         await release.UnpackAsync("work-in-database", _folder);
@@ -131,7 +131,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Queues)]
     [Trait("Suite", "Full")]
     public async Task The_replicated_store_keeps_its_queues_and_half_delivered_events(Release release)
     {
@@ -143,7 +143,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.NewDefaults)]
     [Trait("Suite", "Full")]
     public async Task A_database_keeps_its_work_with_the_defaults_of_version_2(Release release)
     {
@@ -157,7 +157,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.NewDefaults)]
     [Trait("Suite", "Full")]
     public async Task The_replicated_store_keeps_its_work_with_the_defaults_of_version_2(Release release)
     {
@@ -170,7 +170,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.NewDefaults)]
     [Trait("Suite", "Full")]
     public async Task A_database_keeps_its_records_of_handlers_and_forgets_the_process_that_was_killed(Release release)
     {
@@ -193,7 +193,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Queues)]
     [Trait("Suite", "Full")]
     public async Task Tables_that_a_service_has_claimed_are_refused_to_another_one(Release release)
     {

@@ -14,7 +14,7 @@ public sealed class PublicApi
     private const string Forwarding = "Catga.Cluster.Abstractions";
 
     [Theory]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     public async Task The_shipped_lists_contain_every_symbol_of_a_release(Release release)
     {
         string folder = Directory.CreateTempSubdirectory("catga-api-").FullName;

@@ -20,7 +20,7 @@ public sealed class ReplacingNodes
 
     // The tests first build the release, which takes minutes.
     [Theory(Explicit = true)]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     public async Task No_order_is_lost_doubled_or_refused_while_the_nodes_of_a_release_are_replaced(Release release)
     {
         string before = await ProgramOfAsync(release);
@@ -30,7 +30,7 @@ public sealed class ReplacingNodes
     }
 
     [Theory(Explicit = true)]
-    [MemberData(nameof(Release.All), MemberType = typeof(Release))]
+    [EveryRelease]
     public async Task Nodes_of_a_release_and_todays_nodes_form_a_new_cluster_together(Release release)
     {
         string before = await ProgramOfAsync(release);

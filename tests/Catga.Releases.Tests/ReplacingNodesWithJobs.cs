@@ -23,7 +23,7 @@ public sealed class ReplacingNodesWithJobs
 
     // The tests first build the release, which takes minutes.
     [Theory(Explicit = true)]
-    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     public async Task Nodes_of_a_release_and_todays_nodes_share_the_jobs_in_the_replicated_store(Release release)
     {
         await using NodeGroup group = new([new("Interval", "00:00:01")]);
@@ -32,7 +32,7 @@ public sealed class ReplacingNodesWithJobs
     }
 
     [Theory(Explicit = true)]
-    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     public async Task Nodes_of_a_release_and_todays_nodes_share_the_leases_and_jobs_in_a_database(Release release)
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");

@@ -17,12 +17,12 @@ public sealed class ReplacingReplicas
 
     // The test first builds the release, which takes minutes. OpeningReleasedFiles takes over its work more quickly.
     [Theory(Explicit = true)]
-    [MemberData(nameof(Release.WithQueues), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Queues)]
     public Task Nothing_is_lost_or_doubled_while_replicas_of_a_release_work_beside_todays(Release release) =>
         ReplaceAllAsync(release, defaults: null);
 
     [Theory(Explicit = true)]
-    [MemberData(nameof(Release.WithNewDefaults), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.NewDefaults)]
     public Task Replicas_of_a_release_work_beside_todays_with_the_defaults_of_version_2(Release release) =>
         ReplaceAllAsync(release, defaults: "2");
 

@@ -25,12 +25,12 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory]
-    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     public Task The_messages_of_a_release_are_handled(Release release) =>
         TakeOverAsync(release, "queues", usesMassTransit: false);
 
     [Theory]
-    [MemberData(nameof(Release.WithJobs), MemberType = typeof(Release))]
+    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     public Task The_messages_of_a_release_in_the_format_of_MassTransit_are_handled(Release release) =>
         TakeOverAsync(release, "masstransit-queues", usesMassTransit: true);
 

@@ -8,20 +8,6 @@ namespace Catga.TestKit.Versions;
 /// <param name="Commit">The commit, as the folder below <c>Data</c> is called.</param>
 public sealed record Release(string Commit)
 {
-    /// <summary>All releases. <c>eng/make-release-fixtures</c> adds the folder of a new one.</summary>
-    public static TheoryData<Release> All => [.. FindAll()];
-
-    /// <summary>The releases that have jobs, the database engine and RabbitMQ: all but the first.</summary>
-    public static TheoryData<Release> WithJobs => [.. FindAll().Where(release => release.Commit is not "aa03a88")];
-
-    /// <summary>The releases that have <c>UseDatabase</c> and enqueued commands: all but the first two.</summary>
-    public static TheoryData<Release> WithQueues =>
-        [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5"))];
-
-    /// <summary>The releases that have the defaults of version 2: all but the first three.</summary>
-    public static TheoryData<Release> WithNewDefaults =>
-        [.. FindAll().Where(release => release.Commit is not ("aa03a88" or "19c72f5" or "7d556ea"))];
-
     /// <summary>The folder of the repository.</summary>
     public static string Repository { get; } = FindRepository(AppContext.BaseDirectory);
 
@@ -32,6 +18,7 @@ public sealed record Release(string Commit)
 
     public override string ToString() => Commit;
 
+    /// <summary>All releases. <c>eng/make-release-fixtures</c> adds the folder of a new one.</summary>
     public static IEnumerable<Release> FindAll() =>
         Directory.GetDirectories(DataFolder).Select(folder => new Release(Path.GetFileName(folder)));
 
