@@ -50,11 +50,13 @@ foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, f
         });
     }
 
-    await CheckAsync("Half of the work that its handler has saved is named", async request =>
+    // With an interceptor, a further statement of Catga meets the cancelled token, as an unsaved change does.
+    await CheckAsync("Half of the work that its handler has saved is rolled back or named", async request =>
     {
-        await SendAsync(new Poll(Saves: true), request.Get<Card>().Client.Token);
-        Assert.True(IsNamed("Warning", "of Poll has succeeded after its cancellation, and what it has saved is committed"));
-    }, "half");
+        Exception? failure = await Record.ExceptionAsync(() => SendAsync(new Poll(Saves: true), request.Get<Card>().Client.Token));
+        Assert.Equal(intercepts, failure is OperationCanceledException);
+        Assert.Equal(!intercepts, IsNamed("Warning", "of Poll has succeeded after its cancellation, and what it has saved is committed"));
+    }, intercepts ? [] : ["half"]);
     await CheckAsync("A sender can give a command a budget", request => request.SendAsync(async () =>
         await request.Get<ISender>().SendAsync(new Poll(), request.Get<Card>().Client.Token)), "half");
 
