@@ -13,7 +13,9 @@ internal sealed class BulkEnqueueHandler(IRunStore store, RepeatedIds repeats) :
         {
             Guid[] ids = [.. runs.Where(run => attempt > 0 || run.HasOwnId).Select(run => run.Id)];
             IReadOnlyList<JobRun> found = await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false);
-            if (!Plan(runs, found.ToLookup(run => run.Id)).TryGetValue(out JobChanges? changes, out CatgaError? error))
+            CatgaResult<JobChanges> plan =
+                await PlanAsync(runs, found.ToLookup(run => run.Id), cancellationToken).ConfigureAwait(false);
+            if (!plan.TryGetValue(out JobChanges? changes, out CatgaError? error))
                 return error;
             if (changes.Runs.Count > 0
                 && !await store.Queues.TryAddAllAsync(changes, cancellationToken).ConfigureAwait(false))
@@ -29,7 +31,8 @@ internal sealed class BulkEnqueueHandler(IRunStore store, RepeatedIds repeats) :
         return JobChangeHandler.KeepsChanging;
     }
 
-    private CatgaResult<JobChanges> Plan(JobRun[] runs, ILookup<Guid, JobRun> found)
+    private async ValueTask<CatgaResult<JobChanges>> PlanAsync(
+        JobRun[] runs, ILookup<Guid, JobRun> found, CancellationToken cancellationToken)
     {
         (List<JobRun> added, List<JobRun> removed) = ([], []);
         foreach (JobRun run in runs)
@@ -40,7 +43,8 @@ internal sealed class BulkEnqueueHandler(IRunStore store, RepeatedIds repeats) :
             }
             else if (stored.State == JobRunState.Cancelled && repeats.ReplacesCancelled(run))
             {
-                JobChanges replacement = RepeatedIds.Replace(stored, run);
+                JobChanges replacement =
+                    await repeats.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
                 added.AddRange(replacement.Runs);
                 removed.AddRange(replacement.RemovedRuns);
             }

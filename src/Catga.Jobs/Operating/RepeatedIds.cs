@@ -8,6 +8,7 @@ namespace Catga.Jobs.Operating;
 
 /// <summary>Decides what becomes of a new run whose id is stored already.</summary>
 internal sealed class RepeatedIds(
+    IRunStore store,
     RunRules rules,
     CurrentRun current,
     IOptions<JobOptions> options,
@@ -32,14 +33,27 @@ internal sealed class RepeatedIds(
         return chosen ?? true;
     }
 
-    /// <summary>Puts a new run in the place of a cancelled one.</summary>
-    internal static JobChanges Replace(JobRun stored, JobRun run)
+    /// <summary>Puts a new run in the place of a cancelled one, whose key goes to the new or the next run.</summary>
+    internal async ValueTask<JobChanges> ReplaceAsync(JobRun stored, JobRun run, CancellationToken cancellationToken)
     {
-        if ((stored.Queue is null) != (run.Queue is null))
-            return new() { Runs = [run], RemovedRuns = [stored] };
+        bool isMoved = (stored.Queue is null) != (run.Queue is null);
+        bool holdsKey = !isMoved && stored.HoldsKey && stored.Key == run.Key;
 
-        bool holdsKey = stored.HoldsKey && stored.Key == run.Key;
-        return new() { Runs = [run with { Version = stored.Version, HoldsKey = holdsKey }] };
+        // This search would miss the changes of a transaction. There, the repair of the queue frees the next run.
+        IReadOnlyList<JobRun> next = !holdsKey && !store.IsInTransaction && stored.HoldsKey
+            ? await store.Queues
+                .FindAsync(new(stored.Queue!, RunStage.Blocked, 1) { Keys = [stored.Key!] }, cancellationToken)
+                .ConfigureAwait(false)
+            : [];
+        return new()
+        {
+            Runs =
+            [
+                isMoved ? run : run with { Version = stored.Version, HoldsKey = holdsKey },
+                .. next.Select(KeyPlanner.Unblock),
+            ],
+            RemovedRuns = isMoved ? [stored] : [],
+        };
     }
 
     /// <summary>Finds the stored run that decides what becomes of a new one with its id; null if it is added.</summary>

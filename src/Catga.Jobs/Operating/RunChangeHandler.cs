@@ -38,7 +38,7 @@ internal sealed class RunChangeHandler(
             bool isAdded = stored is null
                 ? await store.TryAddAsync(run with { SharesId = found.Count > 0 }, cancellationToken)
                     .ConfigureAwait(false)
-                : await store.SaveAsync(RepeatedIds.Replace(stored, run), cancellationToken).ConfigureAwait(false);
+                : await ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
             if (isAdded)
             {
                 store.Announce(run.Queue ?? "");
@@ -47,6 +47,17 @@ internal sealed class RunChangeHandler(
         }
 
         return JobChangeHandler.KeepsChanging;
+    }
+
+    private async ValueTask<bool> ReplaceAsync(JobRun stored, JobRun run, CancellationToken cancellationToken)
+    {
+        JobChanges changes = await repeats.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
+        if (!await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
+            return false;
+
+        if (changes.Runs is [_, { Queue: { } queueOfNext }])
+            store.Announce(queueOfNext);
+        return true;
     }
 
     public async ValueTask<CatgaResult<Unit>> HandleAsync(ChangeRun request, CancellationToken cancellationToken)

@@ -70,7 +70,7 @@ internal sealed class Model(World world, Fleet fleet)
 
     private static bool IsOther(JobRun run) => run.Message.EndsWith(nameof(Other), StringComparison.Ordinal);
 
-    // Another command that is in no queue can stand beside an enqueued one. Each of the two then takes effect once.
+    // A command that is in no queue can stand beside another, enqueued one. Each of the two then takes effect once.
     private void CheckId(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs)
     {
         // A stop ends one run.
@@ -82,7 +82,7 @@ internal sealed class Model(World world, Fleet fleet)
         // A cancelled command can be added again in the other table. The effect then belongs to the second run.
         if (runs is [var one, var two] && IsOther(one) && IsOther(two) && runs.Any(run => run.State == JobRunState.Cancelled))
             runs = [one.State == JobRunState.Cancelled ? two : one];
-        if (runs.Length != 2 || runs.SingleOrDefault(run => run.Queue is null) is not { } other || !IsOther(other))
+        if (runs.Length != 2 || runs.Count(run => run.Queue is null) != 1 || runs.Where(IsOther).ToArray() is not [var other])
         {
             CheckCommand(work, adds, effects, runs, startsOfOther: 0);
             return;
