@@ -29,8 +29,12 @@ foreach (bool isDelayedFirst in new[] { false, true })
     Assert.Empty(await app.Jobs().FindRunsAsync(new() { State = JobRunState.Waiting }).OkAsync());
 }
 
+// A service that starts can wait for a lock too, so only the callers count.
 Task UntilWaitingAsync(int callers) => UntilAsync("the callers wait", async () => callers == await InScopeAsync(app, (Desk desk) => desk.Database
-    .SqlQuery<int>($"SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()").CountAsync()));
+    .SqlQuery<int>($"""
+        SELECT 1 FROM pg_stat_activity
+        WHERE wait_event_type = 'Lock' AND datname = current_database() AND query ~ 'INSERT INTO "Catga(JobRuns|Work)"'
+        """).CountAsync()));
 
 Task AddAsync(Guid id, bool isDelayed) =>
     (isDelayed ? app.Jobs().SendAtAsync(new Remind(), DateTimeOffset.UtcNow.AddDays(1), id) : app.Jobs().EnqueueAsync(new Remind(), id)).OkAsync();
