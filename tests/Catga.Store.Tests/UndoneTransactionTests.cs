@@ -28,6 +28,7 @@ public sealed class UndoneTransactionTests : IDisposable
         await NothingIsLeftAsync();
     }
 
+    // The program EndOfAHandlerInTheStore shows that a handler that finishes all the same is committed.
     [Fact]
     public async Task The_handler_is_cancelled()
     {
@@ -37,6 +38,7 @@ public sealed class UndoneTransactionTests : IDisposable
             async _ =>
             {
                 await stop.CancelAsync();
+                stop.Token.ThrowIfCancellationRequested();
                 return "sold";
             },
             stop.Token));
