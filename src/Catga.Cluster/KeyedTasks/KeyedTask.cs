@@ -170,6 +170,8 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
 
         if (KeyNames.Join(taken) is { Length: > 0 } names)
             KeyedTaskLog.Took(parts.Logger, task.Name, names);
+        if (KeyNames.Join([.. taken.Where(_givenUp.Contains)]) is { Length: > 0 } returned)
+            KeyedTaskLog.TookBack(parts.Logger, task.Name, returned);
     }
 
     // The locks can still show keys that this node has released, so it counts its own tasks.

@@ -52,4 +52,9 @@ internal static partial class KeyedTaskLog
     [LoggerMessage(EventId = 5611, Level = LogLevel.Error,
         Message = "This node could not update its keyed tasks, and tries again")]
     internal static partial void RoundFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(EventId = 5612, Level = LogLevel.Warning,
+        Message = "This node takes keys of {Task} back, because no other node has taken them: {Keys}. Check that all "
+            + "nodes list the same keys")]
+    internal static partial void TookBack(ILogger logger, string task, string keys);
 }

@@ -34,12 +34,16 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
     }
 
     /// <summary>Waits for a slot, which the caller disposes. Returns null if there is no limit.</summary>
-    internal async ValueTask<IDisposable?> EnterAsync(string origin, CancellationToken cancellationToken)
+    internal ValueTask<IDisposable?> EnterAsync(string origin, CancellationToken cancellationToken) =>
+        EnterAsync(origin, kind: null, cancellationToken);
+
+    /// <summary>The same, but a kind of work that does not run may be the first to exceed the limit.</summary>
+    internal async ValueTask<IDisposable?> EnterAsync(string origin, string? kind, CancellationToken cancellationToken)
     {
         if (_limit.Value is null)
             return null;
 
-        Slot slot = new(this, origin);
+        Slot slot = new(this, origin, kind);
         lock (_lock)
         {
             if (TryAdmit(slot))
@@ -57,8 +61,10 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
     }
 
     private bool TryAdmit(Slot slot) =>
-        (_running.Count < Limit || (servesEachOrigin && _running.All(each => each.Origin != slot.Origin)))
-        && _running.Add(slot) && slot.TrySetResult();
+        (_running.Count < Limit || (servesEachOrigin && IsLeftOut(slot))) && _running.Add(slot) && slot.TrySetResult();
+
+    private bool IsLeftOut(Slot slot) => _running.All(each => each.Origin != slot.Origin)
+        || (slot.Kind is not null && _running.Count == Limit && _running.All(each => each.Kind != slot.Kind));
 
     private void Leave(Slot slot)
     {
@@ -71,10 +77,12 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
         }
     }
 
-    private sealed class Slot(ConcurrencyLimit limit, string origin)
+    private sealed class Slot(ConcurrencyLimit limit, string origin, string? kind)
         : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IDisposable
     {
         internal string Origin => origin;
+
+        internal string? Kind => kind;
 
         public void Dispose() => limit.Leave(this);
     }

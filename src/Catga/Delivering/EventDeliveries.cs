@@ -36,11 +36,11 @@ internal sealed class EventDeliveries(
 
     /// <summary>Waits until some handlers may take a connection, if they need one.</summary>
     internal ValueTask<IDisposable?> EnterAsync(
-        string origin, IReadOnlyList<CommandTarget> targets, CancellationToken cancellationToken) =>
+        string origin, string? name, IReadOnlyList<CommandTarget> targets, CancellationToken cancellationToken) =>
         connections is not null && !commands.Context.IsDelivery
         && (targets.Count == 0
             || targets.Any(each => each.IsTransactional || each is EventTarget { IsBackground: true }))
-            ? connections.EnterAsync(origin, cancellationToken)
+            ? connections.EnterAsync(origin, name, cancellationToken)
             : default;
 
     /// <summary>Calls the handlers one after the other. One that fails does not keep the others from running.</summary>

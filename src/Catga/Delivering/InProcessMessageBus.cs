@@ -25,7 +25,7 @@ internal sealed class InProcessMessageBus(
     internal bool IsForEachNode { get; set; }
 
     public ValueTask<IDisposable?> EnterAsync(MessageEnvelope envelope, CancellationToken cancellationToken) =>
-        deliveries.EnterAsync(CommandContext.OutboxOrigin, targets.Of(envelope.Name), cancellationToken);
+        deliveries.EnterAsync(CommandContext.OutboxOrigin, envelope.Name, targets.Of(envelope.Name), cancellationToken);
 
     public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
     {

@@ -85,14 +85,15 @@ internal sealed class MessageReceiver(
         if (!isUnread && commands.Find(envelope.Name) is { } command)
         {
             using IDisposable? ofCommand =
-                await deliveries.EnterAsync(delivery.Origin, [command], cancellationToken).ConfigureAwait(false);
+                await deliveries.EnterAsync(delivery.Origin, name: null, [command], cancellationToken)
+                    .ConfigureAwait(false);
             ArrivedMessage received = new(envelope, delivery, headers.Choose(envelope));
             return await HandInAsync(command, message, received, cancellationToken).ConfigureAwait(false);
         }
 
         EventTarget[] targets = isUnread ? [] : Choose(events.Of(message.GetType()), envelope, delivery);
         using IDisposable? ofEvent =
-            await deliveries.EnterAsync(delivery.Origin, targets, cancellationToken).ConfigureAwait(false);
+            await deliveries.EnterAsync(delivery.Origin, name: null, targets, cancellationToken).ConfigureAwait(false);
         ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
         {
             MayBeRepeat = delivery.FailedAttempts > 0, OutlivesProcess = true,
