@@ -28,7 +28,7 @@ public sealed class NextVersionTests
         Assert.Equal(2, passed.Length);
     }
 
-    // A program is skipped when it asks for PostgreSQL or MariaDB. Several have run on SQLite before that.
+    // A program is skipped when it asks for PostgreSQL, MariaDB or SQL Server. Several have run on SQLite before that.
     [Fact]
     [Trait("Suite", "Full")]
     public async Task The_programs_about_contexts_and_health_pass_on_version_11()

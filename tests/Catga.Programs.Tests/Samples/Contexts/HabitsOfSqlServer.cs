@@ -8,6 +8,7 @@ using Catga.Service;
 using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
+Assert.SkipUnless(typeof(DbContext).Assembly.GetName().Version!.Major == 10, "Only the provider for SQLite is installed.");
 using Cases cases = new();
 string database = NewSqlite();
 WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2", "Catga:Timeout:Timeout=00:00:00.5");
