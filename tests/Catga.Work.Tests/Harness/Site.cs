@@ -162,7 +162,7 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
 
     private void Connect(DbContextOptionsBuilder options, int replica)
     {
-        // Equal connection strings would share a pool.
+        // Equal connection strings would share a pool. The idle connections of earlier tests must not fill the server.
         string own = $"Database={_database};Maximum Pool Size={PoolSize};Application Name=replica{replica}";
         _ = store switch
         {
@@ -172,7 +172,7 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
                 options.UseNpgsql($"{servers.Postgres};{own};Connection Idle Lifetime=2;Connection Pruning Interval=1"),
             StoreKind.MariaDb when OracleProvider.IsChosen =>
                 options.UseOracleProvider($"{servers.MariaDb};Database={_database}"),
-            StoreKind.MariaDb => options.UseMySql($"{servers.MariaDb};{own}", MariaDbServer.Version),
+            StoreKind.MariaDb => options.UseMySql($"{servers.MariaDb};{own};Connection Idle Timeout=2", MariaDbServer.Version),
             StoreKind.SqlServer => options.UseSqlServerOrStandIn(SqlServerDatabases.ConnectionOf(servers, _database)),
             _ => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, _database)}"),
         };
