@@ -1,4 +1,5 @@
 using Catga;
+using Catga.Jobs;
 using Catga.Store;
 
 namespace OrderSystem.Outbox;
@@ -7,20 +8,25 @@ namespace OrderSystem.Outbox;
 internal sealed record GetOutbox : IQuery<OutboxStanding>;
 
 /// <summary>The state of the outbox.</summary>
-/// <param name="Pending">The number of messages that wait.</param>
+/// <param name="Pending">The number of messages that wait, in the outbox or in a queue.</param>
 /// <param name="Published">The number of all messages that were published.</param>
 /// <param name="Dead">The number of messages that could not be delivered.</param>
 /// <param name="OldestAgeSeconds">The age of the oldest waiting message; null when no message waits.</param>
 internal sealed record OutboxStanding(int Pending, long Published, int Dead, double? OldestAgeSeconds);
 
-internal sealed class GetOutboxHandler(IOutboxStatistics outbox) : IRequestHandler<GetOutbox, OutboxStanding>
+internal sealed class GetOutboxHandler(IOutboxStatistics outbox, IJobScheduler jobs)
+    : IRequestHandler<GetOutbox, OutboxStanding>
 {
     public async ValueTask<CatgaResult<OutboxStanding>> HandleAsync(
         GetOutbox request, CancellationToken cancellationToken)
     {
         CatgaResult<OutboxStatistics> read = await outbox.ReadAsync(cancellationToken: cancellationToken);
-        return read.Match<CatgaResult<OutboxStanding>>(
-            now => new OutboxStanding(now.Pending, now.Published, now.Dead, now.OldestAge?.TotalSeconds),
-            refusal => refusal);
+        if (!read.TryGetValue(out OutboxStatistics now, out CatgaError? refusal))
+            return refusal;
+
+        // A message during which a node has crashed moves to a queue. A leader of an early release has no queues.
+        CatgaResult<IReadOnlyList<QueueStatus>> queues = await jobs.ReadQueuesAsync(cancellationToken);
+        long queued = queues.IsSuccess ? queues.Value.Sum(queue => queue.Waiting + queue.Retried + queue.Running) : 0;
+        return new OutboxStanding(now.Pending + (int)queued, now.Published, now.Dead, now.OldestAge?.TotalSeconds);
     }
 }
