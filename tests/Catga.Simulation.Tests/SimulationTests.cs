@@ -9,7 +9,6 @@ namespace Catga.Simulation.Tests;
 [Trait("Kind", "Slow")]
 public sealed class SimulationTests(TestServers servers)
 {
-    // Each process has a deadline, and shares the cores with other tests.
     [Theory]
     [InlineData("1")]
     [InlineData("101")]
@@ -63,7 +62,7 @@ public sealed class SimulationTests(TestServers servers)
     private static async Task<string> SimulateAsync(params string[] options)
     {
         (int exitCode, string output) =
-            await Command.TryAsync("dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", .. options]);
+            await Command.TryLongAsync("dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", .. options]);
         Assert.True(exitCode == 0, output);
         return output;
     }

@@ -33,7 +33,7 @@ public sealed partial class KeySimulationTests
 
     private static async Task<string> SimulateAsync(params string[] options)
     {
-        (int exitCode, string output) = await Command.TryAsync(
+        (int exitCode, string output) = await Command.TryLongAsync(
             "dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", "--subject", "keys", .. options]);
         Assert.True(exitCode == 0, output);
         return output;

@@ -18,9 +18,16 @@ public static class Command
 
     /// <summary>Runs a command that may fail.</summary>
     /// <returns>Its exit code, and all that it said.</returns>
-    public static async Task<(int ExitCode, string Output)> TryAsync(string command, params string[] arguments)
+    public static Task<(int ExitCode, string Output)> TryAsync(string command, params string[] arguments) =>
+        TryAsync(Deadline, command, arguments);
+
+    /// <summary>Runs a command that computes for long, and shares the cores with other tests.</summary>
+    public static Task<(int ExitCode, string Output)> TryLongAsync(string command, params string[] arguments) =>
+        TryAsync(Deadline * 10, command, arguments);
+
+    private static async Task<(int ExitCode, string Output)> TryAsync(TimeSpan longest, string command, string[] arguments)
     {
-        using CancellationTokenSource deadline = new(Deadline);
+        using CancellationTokenSource deadline = new(longest);
         using Process process = Process.Start(new ProcessStartInfo(command, arguments)
         {
             UseShellExecute = false,
