@@ -22,6 +22,9 @@ internal sealed class RunningCommand(
 
     public Type? MessageType => messageType;
 
+    /// <summary>The message; null for a command that was received, until <see cref="Is"/> has seen it.</summary>
+    public object? Request { get; set; }
+
     public LeadershipTerm? Leadership => leadership;
 
     public CommandRecording? Recording => recording;
@@ -57,6 +60,9 @@ internal sealed class RunningCommand(
 
     /// <summary>Whether the answer is recorded, or certain for another reason.</summary>
     public bool HasCertainAnswer => Progress == CommandProgress.Answered;
+
+    /// <summary>Whether a request of its type is the unanswered command, and not one that its handler sends.</summary>
+    public bool Is(object request) => ReferenceEquals(Request ??= request, request) && !HasCertainAnswer;
 
     public void Reach(CommandProgress progress)
     {

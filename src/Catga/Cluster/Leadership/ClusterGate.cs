@@ -76,10 +76,24 @@ public sealed class ClusterGate
     internal ValueTask<CatgaResult<TResponse>> HandleAsync<TRequest, TResponse, TNext>(
         TRequest request, TNext next, bool canForward, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>
-        where TNext : struct, INext<TRequest, TResponse> =>
-        IsAdmitted(typeof(TRequest), cancellationToken)
-            ? next.InvokeAsync(request, cancellationToken)
-            : HandleOnLeaderAsync<TRequest, TResponse, TNext>(request, next, canForward, cancellationToken);
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        if (_commands.Running is { Leadership: { } leadership } running)
+        {
+            bool isItself = running.MessageType == typeof(TRequest) && running.Is(request);
+            if (!leadership.Lost.IsCancellationRequested
+                && (isItself || BelongsTo(running, typeof(TRequest), cancellationToken)))
+            {
+                return next.InvokeAsync(request, cancellationToken);
+            }
+
+            // From here, it would reach the next leader without its id and its run, and its origin would repeat it.
+            if (isItself)
+                return new(running.Withdraw());
+        }
+
+        return HandleOnLeaderAsync<TRequest, TResponse, TNext>(request, next, canForward, cancellationToken);
+    }
 
     private async ValueTask<CatgaResult<TResponse>> HandleOnLeaderAsync<TRequest, TResponse, TNext>(
         TRequest request, TNext next, bool canForward, CancellationToken cancellationToken)
@@ -104,7 +118,7 @@ public sealed class ClusterGate
                 _nodes.Note(status.NodeId);
                 long begun = _clock.GetTimestamp();
                 CommandOutcome<TResponse> outcome = await _executor.RunAsync(
-                    new(context, typeof(TRequest), leadership),
+                    new(context, typeof(TRequest), leadership) { Request = request },
                     static (state, token) => state.next.InvokeAsync(state.request, token),
                     (next, request),
                     cancellationToken).ConfigureAwait(false);
@@ -139,13 +153,10 @@ public sealed class ClusterGate
         return ClusterErrors.NoLeader("The leader changed again and again.");
     }
 
-    /// <summary>
-    /// Whether a request is an admitted command, or was sent by its handler and is cancelled together with it.
-    /// </summary>
-    private bool IsAdmitted(Type messageType, CancellationToken cancellationToken) =>
-        _commands.Running is { Leadership.Lost.IsCancellationRequested: false } running
-        && (running.Cancelled == cancellationToken
-            || (running.Progress == CommandProgress.Admitted && running.MessageType == messageType));
+    /// <summary>Whether the handler of an admitted command has sent a request that shares its admission.</summary>
+    private static bool BelongsTo(RunningCommand running, Type messageType, CancellationToken cancellationToken) =>
+        running.Cancelled == cancellationToken
+        || (running.Progress == CommandProgress.Admitted && running.MessageType == messageType);
 
     /// <summary>The leadership of this node. During a hand-over, only the commands of running work have one.</summary>
     private LeadershipTerm? FindLeadership(ClusterStatus status) =>
