@@ -83,7 +83,7 @@ internal class Dialect
         && (error.SqlState == "25006" || error.Data[ServerErrorCode] is MySqlOptionForbids or MySqlReadOnlyMode);
 
     /// <summary>Names the remedy if the server has ended an idle transaction; null for other failures.</summary>
-    internal virtual string? ExplainIdleEnd(Exception failure, Type request, TimeSpan age) => null;
+    internal virtual string? ExplainIdleEnd(Exception failure, Type request, bool isOverLimit) => null;
 
     /// <summary>Answers whether a pooler lends the session; null if that cannot be told.</summary>
     internal virtual string? IsBehindPooler(DbConnection connection) => null;
@@ -107,6 +107,10 @@ internal class Dialect
     /// <summary>Names the settings of an open connection and of its database that hinder Catga.</summary>
     internal virtual Task<IReadOnlyList<string>> FindWarningsAsync(
         DbConnection connection, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>Reads how long the server lets a transaction be idle; null if it has no limit.</summary>
+    internal virtual Task<TimeSpan?> ReadIdleLimitAsync(DbConnection connection, CancellationToken cancellationToken) =>
+        Task.FromResult<TimeSpan?>(null);
 
     /// <summary>The statements that let the database end a transaction whose client stays silent.</summary>
     internal virtual string[] LimitIdleTime(TimeSpan limit) => [];

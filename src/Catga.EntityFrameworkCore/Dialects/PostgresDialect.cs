@@ -15,9 +15,6 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
     // Plain SQL has no statement that raises an error, so this text is converted to a number.
     private const string MissedRow = "Catga: the run was stopped or has moved.";
 
-    /// <summary>How long a transaction may be idle, as the start has read it; 0 for no limit.</summary>
-    private int _idleMilliseconds;
-
     public string Commit => "COMMIT";
 
     // With IN instead of an array, the server can run the inner query several times, and take more than the limit.
@@ -152,20 +149,19 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
 
     internal override string IsBehindPooler(DbConnection connection) => $"SELECT NOT {IsOwnSession(connection)}";
 
-    internal override async Task<IReadOnlyList<string>> FindWarningsAsync(
+    internal override async Task<TimeSpan?> ReadIdleLimitAsync(
         DbConnection connection, CancellationToken cancellationToken)
     {
         using DbCommand query = connection.CreateCommand();
         query.CommandText = "SELECT setting::int FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout'";
-        _idleMilliseconds = await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as int? ?? 0;
-        return [];
+        return await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is int limit and > 0
+            ? TimeSpan.FromMilliseconds(limit)
+            : null;
     }
 
     // The server gives its reason and closes the connection. If the next write fails, the driver never reads it.
-    internal override string? ExplainIdleEnd(Exception failure, Type request, TimeSpan age) =>
-        Find(failure) is { } error && (error.SqlState == "25P03"
-            || (error.InnerException is IOException && _idleMilliseconds > 0
-                && age.TotalMilliseconds > _idleMilliseconds))
+    internal override string? ExplainIdleEnd(Exception failure, Type request, bool isOverLimit) =>
+        Find(failure) is { } error && (error.SqlState == "25P03" || (error.InnerException is IOException && isOverLimit))
             ? $"The server has ended the transaction of {request.Name}, probably because it has waited for longer than "
                 + "idle_in_transaction_session_timeout. Give a handler that waits for others [NotTransactional]."
             : null;

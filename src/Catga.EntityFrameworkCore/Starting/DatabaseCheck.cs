@@ -98,13 +98,15 @@ internal sealed class DatabaseCheck(
         return name[..int.Min(name.Length, EntityFrameworkOptions.LongestServiceName)];
     }
 
-    private static async Task CheckSettingsAsync(
-        DbContext context, StartReport report, CancellationToken cancellationToken)
+    private async Task CheckSettingsAsync(DbContext context, StartReport report, CancellationToken cancellationToken)
     {
         try
         {
-            IReadOnlyList<string> warnings = await context.Dialect()
-                .FindWarningsAsync(context.Database.GetDbConnection(), cancellationToken).ConfigureAwait(false);
+            DbConnection connection = context.Database.GetDbConnection();
+            database.IdleLimit =
+                await context.Dialect().ReadIdleLimitAsync(connection, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<string> warnings =
+                await context.Dialect().FindWarningsAsync(connection, cancellationToken).ConfigureAwait(false);
             foreach (string warning in warnings)
                 report.Warn(warning);
         }

@@ -26,6 +26,9 @@ internal sealed class ApplicationDatabase(
     /// <summary>The number that names this process in the database.</summary>
     internal long Process => mark.Id;
 
+    /// <summary>How long the server lets a transaction be idle, as the start has read it; null for no limit.</summary>
+    internal TimeSpan? IdleLimit { get; set; }
+
     /// <summary>Creates a context that the caller keeps. Disposing the scope also disposes the context.</summary>
     internal AsyncServiceScope Open(out DbContext context)
     {

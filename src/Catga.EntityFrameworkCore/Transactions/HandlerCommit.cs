@@ -84,8 +84,8 @@ internal sealed class HandlerCommit(
         parts.Commands.Current?.CommandId ?? transactionId,
         $"The database has not confirmed the commit: {failure.Message} {ExplainIdleEnd(failure)}".TrimEnd());
 
-    internal string? ExplainIdleEnd(Exception failure) =>
-        _context.Dialect().ExplainIdleEnd(failure, transaction.Request, Stopwatch.GetElapsedTime(_start));
+    internal string? ExplainIdleEnd(Exception failure) => _context.Dialect()
+        .ExplainIdleEnd(failure, transaction.Request, Stopwatch.GetElapsedTime(_start) > parts.Database.IdleLimit);
 
     private void RequireNoFailedRequest()
     {

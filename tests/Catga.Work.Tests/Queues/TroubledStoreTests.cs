@@ -136,6 +136,8 @@ public sealed class TroubledStoreTests(TestServers servers)
         };
         await site.StartAsync(replicas: 1);
 
+        // It shares the model of Entity Framework, and its database has no limit.
+        await using Site neighbour = await new Site(servers, StoreKind.Postgres).StartAsync(replicas: 1);
         Guid id = await site.EnqueueAsync(new Book("slow"));
         await site.UntilAsync("the failure", async () => (await site.FindAsync(id)).Error is not null);
 
