@@ -81,15 +81,14 @@ public sealed class ClusterGate
         if (_commands.Running is { Leadership: { } leadership } running)
         {
             bool isItself = running.MessageType == typeof(TRequest) && running.Is(request);
-            if (!leadership.Lost.IsCancellationRequested
-                && (isItself || BelongsTo(running, typeof(TRequest), cancellationToken)))
-            {
+            bool isLost = leadership.Lost.IsCancellationRequested;
+            if (!isLost && (isItself || BelongsTo(running, typeof(TRequest), cancellationToken)))
                 return next.InvokeAsync(request, cancellationToken);
-            }
 
-            // From here, it would reach the next leader without its id and its run, and its origin would repeat it.
-            if (isItself)
-                return new(running.Withdraw());
+            // The origin of the command repeats it. What went to the next leader from here would take effect twice.
+            bool isPartOfIt = canForward && _commands.Context.Transaction is not null && !running.HasCertainAnswer;
+            if (isLost && (isItself || isPartOfIt))
+                return ValueTask.FromCanceled<CatgaResult<TResponse>>(leadership.Lost);
         }
 
         return HandleOnLeaderAsync<TRequest, TResponse, TNext>(request, next, canForward, cancellationToken);
