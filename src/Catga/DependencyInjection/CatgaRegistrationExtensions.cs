@@ -104,6 +104,19 @@ public static class CatgaRegistrationExtensions
         return services;
     }
 
+    /// <summary>Resolves each handler when its behaviors call it, as MediatR does, and not before they run.</summary>
+    /// <remarks>
+    /// The constructor of a handler then sees what a behavior has set in its scope, such as a tenant. A retry gets a
+    /// new transient handler. Delegates connect the chains, which is slower than the generated code.
+    /// </remarks>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection ResolveHandlersLazily(this IServiceCollection services)
+    {
+        RouteCatalog.Of(services).HasLazyHandlers = true;
+        return services;
+    }
+
     /// <summary>
     /// Adds a behavior at run time to all requests or stream requests whose types satisfy its constraints.
     /// </summary>

@@ -26,10 +26,11 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// <summary>The behaviors of a request, in the order in which they run.</summary>
     internal BehaviorPart[] Behaviors { get; init; } = [];
 
-    /// <summary>
-    /// True when the generated chain cannot be used, because the application replaced the handler or added behaviors.
-    /// </summary>
+    /// <summary>True when the generated chain cannot be used, because the application has asked for another.</summary>
     internal bool IsChanged { get; init; }
+
+    /// <summary>Whether the handler is resolved when the behaviors call it, and not before they run.</summary>
+    internal bool IsLazy { get; init; }
 
     /// <summary>What observes the calls of a request; null when nothing does.</summary>
     internal ChainObserver? Observer { get; init; }

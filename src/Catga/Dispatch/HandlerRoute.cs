@@ -45,10 +45,10 @@ public abstract class HandlerRoute : Route
         if (parts.Length > 0 && !bound.IsChanged && CreateCompiledChain(services) is { } compiled)
             return compiled;
 
-        object handler = HandlerOf(bound, services);
         if (parts.Length == 0)
-            return CreatePlainChain(handler);
+            return CreatePlainChain(HandlerOf(bound, services));
 
+        object handler = bound.IsLazy ? CreateLazyHandler(bound, services) : HandlerOf(bound, services);
         object[] behaviors = new object[parts.Length];
         for (int index = 0; index < parts.Length; index++)
             behaviors[index] = services.GetRequiredService(parts[index].Type);
@@ -64,8 +64,11 @@ public abstract class HandlerRoute : Route
     /// <summary>Creates a chain in which delegates connect the behaviors and the handler.</summary>
     private protected abstract Chain LinkChain(object handler, object[] behaviors);
 
+    /// <summary>Creates what stands for the handler until the behaviors call it.</summary>
+    private protected abstract object CreateLazyHandler(BoundRoute bound, IServiceProvider services);
+
     // GetRequiredService is slower than GetService, so it is called only for its error about a missing handler.
-    private object HandlerOf(BoundRoute bound, IServiceProvider services) =>
+    internal object HandlerOf(BoundRoute bound, IServiceProvider services) =>
         (bound.ReplacementHandler is { } replacement ? services.GetService(replacement) : null)
         ?? services.GetService(Handler.Type)
         ?? services.GetRequiredService(Handler.Type);

@@ -51,6 +51,9 @@ public class RequestRoute<TRequest, TResponse>(
     private protected override Chain CreatePlainChain(object handler) =>
         new PlainRequestChain<TRequest, TResponse>((IRequestHandler<TRequest, TResponse>)handler);
 
+    private protected override object CreateLazyHandler(BoundRoute bound, IServiceProvider services) =>
+        new LazyHandler<TRequest, TResponse>(this, bound, services);
+
     private protected override Chain LinkChain(object handler, object[] behaviors) =>
         new LinkedRequestChain<TRequest, TResponse>(
             (IRequestHandler<TRequest, TResponse>)handler, behaviors.Cast<IPipelineBehavior<TRequest, TResponse>>());

@@ -47,7 +47,9 @@ internal sealed class RouteBinder
         {
             ReplacementHandler = replacement,
             Behaviors = behaviors,
-            IsChanged = replacement is not null || !ReferenceEquals(behaviors, route.Behaviors),
+            IsLazy = _catalog.HasLazyHandlers,
+            IsChanged =
+                replacement is not null || _catalog.HasLazyHandlers || !ReferenceEquals(behaviors, route.Behaviors),
             Observer = _catalog.FindObserver?.Invoke(route, behaviors),
         };
     }

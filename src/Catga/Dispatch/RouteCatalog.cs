@@ -56,6 +56,9 @@ internal sealed class RouteCatalog(IServiceCollection services)
     /// </summary>
     internal Func<HandlerRoute, BehaviorPart[], ChainObserver?>? FindObserver { get; set; }
 
+    /// <inheritdoc cref="BoundRoute.IsLazy"/>
+    internal bool HasLazyHandlers { get; set; }
+
     internal void Add(CatgaModule module) => Add(module, new PartRegistration(services));
 
     internal void Add(Route route) => Add(route, new PartRegistration(services));

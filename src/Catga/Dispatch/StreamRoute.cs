@@ -45,6 +45,9 @@ public class StreamRoute<TRequest, TItem>(string messageName, ChainPart handler,
     private protected override Chain CreatePlainChain(object handler) =>
         new PlainStreamChain<TRequest, TItem>((IStreamRequestHandler<TRequest, TItem>)handler);
 
+    private protected override object CreateLazyHandler(BoundRoute bound, IServiceProvider services) =>
+        new LazyStreamHandler<TRequest, TItem>(this, bound, services);
+
     private protected override Chain LinkChain(object handler, object[] behaviors) =>
         new LinkedStreamChain<TRequest, TItem>(
             (IStreamRequestHandler<TRequest, TItem>)handler,
