@@ -79,7 +79,7 @@ internal sealed class FileMove(SemanticModel model, ProjectFacts project)
         LeftOver.Add((place, advice));
         string warning = $"#warning CATGA202: {advice} See {Guide}{Section}";
         IEnumerable<string> above = Text.Lines.Take(line.LineNumber).Reverse().Select(each => each.ToString())
-            .TakeWhile(each => each.StartsWith("#warning", StringComparison.Ordinal));
+            .TakeWhile(each => each.StartsWith("#warning", StringComparison.Ordinal) || each.Contains("[Lifetime("));
         if (!above.Contains(warning, StringComparer.Ordinal))
             Edits.After(line.Start, warning + NewLine);
     }

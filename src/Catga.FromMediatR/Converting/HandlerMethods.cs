@@ -12,6 +12,11 @@ internal static class HandlerMethods
 
         bool isBehavior = kind is HandlerKind.Behavior or HandlerKind.StreamBehavior;
         move.Edits.Replace(declaration.Identifier.Span, move.OfCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
+
+        // In Catga, the interface for requests without a response inherits its method.
+        if (kind == HandlerKind.VoidRequest && declaration.ExplicitInterfaceSpecifier?.Name is { } contract)
+            move.Edits.Before(contract.Span.End - 1, $", {move.Unit(contract)}");
+
         NextCalls? next = isBehavior ? new(move, declaration, method!) : null;
         if (kind is not (HandlerKind.Stream or HandlerKind.StreamBehavior))
         {

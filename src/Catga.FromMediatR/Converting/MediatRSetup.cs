@@ -31,14 +31,17 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
         if (call.ArgumentList.DescendantNodes().OfType<IdentifierNameSyntax>().Any(IsUnknownAssembly))
             move.Leave(call, "AddCatga() finds the handlers of the projects that this one references. Check that.");
         if (_unknown.Count > 0)
-            move.Leave(call, "The settings in the comments below have no counterpart. Check whether you need them.");
+        {
+            move.Leave(call, "The settings in the comments below have no counterpart. Check whether you need them. "
+                + "[NotRegistered] leaves a handler out.");
+        }
 
         Registrations.Replace(move, call, string.Join(move.Break(call.NameOf()!.SpanStart, 1), Write()));
     }
 
     private IEnumerable<string> Write() =>
     [
-        "AddCatga().WithRecommendedDefaults()",
+        "AddCatga().WithRecommendedDefaults().ResolveHandlersLazily()",
         .. call.ArgumentList.DescendantTrivia()
             .Where(trivia => trivia.Kind() is SyntaxKind.SingleLineCommentTrivia or SyntaxKind.MultiLineCommentTrivia)
             .Select(comment => comment.ToString()),
@@ -106,6 +109,7 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
         if (!setting.EndsWith("Behavior", StringComparison.Ordinal))
             return false;
 
+        NewlyActive.CheckBehavior(move, call, type);
         ExpressionSyntax? lifetime = adding.ArgumentList.Arguments.Select(argument => argument.Expression)
             .FirstOrDefault(value => move.Model.GetTypeInfo(value).Type?.Name == "ServiceLifetime");
         _behaviors.Add($".AddPipelineBehavior(typeof({text}){(lifetime is null ? "" : $", lifetime: {lifetime}")})");
@@ -117,20 +121,16 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
         IAssemblySymbol own = move.Model.Compilation.Assembly;
         IEnumerable<IAssemblySymbol> scanned = call.ArgumentList.DescendantNodes().OfType<SimpleNameSyntax>()
             .Select(name => move.SymbolOf(name)?.ContainingAssembly).OfType<IAssemblySymbol>()
-            .Where(assembly => assembly.Modules.Any(module =>
-                module.ReferencedAssemblies.Any(reference => reference.Name == "MediatR")));
+            .Where(MediatRSymbols.UsesMediatR);
         _processors.AddRange(
             from assembly in scanned.Prepend(own).Distinct<IAssemblySymbol>(SymbolEqualityComparer.Default)
-            from type in TypesOf(assembly.GlobalNamespace)
+            from type in MediatRSymbols.TypesOf(assembly.GlobalNamespace)
             where type is { IsAbstract: false, TypeKind: TypeKind.Class } && !type.IsOfMediatR()
             from contract in type.Interfaces
             where contract.Is(Processors.Before) || contract.Is(Processors.After)
             let name = move.Display(type.IsGenericType ? type.ConstructUnboundGenericType() : type, call)
             select (contract.Name, name));
     }
-
-    private static IEnumerable<INamedTypeSymbol> TypesOf(INamespaceOrTypeSymbol container) =>
-        container.GetMembers().OfType<INamespaceOrTypeSymbol>().SelectMany(TypesOf).Concat(container.GetTypeMembers());
 
     private bool IsUnknownAssembly(IdentifierNameSyntax name) =>
         name.Identifier.Text is "AppDomain" or "Load" or "LoadFrom" or "GetEntryAssembly" or "GetCallingAssembly"

@@ -7,6 +7,14 @@ internal static class MediatRSymbols
         symbol?.ContainingAssembly?.Name
             is "MediatR" or "MediatR.Contracts" or "MediatR.Extensions.Microsoft.DependencyInjection";
 
+    internal static bool UsesMediatR(IAssemblySymbol assembly) =>
+        assembly.Name is not ("MediatR" or "MediatR.Extensions.Microsoft.DependencyInjection")
+        && assembly.Modules.Any(module =>
+            module.ReferencedAssemblies.Any(reference => reference.Name is "MediatR" or "MediatR.Contracts"));
+
+    internal static IEnumerable<INamedTypeSymbol> TypesOf(INamespaceOrTypeSymbol container) =>
+        container.GetMembers().OfType<INamespaceOrTypeSymbol>().SelectMany(TypesOf).Concat(container.GetTypeMembers());
+
     internal static bool Is(this ISymbol? symbol, string name) => symbol?.Name == name && symbol.IsOfMediatR();
 
     internal static bool IsQualified(this SimpleNameSyntax name) =>

@@ -5,9 +5,15 @@ internal sealed class ProjectFacts
 {
     private readonly HashSet<string> _typesOfCatga;
     private readonly HashSet<string> _namesOfCatga;
+    private readonly Lazy<INamedTypeSymbol[]> _types;
 
     private ProjectFacts(Compilation compilation)
     {
+        _types = new(() =>
+        [
+            .. compilation.SourceModule.ReferencedAssemblySymbols.Where(MediatRSymbols.UsesMediatR)
+                .Prepend(compilation.Assembly).SelectMany(assembly => MediatRSymbols.TypesOf(assembly.GlobalNamespace)),
+        ]);
         INamedTypeSymbol[] types =
         [
             .. compilation.GlobalNamespace.GetNamespaceMembers().Where(space => space.Name == "Catga")
@@ -27,6 +33,9 @@ internal sealed class ProjectFacts
         VoidRequestsHaveUnit = compilation.GetTypeByMetadataName("MediatR.IRequest")!.Interfaces
             .Any(parent => parent.IsGenericType);
     }
+
+    /// <summary>The types of the project, and of its references that use MediatR.</summary>
+    internal INamedTypeSymbol[] Types => _types.Value;
 
     /// <summary>The global using directive for MediatR; null if there is none.</summary>
     internal UsingDirectiveSyntax? Import { get; }

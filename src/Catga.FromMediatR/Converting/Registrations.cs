@@ -7,6 +7,7 @@ internal static class Registrations
 
     internal static void Convert(FileMove move, InvocationExpressionSyntax call, IMethodSymbol method)
     {
+        NewlyActive.CheckCall(move, call, method);
         if (method.Is("AddMediatR"))
         {
             new MediatRSetup(move, call, method).Convert();
@@ -24,10 +25,11 @@ internal static class Registrations
         bool isPlain = lifetime is "Transient" or "Scoped" or "Singleton" && named.Length == 2
             && call.Expression is MemberAccessExpressionSyntax
             && call.ArgumentList.Arguments.All(argument => argument.Expression is TypeOfExpressionSyntax);
-        string option = lifetime == "Transient" || !isPlain ? "" : $"lifetime: {move.Lifetime(lifetime, call)}";
         if (isPlain && service.Type.Name.EndsWith("Behavior", StringComparison.Ordinal))
         {
-            Replace(move, call, $"AddPipelineBehavior(typeof({named[1].Text}){(option == "" ? "" : ", ")}{option})");
+            string option = lifetime == "Transient" ? "" : $", lifetime: {move.Lifetime(lifetime, call)}";
+            NewlyActive.CheckBehavior(move, call, named[1].Type);
+            Replace(move, call, $"AddPipelineBehavior(typeof({named[1].Text}){option})");
         }
         else if (isPlain && service.Type is { IsUnboundGenericType: false, TypeArguments: var types })
         {
@@ -35,7 +37,11 @@ internal static class Registrations
             if (service.Type.MetadataName == "IRequestHandler`1")
                 names = names.Append(move.Unit(call));
             string arguments = string.Join(", ", names.Append(named[1].Text));
-            Replace(move, call, $"Add{service.Type.Name.Substring(1)}<{arguments}>({option})");
+
+            // AddCatga() can have registered the class before. The last registration decides its lifetime.
+            string own = lifetime == "Transient" ? "" : $"Add{lifetime}<{named[1].Text}>().";
+            _ = move.Named("Microsoft.Extensions.DependencyInjection", "IServiceCollection", call);
+            Replace(move, call, $"{own}Add{service.Type.Name.Substring(1)}<{arguments}>()");
         }
         else
         {

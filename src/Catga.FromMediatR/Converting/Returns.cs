@@ -22,8 +22,15 @@ internal sealed class Returns(
             .. _statements.Select(statement => statement.Expression).Append(declaration.ExpressionBody?.Expression)
                 .OfType<ExpressionSyntax>(),
         ];
-        bool staysSynchronous = !method.IsAsync
-            && (kind == HandlerKind.Notification || values.SelectMany(ChoicesOf).All(IsReady));
+        bool staysSynchronous = !method.IsAsync && kind switch
+        {
+            HandlerKind.Notification => true,
+
+            // MediatR puts the exception of such a handler into the task of its caller.
+            HandlerKind.VoidRequest =>
+                declaration.Body?.Statements.Count is null or 1 && values is [var one] && Values.IsCompleted(move, one),
+            _ => values.SelectMany(ChoicesOf).All(IsReady),
+        };
         next?.SkipVoidRequests(isAsync: !staysSynchronous);
         if (staysSynchronous)
         {

@@ -37,28 +37,33 @@ internal static class TypeDeclarations
     private static void ConvertHandler(
         FileMove move, TypeDeclarationSyntax declaration, INamedTypeSymbol type, INamedTypeSymbol[] contracts)
     {
-        if (contracts.SelectMany(contract => contract.GetMembers("Handle")).Any(member =>
+        // A base class of MediatR is reported with its name.
+        if (!type.BaseType.IsOfMediatR() && contracts.SelectMany(each => each.GetMembers("Handle")).Any(member =>
             MediatRSymbols.KindOf(type.FindImplementationForInterfaceMember(member) as IMethodSymbol) == default))
         {
             move.Leave(declaration, "This class inherits Handle from a class that is no handler. Add HandleAsync.");
         }
 
-        if (type.IsAbstract)
-            return;
-
-        if (type.IsGenericType && contracts.Any(each => !each.Name.EndsWith("Behavior", StringComparison.Ordinal)))
+        if (!type.IsAbstract)
+            NewlyActive.CheckHandler(move, declaration, type);
+        if (type is { IsAbstract: false, IsGenericType: true }
+            && contracts.Any(each => !each.Name.EndsWith("Behavior", StringComparison.Ordinal)))
         {
             move.Leave(declaration, "Catga does not find a generic handler. Register each of its uses with "
                 + "AddRequestHandler or AddNotificationHandler, and add [NotRegistered].");
         }
 
         // MediatR creates an instance for each message. Only a class without state and services cannot notice that.
-        if (HasState(type))
+        // On a base class, the attribute says that its fields may change.
+        if ((type.IsAbstract ? type.GetMembers().Any(IsChangeable) : HasState(type))
+            && !type.GetAttributes().Any(each => each.AttributeClass?.Name == "LifetimeAttribute"))
         {
             string attribute = move.OfCatga($"[Lifetime({move.Lifetime("Transient", declaration)})]");
             move.Edits.Before(declaration.SpanStart, attribute + move.Break(declaration.SpanStart));
         }
     }
+
+    private static bool IsChangeable(ISymbol member) => member is IFieldSymbol { IsStatic: false, IsReadOnly: false };
 
     private static bool HasState(INamedTypeSymbol? type) =>
         type is { SpecialType: not SpecialType.System_Object }

@@ -41,6 +41,13 @@ internal static class TypeNames
     private static bool IsInNameOf(SyntaxNode name) =>
         name.FirstAncestorOrSelf<InvocationExpressionSyntax>()?.Expression.ToString() == "nameof";
 
+    /// <summary>Whether a type is that of a constructor's parameter, or is asked of the container.</summary>
+    private static bool IsResolved(SimpleNameSyntax name) =>
+        name.FirstAncestorOrSelf<ParameterSyntax>()?.Parent?.Parent
+            is ConstructorDeclarationSyntax or ClassDeclarationSyntax or RecordDeclarationSyntax
+        || name.Ancestors().OfType<GenericNameSyntax>()
+            .Any(call => call.Identifier.Text is "GetService" or "GetServices" or "GetRequiredService");
+
     private static void ConvertType(FileMove move, SimpleNameSyntax name, INamedTypeSymbol type)
     {
         int start = name.IsQualified() ? name.Parent!.SpanStart : name.SpanStart;
@@ -50,6 +57,8 @@ internal static class TypeNames
                 move.Edits.Replace(start, name.SpanStart, "Catga.");
             else
                 move.Imports.Add("Catga");
+            if (type.Name.EndsWith("Handler", StringComparison.Ordinal) && IsResolved(name))
+                move.Leave(name, "Catga registers a handler under its class alone. Ask the container for that class.");
         }
         else if (type.Name == "RequestHandlerDelegate" && name is GenericNameSyntax { TypeArgumentList: var response })
         {
@@ -78,6 +87,8 @@ internal static class TypeNames
         "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or an interface of your own.",
         "INotificationPublisher" or "NotificationHandlerExecutor" =>
             "Implement the INotificationPublisher of Catga, and register it with AddNotificationPublisher.",
+        "AsyncRequestHandler" or "RequestHandler" or "NotificationHandler" =>
+            "Catga has no base class for handlers. Implement the interface instead, with a public HandleAsync.",
         "Mediator" => "Catga's mediator has no public class. Take IMediator from the container.",
         _ => $"Catga has no {type}.",
     };

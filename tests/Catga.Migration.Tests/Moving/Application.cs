@@ -89,7 +89,10 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
 
         using MemoryStream image = new();
         EmitResult result = compilation.Emit(image);
-        Diagnostic[] problems = [.. result.Diagnostics.Where(each => each.Severity >= DiagnosticSeverity.Warning && each.Id != "CS1701")];
+
+        // The compiler of .NET 10 no longer warns of an async method without await, as that of these tests does.
+        Diagnostic[] problems =
+            [.. result.Diagnostics.Where(each => each is { Severity: >= DiagnosticSeverity.Warning, Id: not ("CS1701" or "CS1998") })];
         Assert.True(problems.Length == 0, $"{string.Join<Diagnostic>('\n', problems)}\n{await ReadTextAsync()}");
         return Assembly.Load(image.ToArray());
     }

@@ -11,6 +11,7 @@ public sealed partial class MoveTests
     [Theory]
     [InlineData("Handlers")]
     [InlineData("Pipeline")]
+    [InlineData("Moments")]
     [InlineData("Mocks")]
     [InlineData("OwnNames")]
     public async Task A_moved_program_behaves_as_before_and_keeps_its_comments(string name)
@@ -98,6 +99,18 @@ public sealed partial class MoveTests
     [InlineData("class Use { void Go(IServiceCollection all) => all.AddScoped(typeof(IRequestHandler<,>), typeof(List<>)); }", "container")]
     [InlineData("record Ask : IRequest<int>; class Use { void Go(Moq.Mock<ISender> it) => "
         + "it.Verify(sender => sender.Send(new Ask(), default)); }", "without an answer")]
+    [InlineData("abstract record Left : INotification; record DriverLeft : Left; class Any : INotificationHandler<Left> "
+        + "{ public Task Handle(Left it, CancellationToken t) => Task.CompletedTask; }", "such as DriverLeft")]
+    [InlineData("abstract class Guard<TIn, T> : IPipelineBehavior<TIn, T[]> where TIn : notnull { public abstract Task<T[]> "
+        + "Handle(TIn it, RequestHandlerDelegate<T[]> next, CancellationToken t); } class Use { void Go(IServiceCollection all) "
+        + "=> all.AddTransient(typeof(IPipelineBehavior<,>), typeof(Guard<,>)); }", "can have skipped")]
+    [InlineData("class Use { void Go(IServiceCollection all, bool on) { if (on) AddMail(all); } void AddMail(IServiceCollection all) "
+        + "=> all.AddMediatR(c => c.RegisterServicesFromAssemblyContaining<Use>()); }", "whatever this condition says")]
+    [InlineData("record Problem : INotification; class Use(INotificationHandler<Problem> problems);", "under its class")]
+    [InlineData("record Ask : IRequest; class Use { object Go(IServiceProvider all) "
+        + "=> all.GetRequiredService<IRequestHandler<Ask>>(); }", "under its class")]
+    [InlineData("record Done : INotification; class Old : NotificationHandler<Done> "
+        + "{ protected override void Handle(Done it) { } }", "no base class")]
     public async Task What_is_not_safe_is_reported_at_its_line_once(string line, string advice)
     {
         Application before = Application.Of($"using MediatR;\nusing Microsoft.Extensions.DependencyInjection;\n{line}\n");
