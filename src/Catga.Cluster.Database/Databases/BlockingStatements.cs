@@ -13,6 +13,23 @@ internal sealed class BlockingStatements(TimeSpan longest) : IDisposable
     /// <summary>Begins work on the thread, because a client can also block in its asynchronous methods.</summary>
     public Task<T> BeginAsync<T>(Func<Task<T>> work) => _thread.RunAsync(work).Unwrap();
 
+    /// <summary>Opens a connection synchronously, unless the client or its provider of passwords cannot.</summary>
+    public async Task OpenAsync(DbConnection connection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _thread.RunAsync(() =>
+            {
+                connection.Open();
+                return true;
+            }).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure.GetBaseException() is NotSupportedException or NotImplementedException)
+        {
+            await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Runs a command in one of two equal ways, and disposes it.</summary>
     /// <param name="command">The command.</param>
     /// <param name="run">Runs it synchronously.</param>

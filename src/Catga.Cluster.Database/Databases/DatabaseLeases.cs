@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leadership;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -19,6 +20,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     private readonly TimeSpan _longestStatement;
     private readonly string _lock;
     private readonly ProcessHeartbeat? _heartbeat;
+    private readonly ThreadPoolWatch? _pool;
     private LeaseConnection? _connection;
     private Task _running = Task.CompletedTask;
     private LeaseRecord? _unchanged;
@@ -27,9 +29,12 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the table.</exception>
     public DatabaseLeases(
-        ApplicationDatabase database, ProcessHeartbeat? heartbeat = null, DatabaseEngineOptions? options = null)
+        ApplicationDatabase database,
+        ProcessHeartbeat? heartbeat = null,
+        DatabaseEngineOptions? options = null,
+        ThreadPoolWatch? pool = null)
     {
-        (_database, _heartbeat) = (database, heartbeat);
+        (_database, _heartbeat, _pool) = (database, heartbeat, pool);
         _longestStatement = LeaseRules.RenewalOf((options ?? new()).Lease);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireLeases(context);
@@ -108,7 +113,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     private async Task<T> RunAsync<T>(
         Func<LeaseConnection, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        LeaseConnection connection = _connection ??= new LeaseConnection(_database, _longestStatement);
+        LeaseConnection connection = _connection ??= new LeaseConnection(_database, _longestStatement, _pool);
         Task<T> running = connection.BeginAsync(() => work(connection, cancellationToken));
         _running = running;
         try

@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Text.Json;
 using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leadership;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -9,7 +10,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.Cluster.Database.Databases;
 
 /// <summary>An open connection with the statements that read and change the leases.</summary>
-/// <remarks>Only opening the connection, and taking over from another leader, need the thread pool.</remarks>
+/// <remarks>Only taking over from another leader needs the thread pool.</remarks>
 internal sealed class LeaseConnection : IDisposable
 {
     private readonly AsyncServiceScope _scope;
@@ -17,9 +18,11 @@ internal sealed class LeaseConnection : IDisposable
     private readonly TableStatements _leases;
     private readonly TableStatements _fences;
     private readonly BlockingStatements _statements;
+    private readonly ThreadPoolWatch? _pool;
 
-    public LeaseConnection(ApplicationDatabase database, TimeSpan longestStatement)
+    public LeaseConnection(ApplicationDatabase database, TimeSpan longestStatement, ThreadPoolWatch? pool)
     {
+        _pool = pool;
         _scope = database.Open(out _context);
         _leases = new TableStatements(_context, typeof(LeaseRow));
         _fences = new TableStatements(_context, typeof(FenceRow));
@@ -196,7 +199,11 @@ internal sealed class LeaseConnection : IDisposable
         if (Connection.State == ConnectionState.Open)
             return;
 
-        await Connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        // With a starved pool, a blocking read can miss its answer, so that a renewal needs a new connection.
+        if (_pool is { IsBusy: true })
+            await _statements.OpenAsync(Connection, cancellationToken).ConfigureAwait(false);
+        else
+            await Connection.OpenAsync(cancellationToken).ConfigureAwait(false);
         await RowCounts.ShowAsync(_context, cancellationToken).ConfigureAwait(false);
     }
 

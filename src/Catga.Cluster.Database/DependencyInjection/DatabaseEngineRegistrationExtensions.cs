@@ -4,6 +4,7 @@ using Catga.Cluster.Database.Etcd;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Leadership;
 using Catga.Cluster.Listening;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
@@ -41,7 +42,8 @@ public static class DatabaseEngineRegistrationExtensions
                 "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() too, where you "
                 + "register the services."),
             provider.GetService<ProcessHeartbeat>(),
-            provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value));
+            provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value,
+            provider.GetService<ThreadPoolWatch>()));
         services.TryAddSingleton<ITransactionFence, LeaderFence>();
         return services;
     }

@@ -18,7 +18,9 @@ internal static class AddressProbe
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(address.IdnHost, address.Port, limit.Token).ConfigureAwait(false);
+            // The socket reports even its cancellation through the thread pool, and the next renewal waits for this.
+            await socket.ConnectAsync(address.IdnHost, address.Port, limit.Token).AsTask().WaitAsync(limit.Token)
+                .ConfigureAwait(false);
             return true;
         }
         catch (SocketException failure)

@@ -28,7 +28,23 @@ public sealed class BusyThreadPools(TestServers servers)
         await cluster.AwaitLogAsync(leader, "The thread pool is starved");
     }
 
-    // The test above is the quicker one.
+    [Fact(Explicit = true)]
+    public async Task A_leader_whose_pool_stands_still_connects_to_its_database_again()
+    {
+        await using LockingCluster cluster = await LockingCluster.CreateAsync(Engine.PostgreSql, servers, []);
+        LedgerProcess leader = await cluster.StartAsync();
+        await cluster.HoldAsync(leader, "near");
+
+        Assert.True(await leader.PostAsync("/freeze/14"));
+        await cluster.AwaitLogAsync(leader, "The thread pool is starved");
+        await cluster.EndSessionsAsync();
+        await cluster.AwaitAsync("thawed", "pool");
+
+        Assert.Empty(cluster.Find("lost", "near"));
+        Assert.Same(leader, await cluster.LeaderAsync());
+    }
+
+    // The first test is the quicker one.
     [Theory(Explicit = true)]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.PostgreSql)]

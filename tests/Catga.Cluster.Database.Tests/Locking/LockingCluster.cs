@@ -4,6 +4,7 @@ using Catga.TestKit.Databases;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
 using LedgerNode;
+using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Tests.Locking;
 
@@ -112,6 +113,15 @@ internal sealed class LockingCluster : IAsyncDisposable
     {
         Assert.True(await node.PostAsync($"/hold/{name}/0"));
         await AwaitAsync("held", name);
+    }
+
+    /// <summary>Lets PostgreSQL end the sessions of all nodes.</summary>
+    public async Task EndSessionsAsync()
+    {
+        await using LedgerContext context = LedgerContext.Open(_settings["Database"]);
+        await context.Database.ExecuteSqlAsync(
+            $"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()",
+            TestContext.Current.CancellationToken);
     }
 
     public Task OrderImportAsync() =>
