@@ -50,16 +50,13 @@ internal sealed class ProcessHeartbeat(
 
     private HeldLease[] Held => [.. Leases.Values.Select(lease => lease.Held).OfType<HeldLease>()];
 
-    /// <summary>Begins to beat, unless the heartbeat runs.</summary>
-    internal void Begin()
+    /// <summary>Begins to renew a lease. After a crash, the others can free it only if a beat has named it.</summary>
+    internal void NoteLease()
     {
-        lock (_lock)
-        {
-            if (_isRunning)
-                return;
-            _isRunning = true;
-            _running = RunAsync(_stopped.Token);
-        }
+        if (_watches)
+            _ = AskAsync();
+        else
+            Begin();
     }
 
     /// <summary>Beats at once. The next regular beat comes an interval after this one.</summary>
@@ -105,6 +102,17 @@ internal sealed class ProcessHeartbeat(
 
     // A host whose start has failed is disposed without a stop.
     public void Dispose() => _stopped.Cancel();
+
+    private void Begin()
+    {
+        lock (_lock)
+        {
+            if (_isRunning)
+                return;
+            _isRunning = true;
+            _running = RunAsync(_stopped.Token);
+        }
+    }
 
     private Task<Exception?> AskAsync()
     {

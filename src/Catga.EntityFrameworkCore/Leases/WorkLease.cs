@@ -64,7 +64,7 @@ internal sealed class WorkLease(
         if (!isKnown && await TryTakeAsync(cancellationToken).ConfigureAwait(false) is { } token)
         {
             HeldLease held = _permit = new(this, token, clock, logger);
-            heartbeat.Begin();
+            heartbeat.NoteLease();
             return held;
         }
 

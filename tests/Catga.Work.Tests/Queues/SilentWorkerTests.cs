@@ -30,4 +30,16 @@ public sealed class SilentWorkerTests(TestServers servers)
 
         Assert.Equal(waits, clock.GetElapsedTime(start) > lease);
     }
+
+    // The others free the leases that the rows of a crashed process name. The clock stands, so no regular beat comes.
+    [Fact]
+    public async Task A_process_names_its_leases_as_soon_as_it_has_taken_them()
+    {
+        await using Site site = await new Site(servers, StoreKind.Postgres, defaults: 2).StartAsync(replicas: 1);
+
+        await site.UntilAsync("the rows of the process name both leases", () => site.InScopeAsync(async services =>
+            await services.GetRequiredService<WorkContext>().Database
+                .SqlQuery<long>($"""SELECT "Token" AS "Value" FROM "CatgaFences" WHERE "Resource" LIKE 'process/%'""")
+                .ToArrayAsync(Site.Cancelled) is [1, 1]));
+    }
 }
