@@ -161,7 +161,8 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
 
     // The server gives its reason and closes the connection. If the next write fails, the driver never reads it.
     internal override string? ExplainIdleEnd(Exception failure, Type request, bool isOverLimit) =>
-        Find(failure) is { } error && (error.SqlState == "25P03" || (error.InnerException is IOException && isOverLimit))
+        Find(failure) is { } error
+        && (error.SqlState == "25P03" || (error.InnerException is IOException && isOverLimit))
             ? $"The server has ended the transaction of {request.Name}, probably because it has waited for longer than "
                 + "idle_in_transaction_session_timeout. Give a handler that waits for others [NotTransactional]."
             : null;
