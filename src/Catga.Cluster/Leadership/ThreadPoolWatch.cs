@@ -17,6 +17,7 @@ internal sealed class ThreadPoolWatch : IThreadPoolWorkItem, IDisposable
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
     private readonly ILogger _logger;
+    private readonly CancellationToken _stopping;
     private readonly ITimer? _timer;
     private volatile bool _isQueued;
     private volatile int _lateTicks;
@@ -24,9 +25,10 @@ internal sealed class ThreadPoolWatch : IThreadPoolWorkItem, IDisposable
     private volatile int _delayedAt = -TicksOfRecentDelay;
     private int _warnedAt = -TicksBetweenWarnings;
 
-    public ThreadPoolWatch(TimeProvider clock, ILogger<ThreadPoolWatch> logger)
+    public ThreadPoolWatch(
+        TimeProvider clock, ILogger<ThreadPoolWatch> logger, IHostApplicationLifetime? lifetime = null)
     {
-        _logger = logger;
+        (_logger, _stopping) = (logger, lifetime?.ApplicationStopping ?? CancellationToken.None);
         Timers = DedicatedTimers.For(clock);
         _timer = Timers is DedicatedTimers ? Timers.CreateTimer(_ => Look(), state: null, Tick, Tick) : null;
     }
@@ -52,7 +54,8 @@ internal sealed class ThreadPoolWatch : IThreadPoolWorkItem, IDisposable
     /// <param name="loss">What this node has lost, such as "its leadership".</param>
     public void Explain(string loss)
     {
-        if (IsBusy)
+        // The only node has no successor, so its leadership ends without a hand-over when it stops.
+        if (IsBusy && !_stopping.IsCancellationRequested)
             LeadershipLog.LostWhileStarved(_logger, loss);
     }
 

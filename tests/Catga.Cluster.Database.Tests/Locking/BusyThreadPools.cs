@@ -28,6 +28,22 @@ public sealed class BusyThreadPools(TestServers servers)
         await cluster.AwaitLogAsync(leader, "The thread pool is starved");
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task The_only_node_does_not_blame_its_pool_for_a_normal_stop()
+    {
+        await using LockingCluster cluster = await LockingCluster.CreateAsync(Engine.PostgreSql, servers, []);
+        LedgerProcess node = cluster.Nodes[0];
+        node.Start();
+        await LedgerCluster.FindLeaderAsync([node], except: null);
+        Assert.True(await node.PostAsync("/freeze/1"));
+        await cluster.AwaitAsync("thawed", "pool");
+
+        await node.TerminateAsync();
+
+        Assert.DoesNotContain("has lost its leadership", await cluster.ReadLogAsync(node), StringComparison.Ordinal);
+    }
+
     [Fact(Explicit = true)]
     public async Task A_leader_whose_pool_stands_still_connects_to_its_database_again()
     {

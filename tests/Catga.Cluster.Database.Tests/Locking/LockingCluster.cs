@@ -132,9 +132,10 @@ internal sealed class LockingCluster : IAsyncDisposable
     public Task AwaitAsync(string what, string name, int times = 1) =>
         Poll.UntilAsync($"{name} is {what} {times} times", () => Task.FromResult(Find(what, name).Length >= times));
 
+    public Task<string> ReadLogAsync(LedgerProcess node) => File.ReadAllTextAsync(LogOf(node.Endpoint));
+
     public Task AwaitLogAsync(LedgerProcess node, string text) => Poll.UntilAsync(
-        $"the log says '{text}'",
-        async () => (await File.ReadAllTextAsync(LogOf(node.Endpoint))).Contains(text, StringComparison.Ordinal));
+        $"the log says '{text}'", async () => (await ReadLogAsync(node)).Contains(text, StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
     {
