@@ -10,7 +10,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.Cluster.Database.Databases;
 
 /// <summary>An open connection with the statements that read and change the leases.</summary>
-/// <remarks>Only taking over from another leader needs the thread pool.</remarks>
+/// <remarks>A takeover needs the thread pool. A renewal does not, unless the client cannot block.</remarks>
 internal sealed class LeaseConnection : IDisposable
 {
     private readonly AsyncServiceScope _scope;
@@ -199,7 +199,7 @@ internal sealed class LeaseConnection : IDisposable
         if (Connection.State == ConnectionState.Open)
             return;
 
-        // With a starved pool, a blocking read can miss its answer, so that a renewal needs a new connection.
+        // An asynchronous opening would wait for the starved pool, and the lease would run out meanwhile.
         if (_pool is { IsBusy: true })
             await _statements.OpenAsync(Connection, cancellationToken).ConfigureAwait(false);
         else

@@ -40,6 +40,8 @@ internal static class Registrations
 
             // AddCatga() can have registered the class before. The last registration decides its lifetime.
             string own = lifetime == "Transient" ? "" : $"Add{lifetime}<{named[1].Text}>().";
+
+            // A file that has only called TryAdd can lack the namespace of these methods.
             _ = move.Named("Microsoft.Extensions.DependencyInjection", "IServiceCollection", call);
             Replace(move, call, $"{own}Add{service.Type.Name.Substring(1)}<{arguments}>()");
         }
