@@ -96,12 +96,11 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
         await LeaseOf(0, work).ReleaseAsync((await LeaseOf(0, work).TryTakeAsync(Cancelled))!.Value, Cancelled);
         Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(Cancelled));
         await PassAsync(1, 0);
-        string former = $"process/{_processes[0].Services.GetRequiredService<ProcessMark>().Id}/";
 
         NoteEnd(of: 0, to: 1);
 
         await Poll.UntilAsync("its rows are removed", () => ReadAsync(async database =>
-            !await database.Set<FenceRow>().AnyAsync(row => row.Resource.StartsWith(former), Cancelled)));
+            !await database.Set<FenceRow>().AnyAsync(row => row.Resource.StartsWith(RowsOf(0)), Cancelled)));
         Assert.Null(await LeaseOf(0, work).TryTakeAsync(Cancelled));
     }
 
@@ -124,6 +123,8 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     {
         await StartAsync(route);
         await using HeldLease held = (await LeaseOf(0, work).TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        await Poll.UntilAsync("a beat names the lease at once", () => ReadAsync(database => database.Set<FenceRow>()
+            .AnyAsync(row => row.Resource.StartsWith(RowsOf(0)) && row.Token > 0, Cancelled)));
 
         await PassAsync(RoundsOfALease * 2, 0, 1);
 
@@ -173,6 +174,8 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
     private WorkLease LeaseOf(int process, string work) =>
         _processes[process].Services.GetRequiredService<ProcessHeartbeat>().Leases[work];
+
+    private string RowsOf(int process) => $"process/{_processes[process].Services.GetRequiredService<ProcessMark>().Id}/";
 
     private void NoteEnd(int of, int to) => _processes[to].Services.GetRequiredService<ProcessHeartbeat>()
         .NoteEnded(_processes[of].Services.GetRequiredService<ProcessMark>().Id);

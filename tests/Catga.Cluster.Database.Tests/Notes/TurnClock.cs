@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.TestKit.Clocks;
 
 namespace Catga.Cluster.Database.Tests.Notes;
@@ -10,7 +11,7 @@ namespace Catga.Cluster.Database.Tests.Notes;
 internal sealed class TurnClock(int replicas) : TimeProvider
 {
     private readonly FakeTimeProvider _clock = new();
-    private int _waiting;
+    private readonly ConcurrentQueue<Task> _pauses = [];
 
     public override long TimestampFrequency => _clock.TimestampFrequency;
 
@@ -20,26 +21,20 @@ internal sealed class TurnClock(int replicas) : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
+        ITimer timer = _clock.CreateTimer(callback, state, dueTime, period);
+
         // The timer of a pause belongs to a task. The others limit the time of a statement.
-        if (state is not Task)
-            return _clock.CreateTimer(callback, state, dueTime, period);
-
-        ITimer pause = _clock.CreateTimer(EndPause, state, dueTime, period);
-        Interlocked.Increment(ref _waiting);
-        return pause;
-
-        void EndPause(object? task)
-        {
-            Interlocked.Decrement(ref _waiting);
-            callback(task);
-        }
+        if (state is Task pause)
+            _pauses.Enqueue(pause);
+        return timer;
     }
 
     /// <summary>Lets time pass, unless a replica is in the middle of its turn.</summary>
     /// <returns>Whether the time has passed.</returns>
     public bool TryAdvance(TimeSpan time)
     {
-        bool areAllWaiting = Volatile.Read(ref _waiting) == replicas;
+        // A pause can also end before its timer, because the replica is woken.
+        bool areAllWaiting = _pauses.Count(pause => !pause.IsCompleted) == replicas;
         if (areAllWaiting)
             _clock.Advance(time);
         return areAllWaiting;
