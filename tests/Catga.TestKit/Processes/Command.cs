@@ -25,6 +25,21 @@ public static class Command
     public static Task<(int ExitCode, string Output)> TryLongAsync(string command, params string[] arguments) =>
         TryAsync(Deadline * 10, command, arguments);
 
+    /// <summary>Runs a command without a deadline, such as a build, and fails with all its output when it fails.</summary>
+    /// <returns>Its standard output.</returns>
+    public static async Task<string> ReadOutputAsync(ProcessStartInfo start, CancellationToken cancellationToken)
+    {
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        using Process process = Process.Start(start)!;
+        string[] printed = await Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(cancellationToken),
+            process.StandardError.ReadToEndAsync(cancellationToken));
+        await process.WaitForExitAsync(cancellationToken);
+        return process.ExitCode == 0
+            ? printed[0]
+            : throw new InvalidOperationException($"{start.FileName} failed: {string.Concat(printed)}");
+    }
+
     private static async Task<(int ExitCode, string Output)> TryAsync(TimeSpan longest, string command, string[] arguments)
     {
         using CancellationTokenSource deadline = new(longest);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Xml.Linq;
+using Catga.TestKit.Processes;
 
 namespace Catga.TestKit.Versions;
 
@@ -28,7 +29,7 @@ public sealed class NextVersion : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "eng/install-next-dotnet needs Linux.");
         string script = Path.Combine(AppContext.BaseDirectory, "../../../../../eng/install-next-dotnet");
-        return new((await RunAsync(new ProcessStartInfo(script))).Trim());
+        return new((await Command.ReadOutputAsync(new(script), TestContext.Current.CancellationToken)).Trim());
     }
 
     /// <summary>Gives a member of a library another name, as if a later version had removed it.</summary>
@@ -55,7 +56,7 @@ public sealed class NextVersion : IDisposable
         };
         foreach (string name in start.Environment.Keys.Where(IsRoot).Append("DOTNET_ROOT").ToArray())
             start.Environment[name] = Path.Combine(_installed, "dotnet");
-        await RunAsync(start);
+        await Command.ReadOutputAsync(start, TestContext.Current.CancellationToken);
 
         XElement assembly = XDocument.Load(report).Descendants("assembly").Single();
         Assert.Contains(".NET 11.", (string?)assembly.Attribute("environment"));
@@ -70,16 +71,4 @@ public sealed class NextVersion : IDisposable
     public void Dispose() => Directory.Delete(_copy, recursive: true);
 
     private static bool IsRoot(string variable) => variable.StartsWith("DOTNET_ROOT", StringComparison.Ordinal);
-
-    private static async Task<string> RunAsync(ProcessStartInfo start)
-    {
-        CancellationToken cancelled = TestContext.Current.CancellationToken;
-        start.RedirectStandardOutput = start.RedirectStandardError = true;
-        using Process process = Process.Start(start)!;
-        string[] printed = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(cancelled), process.StandardError.ReadToEndAsync(cancelled));
-        await process.WaitForExitAsync(cancelled);
-        Assert.True(process.ExitCode == 0, string.Concat(printed));
-        return printed[0];
-    }
 }

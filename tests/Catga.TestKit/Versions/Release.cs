@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
+using Catga.TestKit.Processes;
 
 namespace Catga.TestKit.Versions;
 
@@ -34,16 +35,8 @@ public sealed record Release(string Commit)
     /// <returns>The folder of the programs.</returns>
     public async Task<string> BuildAsync()
     {
-        using Process build = Process.Start(
-            new ProcessStartInfo(Path.Combine(Repository, "eng", "build-release"), [Commit])
-            {
-                UseShellExecute = false,
-                RedirectStandardOutput = true,
-            })!;
-        string folder = await build.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await build.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.Equal(0, build.ExitCode);
-        return folder.TrimEnd();
+        ProcessStartInfo build = new(Path.Combine(Repository, "eng", "build-release"), [Commit]);
+        return (await Command.ReadOutputAsync(build, TestContext.Current.CancellationToken)).TrimEnd();
     }
 
     private static string FindRepository(string folder) =>
