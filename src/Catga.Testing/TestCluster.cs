@@ -46,6 +46,9 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The messages of all nodes.</summary>
     public RecordingMessageBus Messages => Nodes[0].Services.GetRequiredService<RecordingMessageBus>();
 
+    /// <summary>All nodes, also those that were killed or stopped.</summary>
+    internal IReadOnlyList<TestNode> AllNodes => _nodes;
+
     /// <summary>Starts a cluster.</summary>
     /// <param name="configure">Registers the services of the application on each node.</param>
     /// <param name="nodes">The number of nodes, at least 1. Default: 3.</param>
@@ -112,13 +115,17 @@ public sealed class TestCluster : IAsyncDisposable
     /// Lets the nodes read the keys of their tasks again, and waits until each key has its node, and its task has
     /// reached its first await. This skips no time.
     /// </summary>
+    /// <remarks>
+    /// It also waits until the tasks of killed nodes have ended. A task that never awaits, or one on a killed node that
+    /// ignores its cancellation, delays the result by five seconds.
+    /// </remarks>
     /// <typeparam name="TTask">A task that was registered with <c>AddSingletonTasks</c>.</typeparam>
     /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
     /// <returns>The node of each key of this task.</returns>
-    /// <exception cref="TimeoutException">The keys have not come to rest.</exception>
+    /// <exception cref="TimeoutException">The keys still move, or the store refuses their fencing tokens.</exception>
     public Task<IReadOnlyDictionary<string, TestNode>> SpreadKeysAsync<TTask>(TimeSpan? timeout = null)
         where TTask : IKeyedTask =>
-        KeySpread.RunAsync(this, typeof(TTask), timeout ?? DefaultTimeout);
+        new KeySpread(this, typeof(TTask)).RunAsync(timeout ?? DefaultTimeout);
 
     /// <summary>
     /// Lets the leader die after it has handled the next command of a type: the changes are committed, but nobody gets

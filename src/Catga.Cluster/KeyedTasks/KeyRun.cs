@@ -14,6 +14,7 @@ internal sealed class KeyRun : IDisposable
     private long _downSince;
     private long? _endedAt;
     private bool _isRemoved;
+    private volatile bool _isFenced;
     private volatile bool _isRunning;
     private volatile string? _failure;
 
@@ -34,7 +35,10 @@ internal sealed class KeyRun : IDisposable
     /// <summary>Completes when the task has ended for good. It never fails.</summary>
     public Task Completion { get; }
 
-    /// <summary>Completes when the task has reached its first await, or could not.</summary>
+    /// <summary>Whether the store has never accepted the fencing token, so that the task could not start yet.</summary>
+    public bool WaitsForFence => !_isFenced && _parts.Fences is not null;
+
+    /// <summary>Completes when the task has reached its first await, has failed, or has ended for good.</summary>
     public Task Started => _started.Task;
 
     /// <summary>How long ago the task was cancelled; null if it was not.</summary>
@@ -96,6 +100,7 @@ internal sealed class KeyRun : IDisposable
             await ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
             _parts.Commands.Context = _parts.Commands.Context with { Fence = _fence };
+            _isFenced = true;
         }
 
         // After a pause of the process, the timer of the lock may not have fired yet.
@@ -163,7 +168,8 @@ internal sealed class KeyRun : IDisposable
             Failure => failure.Message,
             _ => $"fails with {failure.GetType().Name}",
         };
-        _started.TrySetResult();
+        if (failure is not FenceFailure)
+            _started.TrySetResult();
 
         // If the store is the cause, all keys have the same one.
         if (failure is FenceFailure)

@@ -109,7 +109,7 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
         IsSettled = _list.Keys is null
             ? _list.Problems.Any()
             : takes && plan.Free.Length == 0 && FindSurplus(plan).Length == 0
-                && _current.All(run => run.Ending is null);
+                && _current.All(run => run.Ending is null && !run.WaitsForFence);
     }
 
     private KeyPlan Plan(KeyHolders holders) =>

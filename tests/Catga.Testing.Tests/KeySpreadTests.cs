@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using Catga.Cluster;
+using Catga.Cluster.DependencyInjection;
+using Catga.Store;
+using Catga.Store.Adapters;
+using Catga.TestKit.Logs;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Testing.Tests;
+
+/// <summary>Checks what a test can rely on when <c>SpreadKeysAsync</c> has returned.</summary>
+public sealed class KeySpreadTests : IDisposable
+{
+    private readonly Feeds _feeds = new() { Keys = ["nyse"] };
+    private readonly LogLines _log = new();
+
+    public void Dispose() => _log.Dispose();
+
+    [Fact]
+    public async Task A_key_starts_without_a_backoff_when_the_leader_dies_after_storing_its_token()
+    {
+        int created = 0;
+        _feeds.Keys = [];
+        await using TestCluster cluster = await StartAsync(services =>
+        {
+            services.AddReplicatedStore().Configure<KeyedTaskOptions>(options => options.RetryDelay = TimeSpan.FromDays(1));
+            if (created++ > 0)
+                services.AddSingletonTasks<Reader, Feeds>();
+        });
+        TestNode leader = cluster.Leader;
+
+        cluster.KillLeaderBeforeReplyTo<ChangeKeyFence>();
+        _feeds.Keys = ["nyse"];
+        await cluster.SpreadKeysAsync<Reader>();
+
+        Assert.False(leader.IsRunning);
+        Assert.DoesNotContain(_log.Lines, line => line.Contains("fencing token", StringComparison.Ordinal));
+        Assert.Single(_feeds.Running);
+    }
+
+    [Fact]
+    public async Task A_task_has_started_although_the_store_refused_its_token_at_first()
+    {
+        await using TestCluster cluster = await StartAsync(services => services
+            .AddSingleton<IKeyFences>(new RefusingFences(refusals: 1))
+            .Configure<KeyedTaskOptions>(options => options.RetryDelay = TimeSpan.FromMilliseconds(200))
+            .AddSingletonTasks<Reader, Feeds>());
+
+        await cluster.SpreadKeysAsync<Reader>();
+
+        Assert.Single(_feeds.Running);
+    }
+
+    [Fact]
+    public async Task A_key_whose_token_the_store_keeps_refusing_is_named()
+    {
+        await using TestCluster cluster = await StartAsync(services => services
+            .AddSingleton<IKeyFences>(new RefusingFences(refusals: int.MaxValue))
+            .AddSingletonTasks<Reader, Feeds>());
+        await cluster.AdvanceUntilAsync(() => _log.Lines.Any(line => line.Contains("takes keys", StringComparison.Ordinal)));
+
+        TimeoutException waiting = await Assert.ThrowsAsync<TimeoutException>(
+            () => cluster.SpreadKeysAsync<Reader>(TimeSpan.FromMilliseconds(200)));
+
+        Assert.Contains("The store has not accepted the fencing tokens of these keys: 'nyse'.", waiting.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_task_of_a_killed_node_has_ended()
+    {
+        ConcurrentQueue<string> ended = new();
+        await using TestCluster cluster = await StartAsync(
+            services => services.AddSingleton(ended).AddSingletonTasks<SlowToEnd>(["nyse"]));
+        TestNode node = (await cluster.SpreadKeysAsync<SlowToEnd>())["nyse"];
+
+        cluster.Kill(node);
+        await cluster.SpreadKeysAsync<SlowToEnd>();
+
+        Assert.Equal([node.Name], ended);
+    }
+
+    private Task<TestCluster> StartAsync(Action<IServiceCollection> configure) => TestCluster.StartAsync(
+        services => configure(services.AddCatga().AddSingleton(_feeds).AddLogging(logging => logging.AddProvider(_log))),
+        cancellationToken: TestContext.Current.CancellationToken);
+
+    private sealed class RefusingFences(int refusals) : IKeyFences
+    {
+        private int _calls;
+
+        public Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) =>
+            Task.FromResult(Interlocked.Increment(ref _calls) <= refusals ? CatgaError.Unavailable("The disk is full.") : null);
+
+        public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class SlowToEnd(ConcurrentQueue<string> ended, IClusterCoordinator cluster, TimeProvider clock) : IKeyedTask
+    {
+        public async Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
+        {
+            await Task.Delay(Timeout.InfiniteTimeSpan, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(TimeSpan.FromMilliseconds(100), clock, CancellationToken.None);
+            ended.Enqueue(cluster.NodeId);
+        }
+    }
+}
