@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Store;
@@ -67,17 +66,21 @@ public sealed class KeySpreadTests : IDisposable
     }
 
     [Fact]
-    public async Task The_task_of_a_killed_node_has_ended()
+    public async Task The_result_waits_until_the_task_of_a_killed_node_has_ended()
     {
-        ConcurrentQueue<string> ended = new();
         await using TestCluster cluster = await StartAsync(
-            services => services.AddSingleton(ended).AddSingletonTasks<SlowToEnd>(["nyse"]));
-        TestNode node = (await cluster.SpreadKeysAsync<SlowToEnd>())["nyse"];
+            services => services.AddSingletonTasks<SlowToEnd>(["nyse"]).AddSingletonTasks<Reader, Feeds>());
+        cluster.Kill((await cluster.SpreadKeysAsync<SlowToEnd>())["nyse"]);
 
-        cluster.Kill(node);
-        await cluster.SpreadKeysAsync<SlowToEnd>();
+        // The same rounds move the keys of both tasks, so afterwards only the task of the killed node is left to wait for.
+        Task spreading = cluster.SpreadKeysAsync<SlowToEnd>();
+        await cluster.SpreadKeysAsync<Reader>();
+        await cluster.SpreadKeysAsync<Reader>();
+        bool hasWaited = !spreading.IsCompleted;
+        _feeds.GiveIn.SetResult();
+        await spreading;
 
-        Assert.Equal([node.Name], ended);
+        Assert.True(hasWaited);
     }
 
     private Task<TestCluster> StartAsync(Action<IServiceCollection> configure) => TestCluster.StartAsync(
@@ -94,13 +97,12 @@ public sealed class KeySpreadTests : IDisposable
         public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
-    private sealed class SlowToEnd(ConcurrentQueue<string> ended, IClusterCoordinator cluster, TimeProvider clock) : IKeyedTask
+    private sealed class SlowToEnd(Feeds feeds) : IKeyedTask
     {
         public async Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
         {
-            await Task.Delay(Timeout.InfiniteTimeSpan, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Delay(TimeSpan.FromMilliseconds(100), clock, CancellationToken.None);
-            ended.Enqueue(cluster.NodeId);
+            await new TaskCompletionSource().Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await feeds.GiveIn.Task;
         }
     }
 }
