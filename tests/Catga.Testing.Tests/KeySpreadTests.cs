@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Locks;
 using Catga.Store;
 using Catga.Store.Adapters;
 using Catga.TestKit.Logs;
@@ -15,6 +16,24 @@ public sealed class KeySpreadTests : IDisposable
     private readonly LogLines _log = new();
 
     public void Dispose() => _log.Dispose();
+
+    [Fact]
+    public async Task The_first_node_that_is_ready_does_not_start_the_keys_of_the_others()
+    {
+        int created = 0;
+        await using TestCluster cluster = await StartAsync(services => services
+            .Configure<LockOptions>(options => options.TimeToLive = TimeSpan.FromMinutes(10))
+            .AddSingleton(new LateKeys(created++ == 0 ? Task.CompletedTask : _feeds.GiveIn.Task))
+            .AddSingletonTasks<Reader, LateKeys>());
+
+        // A node needs one round to join, and one to take keys.
+        for (int round = 0; round < 2; round++)
+            await Assert.ThrowsAsync<TimeoutException>(() => cluster.SpreadKeysAsync<Reader>(TimeSpan.FromMilliseconds(100)));
+        _feeds.GiveIn.SetResult();
+        await cluster.SpreadKeysAsync<Reader>();
+
+        Assert.Equal(["node1", "node2", "node3"], _feeds.Starts.Select(run => run.Node).Order(StringComparer.Ordinal));
+    }
 
     [Fact]
     public async Task A_key_starts_without_a_backoff_when_the_leader_dies_after_storing_its_token()
@@ -86,6 +105,15 @@ public sealed class KeySpreadTests : IDisposable
     private Task<TestCluster> StartAsync(Action<IServiceCollection> configure) => TestCluster.StartAsync(
         services => configure(services.AddCatga().AddSingleton(_feeds).AddLogging(logging => logging.AddProvider(_log))),
         cancellationToken: TestContext.Current.CancellationToken);
+
+    private sealed class LateKeys(Task ready) : IKeySource
+    {
+        public async Task<IEnumerable<string>> ListKeysAsync(CancellationToken cancellationToken)
+        {
+            await ready;
+            return ["nyse", "lse", "tse"];
+        }
+    }
 
     private sealed class RefusingFences(int refusals) : IKeyFences
     {

@@ -27,11 +27,15 @@ internal sealed class KeyedTaskHost(
     private readonly ChangeSignal _changed = new();
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationTokenSource _stopped = new();
+    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KeyedTask[] _tasks = [];
     private Task _rounds = Task.CompletedTask;
     private TaskCompletionSource<bool>? _hurried;
 
     public IReadOnlyList<KeyedTask> Tasks => _tasks;
+
+    /// <summary>Completes when this node has had its first round, in which it joins the others.</summary>
+    public Task FirstRound => _firstRound.Task;
 
     private string[] Problems => [.. _tasks.SelectMany(task => task.Problems)];
 
@@ -143,6 +147,7 @@ internal sealed class KeyedTaskHost(
                     .ConfigureAwait(false);
             }
 
+            _firstRound.TrySetResult();
             hurried?.SetResult(Array.TrueForAll(_tasks, task => task.IsSettled));
             await PauseAsync(changed, released, leaving).ConfigureAwait(false);
         }

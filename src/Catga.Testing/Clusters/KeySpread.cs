@@ -46,7 +46,7 @@ internal sealed class KeySpread(TestCluster cluster, Type type)
         // The first quiet round of a node can be older than what another one has just done.
         for (int quiet = 0; quiet < 2;)
         {
-            Task<bool[]> round = Task.WhenAll(Hosts.Select(host => host.HurryAsync()));
+            Task<bool[]> round = HurryAsync();
             TimeSpan left = timeout - Stopwatch.GetElapsedTime(start);
             await ((Task)round).WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, TimeProvider.System)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -56,6 +56,13 @@ internal sealed class KeySpread(TestCluster cluster, Type type)
             quiet = Array.TrueForAll(await round.ConfigureAwait(false), isSettled => isSettled) ? quiet + 1 : 0;
             await steps.WaitForNextTickAsync().ConfigureAwait(false);
         }
+    }
+
+    // A node that hurries before the others have joined would start all keys, and then give most of them up.
+    private async Task<bool[]> HurryAsync()
+    {
+        await Task.WhenAll(Hosts.Select(host => host.FirstRound)).ConfigureAwait(false);
+        return await Task.WhenAll(Hosts.Select(host => host.HurryAsync())).ConfigureAwait(false);
     }
 
     private IEnumerable<string> FindObstacles()
