@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Catga.Jobs.Planning;
 using Catga.TestKit.Clocks;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
@@ -76,6 +77,24 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
             Clock.Advance(TimeSpan.FromSeconds(0.1));
             return Journal.Count("remind Ada") >= 6;
         });
+    }
+
+    [Fact]
+    public async Task The_newest_missed_run_takes_place_although_an_older_one_is_stored_already()
+    {
+        await Start(services => services.AddSchedule(new Remind("Ada"), every: TimeSpan.FromMinutes(10), "often"));
+        JobRecord job = await Find("often");
+        DateTimeOffset due = job.NextRun!.Value;
+        JobRun stored = JobPlanner.Create(job, due) with { State = JobRunState.Succeeded, EndedAt = due };
+        Assert.True(await _host!.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [stored] }, Cancelled));
+
+        Clock.Advance(TimeSpan.FromMinutes(25), jumps: 1);
+        Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(
+            [(due.AddMinutes(10), JobRunState.Succeeded), (due, JobRunState.Succeeded)],
+            (await Ended("often", 2)).Select(run => (run.DueAt, run.State)));
+        Assert.Equal(1, Journal.Count("remind Ada"));
     }
 
     [Fact]

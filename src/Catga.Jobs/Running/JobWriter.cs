@@ -119,7 +119,7 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
 
     // The answer to an earlier attempt of the same change can have been lost; the store then has exactly these runs.
     // Or a run exists already, for example because the job was removed and added again: it does not run twice, and the
-    // job goes on to its next run. Any other change has been overtaken, and the next look shows what is right.
+    // rest of the change is stored. Any other change has been overtaken, and the next look shows what is right.
     private async Task<IReadOnlyList<JobRun>> ResolveAsync(JobChanges change, CancellationToken cancellationToken)
     {
         if (change.Runs.Count == 0)
@@ -130,9 +130,10 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
         if (change.Runs.Select(Stored).All(stored.Contains))
             return Report(change.Runs);
 
-        if (change.Runs.Any(run => run.Version == 0 && stored.Any(other => other.Id == run.Id)))
-            await store.SaveAsync(new() { Jobs = change.Jobs }, cancellationToken).ConfigureAwait(false);
-        return [];
+        JobRun[] rest = [.. change.Runs.Where(run => run.Version > 0 || stored.All(other => other.Id != run.Id))];
+        return rest.Length < change.Runs.Count
+            ? await SaveAsync([change with { Runs = rest }], cancellationToken).ConfigureAwait(false)
+            : [];
     }
 
     /// <summary>Tells the log, the metrics, the history and the workers what has been stored.</summary>
