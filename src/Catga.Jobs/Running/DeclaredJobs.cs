@@ -111,10 +111,15 @@ internal sealed class DeclaredJobs
         if (job.LastRunId is not { } id || id == before.LastRunId)
             return job with { NextRun = due };
 
-        return await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false) is [var last]
-            && JobTiming.TryRead(job.Schedule, job.TimeZone, due, out JobTiming? timing, out _)
-                ? job with { NextRun = last.DueAt < due ? due : timing.Next(last.DueAt, due) }
-                : job;
+        if (await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false) is not [var last]
+            || !JobTiming.TryRead(job.Schedule, job.TimeZone, due, out JobTiming? timing, out _))
+        {
+            return job;
+        }
+
+        // A database drops digits, so a stored run can lie just before the due time for which it was planned.
+        DateTimeOffset planned = last.DueAt.AddMilliseconds(1);
+        return job with { NextRun = planned < due ? due : timing.Next(planned, due) };
     }
 
     private static JobRecord Create(
