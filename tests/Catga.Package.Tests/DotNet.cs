@@ -1,11 +1,13 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace Catga.Package.Tests;
 
 /// <summary>Runs the dotnet command, or a program that it built.</summary>
 internal static class DotNet
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
+    // A script with many builds takes as long as the machine needs. Only silence shows that it hangs.
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs a command of the SDK. If the command fails, the test fails and shows its output.</summary>
     internal static async Task<string> RunAsync(
@@ -47,10 +49,9 @@ internal static class DotNet
         using Process process = Process.Start(start)!;
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(
             TestContext.Current.CancellationToken);
-        limit.CancelAfter(Longest);
-        Task<string[]> output = Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(CancellationToken.None),
-            process.StandardError.ReadToEndAsync(CancellationToken.None));
+        limit.CancelAfter(LongestSilence);
+        Task<string[]> output =
+            Task.WhenAll(ReadAsync(process.StandardOutput, limit), ReadAsync(process.StandardError, limit));
         try
         {
             await process.WaitForExitAsync(limit.Token);
@@ -63,6 +64,19 @@ internal static class DotNet
             string said = string.Concat(await output.WaitAsync(TimeSpan.FromSeconds(30), CancellationToken.None));
             throw new TimeoutException($"{program} {string.Join(' ', arguments)} has not ended:\n{said}", late);
         }
+    }
+
+    private static async Task<string> ReadAsync(StreamReader output, CancellationTokenSource limit)
+    {
+        StringBuilder text = new();
+        char[] part = new char[4096];
+        while (await output.ReadAsync(part, CancellationToken.None) is > 0 and var length)
+        {
+            text.Append(part, 0, length);
+            limit.CancelAfter(LongestSilence);
+        }
+
+        return text.ToString();
     }
 
     // Remove the settings of this test run from the environment, and do not leave build nodes running.
