@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Execution;
+using Catga.Raft;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -138,6 +139,38 @@ public sealed class ForwardingTests
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
         Assert.Single(nodes.Leader.Journal.Lines);
+    }
+
+    [Fact]
+    public async Task An_attempt_also_joins_its_command_while_the_leader_hands_over()
+    {
+        await using TwoNodes nodes = await TwoNodes.StartAsync(builder =>
+        {
+            builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.200";
+            builder.Configuration["Cluster:Forwarding:MaxRetries"] = "100";
+            builder.Configuration["Cluster:HandOverTimeout"] = "00:01:00";
+        });
+        nodes.Leader.Parking.Close();
+        Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
+        await nodes.Leader.Parking.Arrived.InTimeAsync();
+
+        // Only the node that has begun the command is left to answer, and it never leads again.
+        nodes.Leader.Host.Transferring = () =>
+        {
+            nodes.Leader.Host.Loses();
+            return new(RefusalReason.Busy, null, new(TwoNodes.Term));
+        };
+        Task<CatgaResult<Unit>> handingOver = nodes.Leader.Services.GetRequiredService<IClusterCoordinator>()
+            .HandOverAsync(cancellationToken: TestContext.Current.CancellationToken).AsTask();
+        int before = CountAttempts();
+        await Eventually.HoldsAsync(() => CountAttempts() >= before + 2, "an attempt during the hand-over");
+        nodes.Leader.Parking.Open();
+
+        Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
+        _ = await handingOver.InTimeAsync();
+        Assert.Single(nodes.Leader.Journal.Lines);
+
+        int CountAttempts() => nodes.Follower.Log.Lines.Count(line => line.Contains("was forwarded to"));
     }
 
     [Fact]

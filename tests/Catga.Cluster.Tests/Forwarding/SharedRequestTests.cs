@@ -93,7 +93,13 @@ public sealed class SharedRequestTests
     [Fact]
     public async Task A_leader_that_stops_answers_what_it_has_begun()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
+        await using TwoNodes nodes = await TwoNodes.StartAsync(builder =>
+        {
+            // The test ends the command, and no time limit does.
+            TwoNodes.Impatient(builder);
+            builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:01:00";
+            builder.Configuration["Cluster:HandOverTimeout"] = "00:01:00";
+        });
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> begun = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();

@@ -105,7 +105,11 @@ internal sealed class ForwardedCommandRunner(
 
         ClusterStatus status = coordinator.Status;
         if (status.LeadershipTerm is null && !command.IsForThisNode)
-            return Redirect(command, status);
+        {
+            return FindBegun(command, target) is { } begun
+                ? await begun.Answer.WaitAsync(cancellationToken).ConfigureAwait(false)
+                : Redirect(command, status);
+        }
 
         object message;
         try
@@ -161,6 +165,12 @@ internal sealed class ForwardedCommandRunner(
             return ForwardedAnswer.NotExecuted(ClusterErrors.IdReused(command.Message));
         return await record!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    // A leader that hands over finishes its commands. Unless a transaction records an answer, no other node has it.
+    private RecordedAnswer? FindBegun(ForwardedCommand command, CommandTarget target) =>
+        command is { BegunTerm: not null, RecordedSince: null }
+            ? Volatile.Read(ref _answers)?.Find(new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
+            : null;
 
     private static ForwardedAnswer Redirect(ForwardedCommand command, ClusterStatus view)
     {

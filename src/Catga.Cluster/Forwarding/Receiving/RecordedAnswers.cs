@@ -62,6 +62,16 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
         }
     }
 
+    /// <summary>Finds the record of a command with the same id and body, and makes none.</summary>
+    public RecordedAnswer? Find(InboxKey key)
+    {
+        lock (_lock)
+        {
+            RecordedAnswer? record = _byKey.GetValueOrDefault(key)?.Value;
+            return record?.Key.Digest.Span.SequenceEqual(key.Digest.Span) == true ? record : null;
+        }
+    }
+
     public void Complete(RecordedAnswer record, ForwardedAnswer answer)
     {
         lock (_lock)
