@@ -2,7 +2,7 @@ using BenchmarkDotNet.Reports;
 using BenchmarkDotNet.Running;
 using Catga.Benchmarks.Reporting;
 
-// eng/bench runs this, and hands on what it is given: --quick, and whatever BenchmarkDotNet takes (--filter '*Scope*').
+// "eng/bench mediator" runs this program with --quick or options of BenchmarkDotNet, such as --filter '*Scope*'.
 if (args is ["--alternate"])
 {
     Alternation.Run();

@@ -76,6 +76,6 @@ internal sealed class PostgresServer : IAsyncDisposable
         return installed
             .Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
             .FirstOrDefault(folder => File.Exists(Path.Combine(folder, "initdb")))
-            ?? throw new InvalidOperationException("Install PostgreSQL, for example with eng/install-test-servers.");
+            ?? throw new InvalidOperationException("Install PostgreSQL, for example with eng/install servers.");
     }
 }

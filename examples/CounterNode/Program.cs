@@ -1,9 +1,9 @@
-using Arguments;
 using Catga.Raft.Hosting;
 using CounterNode.Counting;
 using CounterNode.Http;
 using CounterNode.Load;
 using Microsoft.Extensions.Options;
+using Support;
 
 // A node of a cluster with replicated counters. Start it three times, with another LocalEndpoint each time:
 //   dotnet run --project examples/CounterNode -- --Raft:LocalEndpoint=http://127.0.0.1:5001

@@ -1,10 +1,10 @@
-using Arguments;
 using Catga;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.DotNext;
 using DotNextCluster;
 using Microsoft.Extensions.Options;
+using Support;
 
 if (UnknownOption.Explain(args, "--Engine") is { } mistake)
 {

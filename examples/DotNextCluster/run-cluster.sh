@@ -15,7 +15,7 @@ while (($# > 0)); do
   esac
 done
 
-source "$here/../ports.sh"
+source "$here/../Support/ports.sh"
 members=()
 for node in 0 1 2; do members+=("http://localhost:$((base_port + node))"); done
 require_free_ports "${members[@]}"

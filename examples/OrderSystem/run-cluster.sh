@@ -27,4 +27,4 @@ Any node takes requests, and the header says which one handled it:
 END
 }
 
-source "$here/../start-nodes.sh"
+source "$here/../Support/start-nodes.sh"

@@ -21,4 +21,4 @@ prepare() {
 
 explain() { echo "Open http://$1 in your browser. Any node takes requests, and the README shows them."; }
 
-source "$here/../start-nodes.sh"
+source "$here/../Support/start-nodes.sh"

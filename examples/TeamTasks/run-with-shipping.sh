@@ -14,7 +14,7 @@ usual_nodes=1
 project=$here/TeamTasks.csproj
 folder=${TMPDIR:-/tmp}/catga-two-services
 
-source "$here/../rabbitmq.sh"
+source "$here/../Support/rabbitmq.sh"
 
 check() {
   shipping=http://localhost:$((base_port + nodes))
@@ -47,4 +47,4 @@ parcel was handed over:
 END
 }
 
-source "$here/../start-nodes.sh"
+source "$here/../Support/start-nodes.sh"

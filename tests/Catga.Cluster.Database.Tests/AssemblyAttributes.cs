@@ -1,2 +1,2 @@
-// The tests start database servers and etcd.
-[assembly: Trait("Kind", "Slow")]
+// Many of these tests need database servers or etcd, so this project runs only in eng/test --all.
+[assembly: Trait("Suite", "Full")]

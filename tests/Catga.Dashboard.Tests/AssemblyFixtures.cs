@@ -1,3 +1,3 @@
-using Catga.TestKit.Browsers;
+using Catga.Dashboard.Tests.Browsers;
 
 [assembly: AssemblyFixture(typeof(Browser))]

@@ -2,7 +2,6 @@ using Catga.Cluster;
 using Catga.Jobs.Operating;
 using Catga.TestKit.Clocks;
 using Catga.TestKit.Waiting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -26,7 +25,7 @@ public sealed class DelayedCommandRaceTests
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        change(builder.Services.AddSingleton<Journal>().AddCatga().AddJobs());
+        change(builder.Services.AddSingleton<Journal>().AddJournalHandlers().AddJobs());
         using IHost host = builder.Build();
         await host.StartAsync(Cancelled);
         IJobScheduler jobs = host.Services.GetRequiredService<IJobScheduler>();

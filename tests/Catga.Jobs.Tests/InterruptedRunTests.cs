@@ -1,7 +1,6 @@
 using Catga.Messaging;
 using Catga.TestKit.Clocks;
 using Catga.TestKit.Waiting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -19,7 +18,7 @@ public sealed class InterruptedRunTests : IAsyncDisposable
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_journal).AddCatga().AddJobs().AddHealthChecks();
+        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_journal).AddJournalHandlers().AddJobs().AddHealthChecks();
         _host = builder.Build();
     }
 

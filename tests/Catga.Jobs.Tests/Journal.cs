@@ -63,3 +63,12 @@ public sealed class WaitHandler(Journal journal) : IRequestHandler<Wait, Unit>
         return Unit.Value;
     }
 }
+
+internal static class JournalRegistration
+{
+    internal static IServiceCollection AddJournalHandlers(this IServiceCollection services) => services
+        .AddRequestHandler<CloseDay, Unit, CloseDayHandler>()
+        .AddRequestHandler<Remind, string, RemindHandler>()
+        .AddRequestHandler<Print, Unit, PrintHandler>()
+        .AddRequestHandler<Wait, Unit, WaitHandler>();
+}

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Catga.Jobs.Planning;
 using Catga.TestKit.Clocks;
 using Catga.TestKit.Waiting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -211,7 +210,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<TimeProvider>(Clock).AddSingleton<Journal>().AddCatga().UseDefaults(defaults).AddJobs();
+        builder.Services.AddSingleton<TimeProvider>(Clock).AddSingleton<Journal>().AddJournalHandlers().UseDefaults(defaults).AddJobs();
         configure?.Invoke(builder.Services);
         IHost host = builder.Build();
         await host.StartAsync(Cancelled);

@@ -1,2 +1,2 @@
-// The tests start a database server and brokers.
-[assembly: Trait("Kind", "Slow")]
+// Many of these tests need servers, so this project runs only in eng/test --all.
+[assembly: Trait("Suite", "Full")]

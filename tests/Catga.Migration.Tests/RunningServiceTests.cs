@@ -26,7 +26,7 @@ public sealed class RunningServiceTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed. eng/install-test-servers installs it.");
+        Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed. eng/install servers installs it.");
         _server = new PostgresServer(_folder.FullName);
         await _server.StartAsync();
     }

@@ -100,7 +100,6 @@ public sealed class BeforeTheMigration() : ShopContract(() => Task.FromResult(Me
 
 public sealed class AfterTheMigration() : ShopContract(() => Task.FromResult(MigratedShop.ShopApplication.Create()));
 
-[Trait("Kind", "Slow")]
 public sealed class AfterTheCodeFixes() : ShopContract(async () =>
     (WebApplication)(await Moved.Value).GetType("MediatRShop.ShopApplication")!.GetMethod("Create")!.Invoke(obj: null, [])!)
 {

@@ -26,29 +26,28 @@ public sealed class ReleasedExampleTests(PackedCatga package)
         </Project>
         """;
 
-    [Fact]
-    public async Task The_examples_of_each_release_build_unchanged_with_the_packages_of_today()
+    [Theory]
+    [EveryRelease(OlderAreExplicit = true)]
+    public async Task The_examples_of_a_release_build_unchanged_with_the_packages_of_today(Release release)
     {
         using FreshFolder folder = new();
-        string[] projects = await UnpackAsync("sources", folder);
+        string[] projects = await UnpackAsync(release, "sources", folder);
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "Directory.Build.targets"), PackagesForProjects);
 
         // The host for Aspire uses no package of Catga.
         await BuildAsync(folder, projects.Where(each => !each.EndsWith(".AppHost.csproj", StringComparison.Ordinal)));
 
-        foreach (Release release in Release.FindAll())
-        {
-            string sample = Path.Combine(release.Commit, "examples/ConsoleSample/bin/Debug/net10.0/ConsoleSample.dll");
-            string output = await DotNet.RunAsync(folder.Path, package.Environment, "exec", sample);
-            Assert.StartsWith("Lent: Emma", output, StringComparison.Ordinal);
-        }
+        string output = await DotNet.RunAsync(
+            folder.Path, package.Environment, "exec", "examples/ConsoleSample/bin/Debug/net10.0/ConsoleSample.dll");
+        Assert.StartsWith("Lent: Emma", output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_templates_of_each_release_build_and_pass_their_tests_with_the_packages_of_today()
+    [Theory]
+    [EveryRelease(OlderAreExplicit = true)]
+    public async Task The_templates_of_a_release_build_and_pass_their_tests_with_the_packages_of_today(Release release)
     {
         using FreshFolder folder = new();
-        string[] projects = await UnpackAsync("templates", folder);
+        string[] projects = await UnpackAsync(release, "templates", folder);
         foreach (string project in projects)
         {
             string text = await File.ReadAllTextAsync(project);
@@ -69,15 +68,13 @@ public sealed class ReleasedExampleTests(PackedCatga package)
         }
     }
 
-    /// <summary>Unpacks an archive of each release, and returns the paths of all projects.</summary>
-    private static async Task<string[]> UnpackAsync(string name, FreshFolder folder)
+    /// <summary>Unpacks an archive of a release, and returns the paths of all projects.</summary>
+    private static async Task<string[]> UnpackAsync(Release release, string name, FreshFolder folder)
     {
-        foreach (Release release in Release.FindAll())
-            await release.UnpackAsync(name, new DirectoryInfo(folder.Path).CreateSubdirectory(release.Commit).FullName);
+        await release.UnpackAsync(name, folder.Path);
         return Directory.GetFiles(folder.Path, "*.csproj", SearchOption.AllDirectories);
     }
 
-    // One build for all releases takes much less time than one for each.
     private async Task BuildAsync(FreshFolder folder, IEnumerable<string> projects)
     {
         File.Copy(

@@ -1,2 +1,2 @@
-// The tests start a broker.
-[assembly: Trait("Kind", "Slow")]
+// Many of these tests need RabbitMQ, so this project runs only in eng/test --all.
+[assembly: Trait("Suite", "Full")]

@@ -1,3 +1,2 @@
-// The tests start a database server.
-[assembly: Trait("Kind", "Slow")]
-[assembly: AssemblyFixture(typeof(Databases))]
+// Many of these tests need PostgreSQL or RabbitMQ, so this project runs only in eng/test --all.
+[assembly: Trait("Suite", "Full")]

@@ -96,7 +96,7 @@ public class SendManyMessages
         if (ManyMessages.All.Length < count)
         {
             throw new InvalidOperationException(
-                $"This program was built with {ManyMessages.All.Length} messages, not with {Thousand}: use eng/bench.");
+                $"This build has {ManyMessages.All.Length} messages instead of {Thousand}. Run eng/bench mediator.");
         }
     }
 }

@@ -13,6 +13,7 @@
 - name: The cluster for DotNext users
   href: ../docs/guides/cluster-for-dotnext-users.md
 - name: Examples
+  href: ../examples/README.md
   items:
   - name: The counter node
     href: ../examples/CounterNode/README.md

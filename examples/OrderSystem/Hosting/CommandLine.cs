@@ -1,6 +1,6 @@
 using System.Globalization;
-using Arguments;
 using Catga;
+using Support;
 
 namespace OrderSystem.Hosting;
 

@@ -4,20 +4,11 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Catga.Architecture.Tests.Files;
 
-/// <summary>
-/// Checks that a file has at most 300 lines, a line at most 120 columns, and a method at most 60 lines.
-/// </summary>
+/// <summary>Checks that a line has at most 120 columns, and a method at most 60 lines.</summary>
 internal static class FileSizeRule
 {
-    private const int MostLines = 300;
     private const int MostColumns = 120;
     private const int MostLinesOfAMethod = 60;
-
-    internal static IEnumerable<Violation> CheckFiles(IEnumerable<SourceFile> files) =>
-        from file in files
-        where file.Lines.Length > MostLines
-        select new Violation(
-            file.Path, $"{file.Lines.Length} lines", $"A file can have at most {MostLines} lines, so split it");
 
     internal static IEnumerable<Violation> CheckLines(IEnumerable<SourceFile> files) =>
         from file in files

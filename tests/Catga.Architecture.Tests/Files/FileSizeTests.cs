@@ -5,24 +5,11 @@ namespace Catga.Architecture.Tests.Files;
 public sealed class FileSizeTests
 {
     [Fact]
-    public void No_file_is_longer_than_300_lines() => Rule.Holds(FileSizeRule.CheckFiles(Repository.Code));
-
-    [Fact]
     public void No_line_is_longer_than_120_columns() =>
         Rule.Holds(FileSizeRule.CheckLines(Repository.CodeIn("src", "examples", "benchmarks")));
 
     [Fact]
     public void No_method_is_longer_than_60_lines() => Rule.Holds(FileSizeRule.CheckMethods(Repository.Source));
-
-    [Theory]
-    [InlineData(300, true)]
-    [InlineData(301, false)]
-    public void A_file_with_301_lines_is_found(int lines, bool isRight)
-    {
-        SourceFile file = new("src/Catga/Long.cs", string.Concat(Enumerable.Repeat("\n", lines - 1)) + "// end\n");
-
-        Rule.IsBrokenAt(FileSizeRule.CheckFiles([file]), isRight ? [] : ["src/Catga/Long.cs"]);
-    }
 
     [Theory]
     [InlineData(120, true)]

@@ -34,9 +34,13 @@ internal sealed record SourceFile(string Path, string Text)
     /// </summary>
     internal string TopFolder => Folders.FirstOrDefault("");
 
-    // The path below the folder that contains the projects: src, or tests/Fixtures for projects that the tests
-    // reference.
-    private string[] Parts => Path.Split('/')[(Path.StartsWith("tests/Fixtures/", StringComparison.Ordinal) ? 2 : 1)..];
+    // The path below the folder that contains the projects, such as src or tests/Fixtures.
+    private string[] Parts => Path.Split('/') switch
+    {
+        ["tests", "Fixtures", .. string[] rest] => rest,
+        ["examples", "Signups", .. string[] rest] => rest,
+        string[] parts => parts[1..],
+    };
 
     internal bool IsIn(params string[] tops) => tops.Contains(Path.Split('/')[0], StringComparer.Ordinal);
 

@@ -13,7 +13,7 @@ namespace Catga.AspNetCore.Tests.Memory;
 /// In the short run, blanks stand between the items of a list, so that a body has about 400,000 of them. The long run
 /// has no blanks, and up to 15 million items.
 /// </remarks>
-[Trait("Kind", "Slow")]
+[Trait("Suite", "Full")]
 public sealed class SmallHeapTests
 {
     private const string Marker = "CATGA_TESTS_SMALL_HEAP";

@@ -1,5 +1,5 @@
 using Catga.Cluster.Database.Tests.Notes;
-using Catga.Cluster.DotNext.Tests.Contract;
+using Catga.Engines.Tests.DotNext.Contract;
 using Catga.EntityFrameworkCore;
 using Catga.TestKit.Databases;
 using Microsoft.AspNetCore.Builder;

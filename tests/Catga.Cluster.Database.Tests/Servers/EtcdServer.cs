@@ -15,7 +15,7 @@ public sealed class EtcdServer : IAsyncLifetime
         get
         {
             Assert.SkipUnless(
-                _server is not null, "etcd is not installed. eng/install-test-servers installs it on Debian.");
+                _server is not null, "etcd is not installed. eng/install servers installs it on Debian.");
             return new Uri(_server.Addresses[0]);
         }
     }

@@ -8,6 +8,7 @@ namespace Catga.Cluster.Tests.Clusters;
 public sealed class CrowdedLockTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public Task Every_caller_gets_the_lock_alone_and_the_leader_stays() => TakeTurnsAsync(callers: 300);
 
     /// <summary>Also prints the time for each caller, which should hardly depend on their number.</summary>

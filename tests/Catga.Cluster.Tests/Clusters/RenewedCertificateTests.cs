@@ -99,6 +99,7 @@ public sealed class RenewedCertificateTests : IDisposable
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
     public async Task An_expired_certificate_that_the_server_itself_refuses_is_in_the_log_of_both_nodes()
     {
         string[] endpoints = Endpoints(2);

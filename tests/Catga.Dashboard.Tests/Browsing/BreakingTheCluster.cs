@@ -1,5 +1,5 @@
 using System.Net;
-using Catga.TestKit.Browsers;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.TestKit.Processes;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;

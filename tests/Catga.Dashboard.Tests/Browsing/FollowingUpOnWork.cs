@@ -1,5 +1,5 @@
+using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
-using Catga.TestKit.Browsers;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,8 +1,8 @@
 using System.Security.Claims;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.TestKit.Browsers;
 using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,4 @@
-using Catga.TestKit.Browsers;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.TestKit.Waiting;
 using static Microsoft.Playwright.Assertions;
 

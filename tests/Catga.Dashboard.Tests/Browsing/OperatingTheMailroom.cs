@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Jobs;
-using Catga.TestKit.Browsers;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,6 +1,6 @@
+using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Outbox;
-using Catga.TestKit.Browsers;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;

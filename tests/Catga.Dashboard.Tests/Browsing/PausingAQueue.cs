@@ -1,6 +1,6 @@
+using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Jobs;
-using Catga.TestKit.Browsers;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;

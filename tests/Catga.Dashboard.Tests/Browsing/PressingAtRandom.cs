@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Catga.TestKit.Browsers;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 using Microsoft.Playwright;

@@ -25,7 +25,7 @@ public sealed class Warehouse : IAsyncLifetime
 
     /// <summary>Skips the test if there is no broker.</summary>
     internal static void RequireBroker() => Assert.SkipUnless(
-        BrokerServer.IsInstalled, "RabbitMQ is not installed. eng/install-test-servers installs it on Debian.");
+        BrokerServer.IsInstalled, "RabbitMQ is not installed. eng/install servers installs it on Debian.");
 
     public async ValueTask InitializeAsync()
     {

@@ -1,8 +1,8 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Locks;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
-using Catga.TestKit.Browsers;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using static Microsoft.Playwright.Assertions;

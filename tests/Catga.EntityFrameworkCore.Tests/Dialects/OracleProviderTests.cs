@@ -10,6 +10,7 @@ namespace Catga.EntityFrameworkCore.Tests.Dialects;
 public sealed class OracleProviderTests(TestServers servers)
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public void Texts_and_bytes_get_types_that_MySQL_knows()
     {
         DbContextOptionsBuilder<ShopContext> options = new();

@@ -64,15 +64,19 @@ public sealed class ConventionTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public Task A_transaction_stores_its_messages_with_the_types_of_the_application() => AnnounceAsync<ShorteningContext>();
 
     [Fact]
+    [Trait("Suite", "Full")]
     public Task A_transaction_stores_its_messages_with_the_names_of_the_application() => AnnounceAsync<RenamingContext>();
 
     [Fact]
+    [Trait("Suite", "Full")]
     public Task A_transaction_stores_its_messages_with_numbers_from_the_application() => AnnounceAsync<NumberingContext>();
 
     [Fact]
+    [Trait("Suite", "Full")]
     public Task A_transaction_stores_its_messages_with_a_column_of_the_application() => AnnounceAsync<TenantContext>();
 
     private async Task AnnounceAsync<TContext>()

@@ -34,6 +34,7 @@ public sealed class DifficultTextTests(TestServers servers)
     [Theory]
     [InlineData(DatabaseKind.Postgres, """ALTER TABLE "CatgaOutbox" ALTER COLUMN "LastError" TYPE varchar(15)""")]
     [InlineData(DatabaseKind.MariaDb, "ALTER TABLE CatgaOutbox MODIFY LastError varchar(15)")]
+    [Trait("Suite", "Full")]
     public async Task An_attempt_counts_although_the_text_of_its_exception_is_too_long(DatabaseKind kind, string change)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);

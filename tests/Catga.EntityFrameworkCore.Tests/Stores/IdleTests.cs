@@ -48,6 +48,7 @@ public sealed class IdleTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_relay_that_has_taken_over_soon_finds_a_message_whose_notification_is_lost()
     {
         FakeTimeProvider clock = new();

@@ -12,6 +12,7 @@ using Npgsql;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 /// <summary>While a transaction is open, PostgreSQL keeps each run that was taken at the front of its queue.</summary>
+[Trait("Suite", "Full")]
 public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
 {
     private const string Queue = "default";
@@ -41,7 +42,6 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 
     [Fact]
-    [Trait("Suite", "Full")]
     public async Task After_12000_commands_a_claim_reads_at_most_three_times_its_usual_buffers()
     {
         long usual = await MeasureAsync(after: 1_000);

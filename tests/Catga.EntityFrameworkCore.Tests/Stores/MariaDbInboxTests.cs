@@ -5,5 +5,6 @@ using Catga.Tests.Inbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
+[Trait("Suite", "Full")]
 public sealed class MariaDbInboxTests(TestServers servers)
     : InboxStoreContract(TestDatabase.Create(servers, DatabaseKind.MariaDb).Get<IInboxStore>());

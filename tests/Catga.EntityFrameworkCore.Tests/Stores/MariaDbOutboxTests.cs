@@ -5,5 +5,6 @@ using Catga.Tests.Outbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
+[Trait("Suite", "Full")]
 public sealed class MariaDbOutboxTests(TestServers servers)
     : OutboxStoreContract(clock => TestDatabase.Create(servers, DatabaseKind.MariaDb, clock).Get<IOutboxStore>());

@@ -5,5 +5,6 @@ using Catga.Tests.Inbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
+[Trait("Suite", "Full")]
 public sealed class PostgresInboxTests(TestServers servers)
     : InboxStoreContract(TestDatabase.Create(servers, DatabaseKind.Postgres).Get<IInboxStore>());

@@ -8,6 +8,7 @@ using Catga.TestKit.Databases;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
+[Trait("Suite", "Full")]
 public sealed class ReadyRowsTests(TestServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

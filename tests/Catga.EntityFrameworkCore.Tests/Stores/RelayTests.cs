@@ -41,6 +41,7 @@ public sealed class RelayTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Messages_that_wait_for_each_other_are_all_published_once()
     {
         RecordingMessageBus bus = new();
@@ -66,6 +67,7 @@ public sealed class RelayTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task On_PostgreSQL_a_commit_wakes_the_relay_of_another_process()
     {
         RecordingMessageBus bus = new();
@@ -101,6 +103,7 @@ public sealed class RelayTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_relay_gets_a_message_of_its_process_without_reading_it()
     {
         RecordingMessageBus bus = new();

@@ -12,6 +12,7 @@ namespace Catga.EntityFrameworkCore.Tests.Transactions;
 /// SQL Server reports a commit without an answer as the error -2. It keeps the connection, and its execution strategy does
 /// not repeat the transaction. The tests throw such an exception, because no SQL Server is available to them.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class CommitTimeoutTests(TestServers servers)
 {
     private readonly Script _script = new();

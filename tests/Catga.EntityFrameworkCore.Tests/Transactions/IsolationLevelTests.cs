@@ -49,6 +49,7 @@ public sealed class IsolationLevelTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_reply_that_has_replaced_an_expired_one_is_found_by_an_older_transaction()
     {
         await using var database = TestDatabase.Create(servers, DatabaseKind.MariaDb, retries: false);

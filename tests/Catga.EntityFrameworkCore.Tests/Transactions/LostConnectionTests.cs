@@ -12,6 +12,7 @@ namespace Catga.EntityFrameworkCore.Tests.Transactions;
 public sealed class LostConnectionTests(TestServers servers)
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Without_retries_the_outcome_of_an_interrupted_commit_is_unknown()
     {
         await using TestDatabase database = TestDatabase.Create(
@@ -43,6 +44,7 @@ public sealed class LostConnectionTests(TestServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Nothing_is_saved_or_confirmed_if_the_connection_is_lost_while_a_savepoint_is_released()
     {
         await using TestDatabase database = TestDatabase.Create(

@@ -13,6 +13,7 @@ namespace Catga.EntityFrameworkCore.Tests.Transactions;
 /// <summary>
 /// Messages bypass the change tracker only without interceptors for commands, so the server causes the faults here.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class PostgresCommitTests(TestServers servers)
 {
     private const string LoseConnection = "PERFORM pg_terminate_backend(pg_backend_pid()); PERFORM pg_sleep(60)";

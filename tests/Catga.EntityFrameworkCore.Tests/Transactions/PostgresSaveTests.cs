@@ -9,6 +9,7 @@ using OutboxShop;
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 
 /// <summary>On PostgreSQL, messages travel with the commit, and so are stored only if the last save succeeds.</summary>
+[Trait("Suite", "Full")]
 public sealed class PostgresSaveTests(TestServers servers)
 {
     private readonly Script _script = new();

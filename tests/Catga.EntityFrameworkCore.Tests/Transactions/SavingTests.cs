@@ -20,6 +20,7 @@ public sealed class SavingTests(TestServers servers)
     [InlineData(null, true)]
     [InlineData("key", false)]
     [InlineData("key", true)]
+    [Trait("Suite", "Full")]
     public async Task Messages_follow_the_changes_in_one_round_trip_without_a_savepoint(string? key, bool changesRow)
     {
         RecordedStatements statements = new();

@@ -213,8 +213,10 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
 
 public sealed class SqliteTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.Sqlite);
 
+[Trait("Suite", "Full")]
 public sealed class PostgresTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.Postgres);
 
+[Trait("Suite", "Full")]
 public sealed class MariaDbTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.MariaDb);
 
 public sealed class SqlServerTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.SqlServer);

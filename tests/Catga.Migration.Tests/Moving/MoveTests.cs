@@ -5,7 +5,6 @@ using Microsoft.CodeAnalysis;
 namespace Catga.Migration.Tests.Moving;
 
 /// <summary>Each program in <c>Samples</c> writes down what happens. It must write the same after its move.</summary>
-[Trait("Kind", "Slow")]
 public sealed partial class MoveTests
 {
     [Theory]

@@ -17,7 +17,7 @@ public sealed class RedisBusTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Assert.SkipUnless(RedisServer.IsInstalled, "Redis is not installed. eng/install-test-servers installs it.");
+        Assert.SkipUnless(RedisServer.IsInstalled, "Redis is not installed. eng/install servers installs it.");
         _redis = new();
         for (int number = 0; number < 2; number++)
         {

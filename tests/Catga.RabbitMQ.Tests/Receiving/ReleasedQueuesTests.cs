@@ -2,8 +2,8 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Agenda;
+using Catga.Compatibility.Tests.Releases.Nodes;
 using Catga.RabbitMQ.Tests.Broker;
-using Catga.Releases.Tests.Programs;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Network;
 using Catga.TestKit.Versions;
@@ -25,12 +25,12 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory]
-    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
+    [EveryRelease(With = "queues")]
     public Task The_messages_of_a_release_are_handled(Release release) =>
         TakeOverAsync(release, "queues", usesMassTransit: false);
 
     [Theory]
-    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
+    [EveryRelease(With = "masstransit-queues")]
     public Task The_messages_of_a_release_in_the_format_of_MassTransit_are_handled(Release release) =>
         TakeOverAsync(release, "masstransit-queues", usesMassTransit: true);
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using Catga.AspNetCore;
-using Catga.Outbox;
+using Catga.Service.Tests.Shop;
 using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 

@@ -1,4 +1,4 @@
-using Catga.Outbox;
+using Catga.Service.Tests.Shop;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Npgsql;

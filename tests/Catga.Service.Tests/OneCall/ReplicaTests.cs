@@ -1,6 +1,6 @@
 using Catga.Cluster;
 using Catga.EntityFrameworkCore;
-using Catga.Outbox;
+using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Catga.TestKit.Network;
 using Microsoft.EntityFrameworkCore.Infrastructure;

@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
+using Catga.Service.Tests.Shop;
 using Microsoft.Extensions.Hosting;
 
 namespace Catga.Service.Tests.OneCall;

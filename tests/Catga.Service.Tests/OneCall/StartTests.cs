@@ -3,6 +3,7 @@ using Catga.AspNetCore;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
 using Catga.RabbitMQ;
+using Catga.Service.Tests.Shop;
 using Catga.TestKit.Network;
 using Microsoft.Extensions.Options;
 

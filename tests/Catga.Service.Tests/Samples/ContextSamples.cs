@@ -1,6 +1,6 @@
 using Catga.AspNetCore;
-using Catga.Events.Tests.Context;
 using Catga.RabbitMQ;
+using Catga.Service.Tests.Events.Context;
 
 namespace Catga.Service.Tests.Samples;
 

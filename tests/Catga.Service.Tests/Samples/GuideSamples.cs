@@ -8,6 +8,7 @@ using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Messaging;
 using Catga.RabbitMQ;
+using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

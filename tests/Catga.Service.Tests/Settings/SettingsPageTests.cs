@@ -9,6 +9,7 @@ using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
 using Catga.Raft.Hosting;
+using Catga.Service.Tests.Shop;
 using Catga.Settings;
 
 namespace Catga.Service.Tests.Settings;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel.DataAnnotations;
 using Catga.Jobs;
-using Catga.Outbox;
 
 namespace Catga.Service.Tests.Shop;
 

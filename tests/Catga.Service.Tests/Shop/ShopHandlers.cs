@@ -1,5 +1,4 @@
 using Catga.Dispatch;
-using Catga.Outbox;
 
 namespace Catga.Service.Tests.Shop;
 

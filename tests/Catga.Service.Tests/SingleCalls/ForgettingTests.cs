@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Catga.Dashboard;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
-using Catga.Outbox;
 using Catga.RabbitMQ;
+using Catga.Service.Tests.Shop;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
 

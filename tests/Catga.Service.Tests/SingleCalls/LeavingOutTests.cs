@@ -10,7 +10,7 @@ using Catga.Dashboard;
 using Catga.EntityFrameworkCore;
 using Catga.Inbox;
 using Catga.Jobs;
-using Catga.Outbox;
+using Catga.Service.Tests.Shop;
 
 namespace Catga.Service.Tests.SingleCalls;
 

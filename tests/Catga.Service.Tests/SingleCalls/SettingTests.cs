@@ -2,6 +2,7 @@ using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
+using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Microsoft.Extensions.Options;
 

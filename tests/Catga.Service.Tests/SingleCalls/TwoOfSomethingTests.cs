@@ -1,7 +1,7 @@
 using Catga.Cluster;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
-using Catga.Outbox;
+using Catga.Service.Tests.Shop;
 
 namespace Catga.Service.Tests.SingleCalls;
 

@@ -19,7 +19,7 @@ public sealed class TestBroker : IAsyncLifetime
     public Uri AddressOf(string user)
     {
         Assert.SkipUnless(
-            BrokerServer.IsInstalled, "RabbitMQ is not installed. eng/install-test-servers installs it on Debian.");
+            BrokerServer.IsInstalled, "RabbitMQ is not installed. eng/install servers installs it on Debian.");
         return _server.AddressOf(user);
     }
 

@@ -5,6 +5,7 @@ using Xunit.v3;
 namespace Catga.TestKit.Databases;
 
 /// <summary>Runs a test once on each kind of database that the tests can start.</summary>
+/// <remarks>Only the row for SQLite belongs to the first tier.</remarks>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class EveryDatabaseAttribute : DataAttribute
 {
@@ -13,9 +14,17 @@ public sealed class EveryDatabaseAttribute : DataAttribute
 
     public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(
         MethodInfo testMethod, DisposalTracker disposalTracker) =>
-        new([.. Enum.GetValues<DatabaseKind>().Where(Includes).Select(kind => new TheoryDataRow<DatabaseKind>(kind))]);
+        new([.. Enum.GetValues<DatabaseKind>().Where(Includes).Select(CreateRow)]);
 
     public override bool SupportsDiscoveryEnumeration() => true;
+
+    private static TheoryDataRow<DatabaseKind> CreateRow(DatabaseKind kind)
+    {
+        TheoryDataRow<DatabaseKind> row = new(kind);
+        if (kind != DatabaseKind.Sqlite)
+            row.Traits["Suite"] = ["Full"];
+        return row;
+    }
 
     private bool Includes(DatabaseKind kind) =>
         kind != DatabaseKind.SqlServer || (AlsoSqlServer && SqlServerDatabases.Server is not null);

@@ -20,7 +20,7 @@ public sealed class PgBouncer : IAsyncDisposable
     /// <param name="poolSize">How many sessions there are. PgBouncer's own default is 20.</param>
     public static async Task<PgBouncer> StartAsync(string direct, string mode, int poolSize)
     {
-        Assert.SkipUnless(Command.Exists("pgbouncer"), "PgBouncer is not installed. eng/install-test-servers installs it.");
+        Assert.SkipUnless(Command.Exists("pgbouncer"), "PgBouncer is not installed. eng/install servers installs it.");
         PgBouncer pooler = new();
         await pooler.ListenAsync(direct, mode, poolSize);
         return pooler;

@@ -13,7 +13,7 @@ public sealed class PostgresServer(string folder) : IAsyncDisposable
     /// <summary>The server's part of the connection strings.</summary>
     public string Connection => $"Host={folder};Username=postgres";
 
-    public static bool IsInstalled => FindPrograms() is not null;
+    public static bool IsInstalled => !Command.IsSdkOnly && FindPrograms() is not null;
 
     public async Task StartAsync()
     {

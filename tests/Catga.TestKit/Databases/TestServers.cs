@@ -52,7 +52,7 @@ public sealed class TestServers : IAsyncLifetime
     private static string Require(bool isInstalled, string name, string connection)
     {
         Assert.SkipUnless(HasProviders, "Only the provider for SQLite is installed for this Entity Framework.");
-        Assert.SkipUnless(isInstalled, $"{name} is not installed. eng/install-test-servers installs it on Debian.");
+        Assert.SkipUnless(isInstalled, $"{name} is not installed. eng/install servers installs it on Debian.");
         return connection;
     }
 }

@@ -35,7 +35,7 @@ public sealed class EtcdMembers : IAsyncDisposable
     /// <summary>Starts the members. With TLS, they accept only clients with a certificate.</summary>
     public static async Task<EtcdMembers> StartAsync(int count = 1, bool usesTls = false)
     {
-        Assert.SkipUnless(IsInstalled, "etcd is not installed. eng/install-test-servers installs it on Debian.");
+        Assert.SkipUnless(IsInstalled, "etcd is not installed. eng/install servers installs it on Debian.");
         EtcdMembers etcd = new(count, usesTls);
         try
         {

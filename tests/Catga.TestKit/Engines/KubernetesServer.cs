@@ -56,7 +56,7 @@ public sealed class KubernetesServer : IAsyncDisposable
     public static async Task<KubernetesServer> StartAsync()
     {
         Assert.SkipUnless(
-            Command.Exists("kube-apiserver") && Command.Exists("kubectl"), "eng/install-kubernetes installs the API server.");
+            Command.Exists("kube-apiserver") && Command.Exists("kubectl"), "eng/install kubernetes installs the API server.");
         KubernetesServer server = new(await EtcdMembers.StartAsync());
         try
         {

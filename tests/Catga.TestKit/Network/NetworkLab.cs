@@ -44,7 +44,7 @@ public sealed partial class NetworkLab : IAsyncDisposable
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
             return "Network namespaces need Linux and root.";
         if (!Command.Exists("ip") || !Command.Exists("nft"))
-            return "ip and nft are not installed: eng/install-test-servers installs them.";
+            return "ip and nft are not installed: eng/install servers installs them.";
         string probe = $"ctp{RandomNumberGenerator.GetHexString(4, lowercase: true)}";
         (int exitCode, string output) = await Command.TryAsync("ip", "netns", "add", probe);
         if (exitCode != 0)

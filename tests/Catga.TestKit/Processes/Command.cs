@@ -7,6 +7,12 @@ public static class Command
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
 
+    /// <summary>
+    /// Whether the tests must ignore installed servers and tools. <c>eng/test</c> sets this for its first tier, so a test
+    /// that needs more than the SDK is noticed on every machine.
+    /// </summary>
+    public static bool IsSdkOnly { get; } = Environment.GetEnvironmentVariable("CATGA_SDK_ONLY") == "true";
+
     /// <summary>Runs a command, and fails with its words when it fails.</summary>
     public static async Task<string> RunAsync(string command, params string[] arguments)
     {
@@ -64,6 +70,6 @@ public static class Command
 
     /// <summary>Whether a command is installed.</summary>
     public static bool Exists(string command) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
+        !IsSdkOnly && $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
             .Any(folder => File.Exists(Path.Combine(folder, command)));
 }

@@ -27,8 +27,8 @@ public sealed class NextVersion : IDisposable
 
     public static async Task<NextVersion> CreateAsync()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "eng/install-next-dotnet needs Linux.");
-        string script = Path.Combine(AppContext.BaseDirectory, "../../../../../eng/install-next-dotnet");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "eng/install next-dotnet needs Linux.");
+        string script = Path.Combine(Release.Repository, "eng", "installers", "next-dotnet");
         return new((await Command.ReadOutputAsync(new(script), TestContext.Current.CancellationToken)).Trim());
     }
 

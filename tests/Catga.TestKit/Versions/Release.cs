@@ -9,19 +9,22 @@ namespace Catga.TestKit.Versions;
 /// <param name="Commit">The commit, as the folder below <c>Data</c> is called.</param>
 public sealed record Release(string Commit)
 {
+    /// <summary>All releases, from the oldest to the newest.</summary>
+    public static IReadOnlyList<Release> All { get; } =
+        [new("aa03a88"), new("19c72f5"), new("7d556ea"), new("afc9352"), new("456fcfd")];
+
+    /// <summary>The newest release. It is the only one that CI builds.</summary>
+    public static Release Previous => All[^1];
+
     /// <summary>The folder of the repository.</summary>
     public static string Repository { get; } = FindRepository(AppContext.BaseDirectory);
 
     /// <summary>The test data of this release.</summary>
     public string Data => Path.Combine(DataFolder, Commit);
 
-    private static string DataFolder => Path.Combine(Repository, "tests", "Catga.Releases.Tests", "Data");
+    private static string DataFolder => Path.Combine(Repository, "tests", "Catga.Compatibility.Tests", "Releases", "Data");
 
     public override string ToString() => Commit;
-
-    /// <summary>All releases. <c>eng/make-release-fixtures</c> adds the folder of a new one.</summary>
-    public static IEnumerable<Release> FindAll() =>
-        Directory.GetDirectories(DataFolder).Select(folder => new Release(Path.GetFileName(folder)));
 
     /// <summary>Writes the content of an archive of this release into a folder.</summary>
     public async Task UnpackAsync(string name, string folder)
@@ -35,7 +38,10 @@ public sealed record Release(string Commit)
     /// <returns>The folder of the programs.</returns>
     public async Task<string> BuildAsync()
     {
-        ProcessStartInfo build = new(Path.Combine(Repository, "eng", "build-release"), [Commit]);
+        Assert.SkipUnless(
+            Command.Exists("git") && await Command.TryAsync("git", "-C", Repository, "cat-file", "-e", Commit) is (0, _),
+            $"The release {Commit} is built from the Git history. In a shallow clone, run: git fetch --unshallow");
+        ProcessStartInfo build = new(Path.Combine(Repository, "eng", "tools", "build-release"), [Commit]);
         return (await Command.ReadOutputAsync(build, TestContext.Current.CancellationToken)).TrimEnd();
     }
 

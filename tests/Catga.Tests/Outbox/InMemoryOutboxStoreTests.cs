@@ -38,6 +38,7 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
     }
 
     [Fact(Timeout = 60_000)]
+    [Trait("Suite", "Full")]
     public async Task A_retry_does_not_look_at_the_messages_behind_the_failed_one()
     {
         FakeTimeProvider clock = new();

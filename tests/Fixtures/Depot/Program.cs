@@ -28,6 +28,11 @@ else
     builder.Services.AddScoped<IEffects, DatabaseEffects>().UseDatabase<DepotContext>();
 }
 
+#if GATES
+if (settings.GetValue<bool>("HasGates"))
+    builder.Services.AddGates(hasDatabase: database is not null);
+#endif
+
 await using WebApplication app = builder.Build();
 if (settings.GetValue<bool>("CreatesTables"))
 {
@@ -39,4 +44,8 @@ app.MapOrders();
 app.MapRuns();
 if (database is not null)
     app.MapTables();
+#if GATES
+if (settings.GetValue<bool>("HasGates"))
+    app.MapGates(hasDatabase: database is not null);
+#endif
 await app.RunAsync();

@@ -109,7 +109,7 @@ internal static class Routes
         run.Progress,
     });
 
-    private static IResult Answer<T>(CatgaResult<T> result, Func<T, object>? describe = null) => result.Match(
+    internal static IResult Answer<T>(CatgaResult<T> result, Func<T, object>? describe = null) => result.Match(
         value => Results.Json(describe?.Invoke(value) ?? value),
         error => Results.Json(new { error.Code }, statusCode: error.Code switch
         {

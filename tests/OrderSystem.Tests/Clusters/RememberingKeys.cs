@@ -7,7 +7,6 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Clusters;
 
 /// <summary>However many orders follow: an idempotency key is known for its whole day.</summary>
-[Trait("Kind", "Slow")]
 [Trait("Suite", "Full")]
 public sealed class RememberingKeys
 {

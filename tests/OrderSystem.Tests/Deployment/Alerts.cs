@@ -4,13 +4,13 @@ using Catga.TestKit.Processes;
 namespace OrderSystem.Tests.Deployment;
 
 /// <summary>The alerts for Prometheus.</summary>
-[Trait("Kind", "Slow")]
 public sealed partial class Alerts
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Prometheus_raises_all_of_them_for_a_cluster_in_trouble_and_none_for_a_healthy_one()
     {
-        Assert.SkipUnless(Command.Exists("promtool"), "eng/install-test-servers installs promtool.");
+        Assert.SkipUnless(Command.Exists("promtool"), "eng/install servers installs promtool.");
 
         CommandRun run = await CommandRun.ToEndAsync(
             "promtool", "test", "rules", Path.Combine(DeploymentFiles.Prometheus, "alerts-test.yml"));

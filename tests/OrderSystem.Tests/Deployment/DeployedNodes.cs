@@ -12,6 +12,7 @@ namespace OrderSystem.Tests.Deployment;
 
 /// <summary>Processes with the environment variables that the files in the folder <c>deploy</c> give to nodes.</summary>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class DeployedNodes
 {
     private const string Own = "Cluster__LocalNodeEndpoint";
@@ -26,7 +27,6 @@ public sealed class DeployedNodes
         .Parse(File.ReadAllText(DeploymentFiles.Kubernetes)).OfType<V1StatefulSet>().Single();
 
     [Fact]
-    [Trait("Suite", "Full")]
     public async Task The_nodes_of_the_compose_file_take_an_order_and_answer_the_probes_of_Kubernetes()
     {
         SkipWithoutCompose();
@@ -87,7 +87,7 @@ public sealed class DeployedNodes
     }
 
     private static void SkipWithoutCompose() =>
-        Assert.SkipUnless(Command.Exists("docker-compose"), "eng/install-test-servers installs docker-compose.");
+        Assert.SkipUnless(Command.Exists("docker-compose"), "eng/install servers installs docker-compose.");
 
     /// <summary>Replaces the address of each node by a port of this machine.</summary>
     private static Dictionary<string, string> OnThisMachine(

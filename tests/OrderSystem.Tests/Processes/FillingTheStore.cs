@@ -6,7 +6,6 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Processes;
 
 /// <summary>A store that has reached its limit can be emptied over HTTP, and is then as good as new.</summary>
-[Trait("Kind", "Slow")]
 [Trait("Suite", "Full")]
 public sealed class FillingTheStore
 {

@@ -3,7 +3,6 @@ using Catga.TestKit.Processes;
 
 namespace OrderSystem.Tests.Processes;
 
-[Trait("Kind", "Slow")]
 public sealed partial class ReadmeLines
 {
     /// <summary>Only the port differs from what is printed: another program may have 5000 on this machine.</summary>

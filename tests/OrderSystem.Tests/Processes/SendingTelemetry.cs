@@ -9,7 +9,6 @@ using Microsoft.Extensions.Logging;
 
 namespace OrderSystem.Tests.Processes;
 
-[Trait("Kind", "Slow")]
 public sealed class SendingTelemetry
 {
     /// <summary>The application sends at once. When it stops, it has only 5 s for this, which can be too short.</summary>
@@ -19,6 +18,7 @@ public sealed class SendingTelemetry
     ];
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task With_the_option_otlp_a_collector_gets_the_traces_and_the_metrics()
     {
         ConcurrentDictionary<string, string> received = [];

@@ -8,7 +8,6 @@ using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Processes;
 
-[Trait("Kind", "Slow")]
 public sealed class Starting
 {
     [Fact]

@@ -5,7 +5,6 @@ using OrderSystem.Tests.Shop;
 namespace OrderSystem.Tests.Processes;
 
 /// <summary>One node, no cluster: the same program, on a disk of its own.</summary>
-[Trait("Kind", "Slow")]
 public sealed class Surviving
 {
     private const int Orders = 20;

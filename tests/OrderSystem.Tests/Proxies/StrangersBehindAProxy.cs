@@ -10,6 +10,7 @@ namespace OrderSystem.Tests.Proxies;
 /// configured secret.
 /// </summary>
 [Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
 public sealed class StrangersBehindAProxy
 {
     // What only nodes may ask for, and the protocol that each stream is upgraded to.
@@ -29,7 +30,6 @@ public sealed class StrangersBehindAProxy
     }
 
     [Fact]
-    [Trait("Suite", "Full")]
     public async Task Three_nodes_refuse_strangers_and_serve_clients()
     {
         await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();

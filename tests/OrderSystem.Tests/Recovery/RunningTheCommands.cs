@@ -4,7 +4,6 @@ using OrderSystem.Tests.Processes;
 namespace OrderSystem.Tests.Recovery;
 
 /// <summary>The commands as an operator types them. What they do is proved where the library is tested.</summary>
-[Trait("Kind", "Slow")]
 public sealed class RunningTheCommands : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("order-recovery-").FullName;

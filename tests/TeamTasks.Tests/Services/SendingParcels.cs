@@ -1,5 +1,5 @@
 using System.Net.Http.Json;
-using Catga.TestKit.Browsers;
+using Catga.Dashboard.Tests.Browsers;
 using Catga.TestKit.Waiting;
 using TeamTasks.Tests.Http;
 

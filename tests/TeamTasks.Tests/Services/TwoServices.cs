@@ -25,7 +25,7 @@ public sealed class TwoServices : IAsyncLifetime
 
     /// <summary>Skips the test if there is no broker.</summary>
     internal static void RequireBroker() => Assert.SkipUnless(
-        HasBroker, "RabbitMQ is not installed. eng/install-test-servers installs it on Debian.");
+        HasBroker, "RabbitMQ is not installed. eng/install servers installs it on Debian.");
 
     public async ValueTask InitializeAsync()
     {

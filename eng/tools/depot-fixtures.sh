@@ -1,0 +1,153 @@
+# The part of eng/tools/make-release-fixtures that runs the program in tests/Fixtures/Depot. That script reads this file.
+#
+# shellcheck shell=bash disable=SC2154
+
+guid() { printf '00000000-0000-0000-0000-%012d' "$1"; }
+
+# Sends or asks for the same three orders. The events of two of them have a handler that fails.
+depot_orders() {
+    "$1" POST "/orders/ann/fails?id=$(guid 1)"
+    "$1" POST "/orders/bob/fails-for-good?id=$(guid 2)"
+    "$1" POST "/orders/ann/works?id=$(guid 3)"
+}
+
+# Sends or asks for an order with an idempotency key, which belongs to the user who sends it: COMMAND USER
+keyed_order() { "$1" POST "/users/$2/orders/carol/keyed" one-key; }
+
+# Asks for the effects when a step is done and no work is left: STEP
+ask_steps_after() {
+    until_true answer_has /steps "$1"
+    until_true answer_has /idle true
+    ask GET /steps
+}
+
+# Stores runs in every state, half-delivered events and fencing tokens: NAME [SETTING=VALUE …]
+store_work() {
+    local name=$1 never=2126-01-01T00:00:00Z
+    shift
+    local settings=("$@" HasTrouble=true Catga__Jobs__QueueLimits__picks=0 Catga__Jobs__StopTimeout=00:00:00
+        Catga__Jobs__TotalQueueLimits__exports=1 Catga__Outbox__MaxAttempts=1000 Catga__Outbox__MaxRetryDelay=00:00:01)
+    mkdir "$work/$name"
+
+    # This job misses runs while no process runs, and skips runs while its first one hangs.
+    start Depot "$work/$name" 1 "${settings[@]}"
+    send POST /jobs/hangs '' '{"text":"00:00:01"}'
+    until_true answer_has /runs Skipped
+    stop TERM
+    sleep 2
+    start Depot "$work/$name" 1 "${settings[@]}"
+    until_true answer_has /runs Missed
+    until_true answer_has /runs 'Page 1 of 2'
+    send POST /jobs/hangs/pause
+
+    keyed_order send ann
+    depot_orders send
+    send POST /tokens/7
+    send POST /later/picked/overdue?at=2026-01-01T00:00:00Z
+    send POST "/later/picked/waits?at=$never"
+    send POST "/later/picked/cancelled?at=$never"
+    send POST "/runs/$id/stop"
+
+    # Only runs that stay have ids of their own, because a queue forgets such a run a day after its success.
+    send POST /enqueue/shipped/works
+    send POST "/enqueue/shipped/fails-for-good?id=$(guid 4)"
+    send POST "/enqueue/shipped/fails?id=$(guid 5)"
+    until_true answer_has /runs 'The gate is closed'
+    send POST /enqueue/shipped/blocked
+    send POST /enqueue/shipped/blocked
+    until_true answer_has '/runs?queue=shipments' Skipped
+
+    until_true answer_has /outbox '"pending":1,.*The shelf is empty'
+    until_true answer_has /steps 'mailed: fails".*packed: works.*reminded: works'
+    stop KILL
+    keep "$name"
+}
+
+# Writes down what the release finds, and how it finishes the work: NAME [SETTING=VALUE …]
+answer_work() {
+    local name=$1 prefix
+    shift
+    start Depot "$work/$name" 1 "$@"
+    {
+        ask_steps_after 'exported: hangs'
+        ask GET /runs
+        ask GET /queues
+        ask GET /outbox
+        depot_orders ask
+        keyed_order ask ann
+        ask POST "/orders/ann/another?id=$(guid 3)"
+        ask POST "/enqueue/shipped/fails?id=$(guid 5)"
+        ask POST "/enqueue/shipped/another?id=$(guid 5)"
+        ask POST /tokens/6
+        ask POST /tokens/7
+
+        # A new run waits behind the stored ones with its key.
+        ask POST "/enqueue/shipped/new?id=$(guid 6)"
+        until_true answer_has /queues '"blocked":2'
+        ask GET /queues
+        ask POST "/runs/$(guid 5)/retry"
+        ask_steps_after 'shipped: new'
+        ask POST "/runs/$(guid 4)/retry"
+        ask POST /outbox/replay
+        ask POST "/orders/ann/new?id=$(guid 7)"
+        ask_steps_after 'reminded: new.*shipped: fails-for-good'
+        ask GET /outbox
+        if [[ $name == work-in-database* ]]; then
+            for prefix in service catga/key/ application/; do ask GET "/fences?prefix=$prefix"; done
+            ask GET /tables
+        fi
+
+        # Another user does not get the stored reply, so this order is the second one of its customer.
+        keyed_order ask bob
+    } > "$target/$name.jsonl"
+    stop TERM
+}
+
+# Makes the data for one version of the defaults: SUFFIX-OF-THE-NAMES [SETTING=VALUE …]
+make_depot() {
+    local suffix=$1 database='Database=Data Source=depot.db'
+    shift
+    store_work "work-in-database$suffix" "$@" "$database" CreatesTables=true
+    answer_work "work-in-database$suffix" "$@" "$database"
+    # With this limit, a snapshot contains some of the runs, and the log contains the others.
+    store_work "work-in-store$suffix" "$@" Recorder__Raft__SnapshotEveryEntries=40
+    answer_work "work-in-store$suffix" "$@"
+}
+
+# Prints what a store says about the fence of the gate: NAME TOKEN
+ask_fence() {
+    if [[ $1 == *database ]]; then ask GET "/gates/fences?token=$2"; else ask POST "/gates/north/fence?token=$2"; fi
+}
+
+# Stores a paused queue and the fence of a keyed task, and writes down what the release finds: NAME [SETTING=VALUE …]
+make_pauses() {
+    local name=$1 token
+    shift
+    local settings=("$@" Catga__Defaults=2 HasGates=true)
+    mkdir "$work/$name"
+    start Depot "$work/$name" 1 "${settings[@]}" ${1:+CreatesTables=true}
+    send POST /queues/picks/pause
+    send POST /enqueue/picked/paused
+    send POST /gates/north
+    until_true answer_has /steps 'opened: north'
+    token=$(curl -fs "$first/gates/north/token")
+    stop KILL
+    keep "$name"
+
+    start Depot "$work/$name" 1 "${settings[@]}"
+    {
+        ask GET /queues
+        ask_fence "$name" $((token - 1))
+        ask_fence "$name" "$token"
+
+        # The next holder replaces the stored token. The queue stays paused while the key waits for its lock.
+        ask POST /gates/north
+        until_true answer_has /steps 'opened: north.*opened: north'
+        ask GET /steps
+        ask_fence "$name" "$token"
+        ask POST /queues/picks/resume
+        ask_steps_after 'picked: paused'
+        ask GET /queues
+    } > "$target/$name.jsonl"
+    stop TERM
+}

@@ -1,0 +1,107 @@
+using System.Diagnostics;
+using Catga.Cluster.Tests.Clusters;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Jobs;
+using Catga.Raft.Hosting;
+using Catga.Store;
+using Catga.TestKit.Waiting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Tests.Store;
+
+/// <summary>Jobs and delayed commands in a real cluster whose leader changes.</summary>
+[Trait("Kind", "Elections")]
+public sealed class JobFailoverTests
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    // A small command ends its run in its transaction. A large one starts again, and gets its recorded reply.
+    [Theory(Timeout = 120_000)]
+    [InlineData(0, 1)]
+    [InlineData(20_000, 2)]
+    public async Task A_command_that_was_committed_before_its_leader_failed_takes_effect_once(int size, int starts)
+    {
+        await using RealCluster cluster = await StartAsync();
+        WebApplication leader = await cluster.LeaderAsync();
+        Parking parking = leader.Services.GetRequiredService<Parking>();
+        parking.HeedsCancellation = false;
+        parking.Close();
+        WebApplication follower = cluster.Nodes.First(node => node != leader);
+        Sell sale = new("tea") { Note = new('x', size) };
+        Assert.True((await JobsOf(follower).SendAtAsync(
+            sale, TimeProvider.System.GetUtcNow(), cancellationToken: Cancelled)).IsSuccess);
+        await UntilAsync(async () => await ReadAsync(leader, "tea") is not null, "the commit");
+
+        await cluster.CrashAsync(leader);
+
+        WebApplication next = await cluster.LeaderAsync();
+        await UntilAsync(async () => await HistoryAsync(next, "") is [{ State: JobRunState.Succeeded }], "the answer");
+        Assert.Equal(starts, Assert.Single(await HistoryAsync(next, "")).Starts);
+        Assert.Equal("1", await ReadAsync(next, "tea"));
+    }
+
+    [Fact(Timeout = 120_000)]
+    [Trait("Suite", "Full")]
+    public async Task Every_run_of_a_job_takes_effect_once_while_the_leader_changes_again_and_again()
+    {
+        await using RealCluster cluster = await StartAsync(
+            services => services.AddSchedule(new Sell("tea"), every: TimeSpan.FromSeconds(1), "sale"));
+        for (int change = 1; change <= 3; change++)
+        {
+            WebApplication leader = await cluster.LeaderAsync();
+            await UntilAsync(async () => await SalesAsync(cluster) >= change * 2, $"{change * 2} sales");
+            await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, Cancelled);
+        }
+
+        await cluster.CrashAsync(await cluster.LeaderAsync());
+        WebApplication last = await cluster.LeaderAsync();
+        int before = await SalesAsync(cluster);
+        await UntilAsync(async () => await SalesAsync(cluster) > before, "a sale on the last leader");
+        Assert.True((await JobsOf(last).PauseAsync("sale", Cancelled)).IsSuccess);
+        await UntilAsync(
+            async () => (await HistoryAsync(last, "sale")).All(run => run.EndedAt is not null), "the end of all runs");
+
+        IReadOnlyList<JobRun> runs = await HistoryAsync(last, "sale");
+        Assert.DoesNotContain(runs, run => run.State == JobRunState.Failed);
+        Assert.Equal(runs.Count(run => run.State == JobRunState.Succeeded), await SalesAsync(cluster));
+    }
+
+    private static IJobScheduler JobsOf(WebApplication node) => node.Services.GetRequiredService<IJobScheduler>();
+
+    private static async Task<IReadOnlyList<JobRun>> HistoryAsync(WebApplication node, string job) =>
+        (await JobsOf(node).ReadRunsAsync(job, max: 1_000, Cancelled)) is { IsSuccess: true } read ? read.Value : [];
+
+    private static async Task<int> SalesAsync(RealCluster cluster) =>
+        int.Parse(await ReadAsync(await cluster.LeaderAsync(), "tea") ?? "0");
+
+    private static async Task<string?> ReadAsync(WebApplication node, string key)
+    {
+        CatgaResult<IStoreReader> reader = await node.Services.GetRequiredService<IReplicatedStore>()
+            .ReadAsync(ReadConsistency.Linearizable, Cancelled);
+        return reader.IsSuccess && reader.Value.TryGet(key, out string? value) ? value : null;
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> condition, string what)
+    {
+        long start = Stopwatch.GetTimestamp();
+        while (!await condition())
+        {
+            if (Stopwatch.GetElapsedTime(start) >= Eventually.Patience)
+                Assert.Fail($"It never came: {what}.{TestKit.Waiting.LastSeen.By(condition)}");
+            await Task.Yield();
+        }
+    }
+
+    private static Task<RealCluster> StartAsync(Action<IServiceCollection>? configure = null) =>
+        RealCluster.StartAsync(3, builder =>
+        {
+            builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:30";
+            builder.Services
+                .AddReplicatedStore()
+                .AddSales()
+                .AddPipelineBehavior<Sell, string, ParkBehindCommit<Sell, string>>(ParkBehindCommit<Sell, string>.Order)
+                .AddJobs(options => options.KeptRuns = 1_000);
+            configure?.Invoke(builder.Services);
+        });
+}

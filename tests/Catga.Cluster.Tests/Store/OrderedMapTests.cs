@@ -1,0 +1,99 @@
+using Catga.Raft.Hosting.Format;
+using Catga.Store.State;
+
+namespace Catga.Cluster.Tests.Store;
+
+public sealed class OrderedMapTests
+{
+    [Theory]
+    [InlineData(1, 2_000)]
+    [InlineData(2, 200)]
+    [InlineData(3, 20_000)]
+    public void A_map_has_the_same_content_as_a_sorted_dictionary_after_the_same_changes(int seed, int keys)
+    {
+        Random random = new(seed);
+        OrderedMap map = OrderedMap.Empty;
+        SortedDictionary<byte[], long> model = new(ByteOrder.Instance);
+
+        for (long version = 1; version <= 30_000; version++)
+        {
+            byte[] key = BitConverter.GetBytes(random.Next(keys));
+            // The map grows and shrinks in turns.
+            if (random.Next(10) < (version / 5_000 % 2 == 0 ? 7 : 2))
+            {
+                map = map.Put(new StoredRecord(key, BitConverter.GetBytes(version), version));
+                model[key] = version;
+            }
+            else
+            {
+                OrderedMap before = map;
+                map = map.Remove(key);
+                Assert.Equal(model.Remove(key), map != before);
+            }
+
+            if (version % 997 == 0)
+                AssertSame(model, map);
+        }
+
+        AssertSame(model, map);
+        Assert.Equal(model.Keys.Sum(key => new StoredRecord(key, new byte[8], 0).Cost), map.Cost);
+    }
+
+    [Fact]
+    public void A_change_returns_a_new_map_and_does_not_change_the_old_one()
+    {
+        Random random = new(7);
+        OrderedMap map = OrderedMap.Empty;
+        List<(OrderedMap Map, SortedDictionary<byte[], long> Model)> versions = [];
+        SortedDictionary<byte[], long> model = new(ByteOrder.Instance);
+
+        for (long version = 1; version <= 20_000; version++)
+        {
+            byte[] key = BitConverter.GetBytes(random.Next(3_000));
+            if (random.Next(3) > 0)
+            {
+                map = map.Put(new StoredRecord(key, [], version));
+                model[key] = version;
+            }
+            else
+            {
+                map = map.Remove(key);
+                model.Remove(key);
+            }
+
+            if (version % 1_000 == 0)
+                versions.Add((map, new(model, ByteOrder.Instance)));
+        }
+
+        Assert.All(versions, each => AssertSame(each.Model, each.Map));
+    }
+
+    [Fact]
+    public void A_range_contains_its_first_key_and_not_its_end()
+    {
+        OrderedMap map = OrderedMap.Empty;
+        for (int i = 0; i < 1_000; i += 2)
+            map = map.Put(new StoredRecord(Key(i), [], i));
+
+        Assert.Equal([100, 102, 104], map.Range(Key(99), Key(105)).Select(record => record.Version));
+        Assert.Equal([100, 102], map.Range(Key(100), Key(104)).Select(record => record.Version));
+        Assert.Equal([996, 998], map.Range(Key(995)).Select(record => record.Version));
+        Assert.Empty(map.Range(Key(1_000)));
+        Assert.Equal(500, map.Range([]).Count());
+    }
+
+    private static void AssertSame(SortedDictionary<byte[], long> model, OrderedMap view)
+    {
+        Assert.Equal(model.Count, view.Count);
+        Assert.Equal(
+            model.Select(entry => (Convert.ToHexString(entry.Key), entry.Value)),
+            view.Range([]).Select(record => (Convert.ToHexString(record.Key), record.Version)));
+    }
+
+    private static byte[] Key(int number)
+    {
+        ByteWriter writer = new();
+        writer.OrderedNumber(number);
+        return writer.ToArray();
+    }
+}

@@ -1,0 +1,153 @@
+using Catga.Outbox;
+using Catga.Store.Adapters;
+using Catga.Tests.Outbox;
+
+namespace Catga.Cluster.Tests.Store;
+
+public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestStore(clock).Get<StoreOutbox>())
+{
+    private static readonly FencingToken Token = new(1);
+
+    [Fact]
+    public async Task An_idle_relay_writes_nothing_to_the_log()
+    {
+        using TestStore store = new();
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        await outbox.ClaimAsync(Token, 10, Cancelled);
+        long before = store.Log.LastIndex;
+
+        await outbox.ClaimAsync(Token, 10, Cancelled);
+        using CancellationTokenSource stop = new();
+        Task<CatgaResult<Unit>> waiting = outbox.WaitForPendingAsync(Token, stop.Token).AsTask();
+
+        Assert.False(waiting.IsCompleted);
+        Assert.Equal(before, store.Log.LastIndex);
+        Assert.Equal(0, store.Clock.ActiveTimers);
+        await stop.CancelAsync();
+    }
+
+    [Fact]
+    public async Task A_full_outbox_refuses_messages_and_names_the_limit()
+    {
+        using TestStore store = new(configure: options => options.OutboxCapacity = 2);
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        await outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+
+        CatgaResult<Unit> refusal = await outbox.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], Cancelled);
+
+        Assert.Equal(CatgaErrorCodes.Unavailable, refusal.Error?.Code);
+        Assert.Contains("StoreOptions.OutboxCapacity allows 2", refusal.Error?.Message);
+        Assert.Single(await outbox.GetPendingAsync(10, Cancelled));
+    }
+
+    [Fact]
+    public async Task The_oldest_dead_letters_are_removed_when_there_are_too_many()
+    {
+        using TestStore store = new(configure: options => options.DeadLetterCapacity = 2);
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], Cancelled);
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, Cancelled)).Value;
+
+        await outbox.FailAsync(
+            Token, [.. claimed.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))], Cancelled);
+
+        Assert.Equal(["b", "c"], (await outbox.GetDeadAsync(10, Cancelled)).Select(message => message.Name));
+    }
+
+    [Fact]
+    public async Task A_relay_on_a_follower_is_refused()
+    {
+        using TestStore store = new();
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        await outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        store.Log.StepDown();
+
+        CatgaResult<IReadOnlyList<OutboxMessage>> claim = await outbox.ClaimAsync(Token, 10, Cancelled);
+
+        Assert.Equal("catga.not_leader", claim.Error?.Code);
+    }
+
+    [Fact]
+    public async Task Thousands_of_messages_behind_a_failed_one_are_claimed_in_order_after_its_next_attempt()
+    {
+        const int Count = 3_000;
+        using TestStore store = new();
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        EnqueuedMessage[] all = [.. Enumerable.Range(0, Count).Select(i => OutboxMessages.New($"{i}", "key"))];
+        foreach (EnqueuedMessage[] part in all.Chunk(500))
+            await outbox.AppendAsync(part, Cancelled);
+        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
+        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromMinutes(1))], Cancelled);
+        await outbox.ClaimAsync(Token, 100, Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("last", "key")], Cancelled);
+        store.Clock.Advance(TimeSpan.FromMinutes(1));
+
+        List<string> published = [];
+        while ((await outbox.ClaimAsync(Token, 100, Cancelled)).Value is { Count: > 0 } claimed)
+        {
+            published.AddRange(claimed.Select(message => message.Name));
+            await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], Cancelled);
+        }
+
+        Assert.Equal([.. all.Select(message => message.Envelope.Name), "last"], published);
+    }
+
+    [Fact]
+    public async Task A_delayed_message_is_not_due_earlier_if_the_system_clock_is_set_forward()
+    {
+        JumpingClock clock = new();
+        using TestStore store = new(clock);
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        await outbox.AppendAsync([OutboxMessages.New("later", delay: TimeSpan.FromMinutes(1))], Cancelled);
+
+        clock.Jump(TimeSpan.FromHours(1));
+
+        Assert.Empty((await outbox.ClaimAsync(Token, 10, Cancelled)).Value);
+    }
+
+    /// <summary>A clock whose date can be changed. Its monotonic time does not change.</summary>
+    private sealed class JumpingClock : TimeProvider
+    {
+        private DateTimeOffset _now = new(2026, 11, 21, 9, 0, 0, TimeSpan.Zero);
+
+        public override DateTimeOffset GetUtcNow() => _now;
+
+        public override long GetTimestamp() => 0;
+
+        internal void Jump(TimeSpan by) => _now += by;
+    }
+
+    [Fact]
+    public async Task Failures_whose_stack_traces_exceed_one_entry_of_the_log_are_all_recorded()
+    {
+        string stored = $"It broke.\n--- Failed in: Mailer\n{new string('x', 3_900)}";
+        await Append([.. Enumerable.Range(0, 400).Select(_ => Message("mail"))]);
+        OutboxMessage[] claimed = await ClaimMessages(First, max: 400);
+
+        CatgaResult<Unit> result = await Store.FailAsync(
+            First, [.. claimed.Select(each => new OutboxFailure(each.Id, stored, RetryAfter: null))], Cancelled);
+
+        Assert.Null(result.Error);
+        IReadOnlyList<OutboxMessage> dead = await ((IOutboxDeadLetters)Store).GetDeadAsync(400, Cancelled);
+        Assert.Equal(400, dead.Count(each => each.LastError == "It broke." && each.StoredError == stored));
+    }
+
+    [Fact]
+    public async Task The_stack_traces_of_a_backlog_do_not_fill_the_store()
+    {
+        using TestStore store = new(configure: options => options.MaxStoreBytes = 1024 * 1024);
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        string stored = $"It broke.\n--- Failed in: Mailer\n{new string('x', 3_900)}";
+
+        for (int count = 0; count < 300; count++)
+        {
+            Assert.Null((await outbox.AppendAsync([OutboxMessages.New("mail")], Cancelled)).Error);
+            OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
+            await outbox.FailAsync(Token, [new(claimed.Id, stored, TimeSpan.FromHours(1))], Cancelled);
+        }
+
+        store.Clock.Advance(TimeSpan.FromHours(1));
+        IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(300, Cancelled);
+        Assert.Equal((stored, "It broke."), (pending[0].StoredError, pending[^1].StoredError));
+    }
+}

@@ -1,0 +1,56 @@
+using Catga.TestKit.Versions;
+
+namespace Catga.Compatibility.Tests.Programs;
+
+/// <summary>
+/// Guards the behaviour of programs. Each file in a folder of <c>Samples</c> is a program with its own assertions, which
+/// was right on the release that it names. CONTRIBUTING.md says how to add one.
+/// </summary>
+public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
+{
+    public static TheoryData<string> All => [.. SampleProgram.FindAll().Select(program => program.Name)];
+
+    public static TheoryData<string, string> Released =>
+        [.. from program in SampleProgram.FindAll() from commit in program.Commits select (program.Name, commit)];
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public Task A_program_passes_when_it_is_compiled_again(string name)
+    {
+        SampleProgram program = new(name);
+
+        return RunAsync(program, program.Compile(Libraries.Today), Libraries.Today);
+    }
+
+    // The generated code of a release calls today's libraries.
+    [Theory]
+    [InlineData("Events/HandlersShareAScopedService")]
+    [InlineData("Contexts/AGraphOfEntities")]
+    [InlineData("Setup/MediatorIsDecorated")]
+    public async Task A_typical_program_that_was_compiled_for_the_previous_release_passes(string name)
+    {
+        SampleProgram program = new(name);
+
+        await RunAsync(program, program.Compile(await Libraries.BuildAsync(Release.Previous)), Libraries.Today);
+    }
+
+    // This builds every release. The first half proves that the program describes its release correctly.
+    [Theory(Explicit = true, SkipTestWithoutData = true)]
+    [MemberData(nameof(Released))]
+    public async Task A_program_that_was_compiled_for_a_release_passes_there_and_today(string name, string commit)
+    {
+        SampleProgram program = new(name);
+        Libraries released = await Libraries.BuildAsync(new Release(commit));
+        byte[] assembly = program.Compile(released);
+
+        await RunAsync(program, assembly, released);
+        await RunAsync(program, assembly, Libraries.Today);
+    }
+
+    private async Task RunAsync(SampleProgram program, byte[] assembly, Libraries libraries)
+    {
+        TestContext.Current.TestOutputHelper?.WriteLine($"The program runs on the libraries of {libraries.Root}.");
+        await using Stage stage = new(servers);
+        await stage.RunAsync(libraries.Load(assembly, program.Package));
+    }
+}

@@ -1,0 +1,81 @@
+using System.Text;
+using Catga.TestKit.Versions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Emit;
+
+namespace Catga.Compatibility.Tests.Programs;
+
+/// <summary>A program in one file, with top-level statements.</summary>
+/// <param name="Name">The path below <c>Samples</c>, without the extension.</param>
+internal sealed record SampleProgram(string Name)
+{
+    private static readonly string Folder = Path.Combine(Release.Repository, "tests", "Catga.Compatibility.Tests", "Programs", "Samples");
+
+    private static readonly CSharpParseOptions Language = new CSharpParseOptions(LanguageVersion.Preview)
+        .WithFeatures([new("InterceptorsNamespaces", "Catga.Generated")]);
+
+    // The provider for SQL Server only serves the stand-in. Its UseHiLo would be ambiguous beside that of Npgsql.
+    // The generator would register the handlers of the applications in each program.
+    private static readonly string[] Hidden =
+        ["Microsoft.EntityFrameworkCore.SqlServer", "OrderSystem", "TeamTasks", "Agenda", "Depot"];
+
+    private static readonly MetadataReference[] Platform =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Where(file => !Libraries.IsOfCatga(Path.GetFileNameWithoutExtension(file)))
+            .Where(file => !Hidden.Contains(Path.GetFileNameWithoutExtension(file), StringComparer.Ordinal))
+            .Select(file => MetadataReference.CreateFromFile(file)),
+    ];
+
+    /// <summary>The releases that the program was written for; none if it needs what is not released yet.</summary>
+    internal IEnumerable<string> Commits => Comments("// Release: ");
+
+    /// <summary>The only package that the program references; null if it references all of them.</summary>
+    internal string? Package => Comments("// Package: ").FirstOrDefault();
+
+    /// <summary>Lists the programs. <c>CATGA_PROGRAMS</c> selects some by parts of their names, with commas.</summary>
+    /// <remarks><c>eng/test --all</c> shares them among several processes, with a <c>CATGA_SHARD</c> such as 2/3.</remarks>
+    internal static IEnumerable<SampleProgram> FindAll()
+    {
+        string[] selected = (Environment.GetEnvironmentVariable("CATGA_PROGRAMS") ?? "").Split(',');
+        int[] shard = Array.ConvertAll((Environment.GetEnvironmentVariable("CATGA_SHARD") ?? "1/1").Split('/'), int.Parse);
+        IEnumerable<string> names =
+            from subject in Directory.GetDirectories(Folder)
+            from file in Directory.GetFiles(subject, "*.cs")
+            let name = $"{Path.GetFileName(subject)}/{Path.GetFileNameWithoutExtension(file)}"
+            where selected.Any(part => name.Contains(part, StringComparison.Ordinal))
+            select name;
+        return names.Order(StringComparer.Ordinal).Where((_, index) => index % shard[1] == shard[0] - 1)
+            .Select(name => new SampleProgram(name));
+    }
+
+    /// <summary>Compiles the program with the libraries and the source generator of one version.</summary>
+    internal byte[] Compile(Libraries libraries)
+    {
+        // A load context takes each name only once.
+        var source = CSharpCompilation.Create(
+            $"Sample{Guid.NewGuid():N}",
+            [Parse("Usings"), Parse(Name), .. Comments("// Uses: ").Select(Parse)],
+            [.. Platform, .. libraries.ReferencesOf(Package)],
+            new(OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable));
+        CSharpGeneratorDriver
+            .Create([libraries.CreateGenerator()], parseOptions: Language, optionsProvider: new BuildProperties())
+            .RunGeneratorsAndUpdateCompilation(source, out Compilation complete, out _);
+
+        using MemoryStream assembly = new();
+        EmitResult result = complete.Emit(assembly, options: new(debugInformationFormat: DebugInformationFormat.Embedded));
+        Assert.True(
+            result.Success,
+            string.Join('\n', result.Diagnostics.Where(each => each.Severity == DiagnosticSeverity.Error)));
+        return assembly.ToArray();
+    }
+
+    private IEnumerable<string> Comments(string start) => File.ReadLines(PathOf(Name))
+        .Where(line => line.StartsWith(start, StringComparison.Ordinal)).Select(line => line[start.Length..]);
+
+    private static string PathOf(string name) => Path.Combine(Folder, $"{name}.cs");
+
+    private static SyntaxTree Parse(string name) =>
+        CSharpSyntaxTree.ParseText(File.ReadAllText(PathOf(name)), Language, PathOf(name), Encoding.UTF8);
+}

@@ -1,0 +1,93 @@
+// Release: 456fcfd
+// A behavior evicts a cache with IAfterCommit. An action runs once the outermost transaction is committed, or never.
+// Uses: Cases
+// Uses: Ledger
+using System.Transactions;
+using Microsoft.Extensions.Caching.Memory;
+
+using Cases cases = new();
+string database = await NewPostgresAsync();
+WebApplication app = await Ledger.StartAsync(database, defaults: 2, services => services.AddMemoryCache());
+async Task CheckAsync(string name, Func<Request, Func<string, Task>, Task> run, params string[] expected) => await cases.RunAsync(name, async () =>
+{
+    await using Request request = new(app);
+    List<string> seen = [];
+    await run(request, text =>
+    {
+        request.Write($"{name} {text}");
+        return request.Get<IAfterCommit>().RunAsync(async () => seen.Add(
+            await InScopeAsync(app, (Ledger other) => other.Notes.AnyAsync(note => note.Text == $"{name} {text}")) ? text : "uncommitted")).AsTask();
+    });
+    Assert.Equal(expected, seen);
+});
+
+await CheckAsync("A success", (request, write) => request.SendAsync(() => write("one")), "one");
+await CheckAsync("A refusal", (request, write) => request.SendAsync(() => write("one"), refuses: true));
+await CheckAsync("No transaction", (request, write) => write("one"), "uncommitted");
+await CheckAsync("Nested commands", (request, write) => request.SendAsync(async () =>
+{
+    await request.SendAsync(() => write("kept"));
+    await request.SendAsync(() => write("refused"), refuses: true);
+    await write("own");
+}), "kept", "own");
+int attempts = 0;
+await CheckAsync("A retry", (request, write) => request.SendAsync(async () =>
+{
+    await write($"attempt {++attempts}");
+    if (attempts == 1)
+        throw new TimeoutException();
+}), "attempt 2");
+await CheckAsync("An action that fails", async (request, write) =>
+{
+    Assert.True(await request.SendAsync(async () =>
+    {
+        await request.Get<IAfterCommit>().RunAsync(() => throw new FormatException("The cache is down."));
+        await write("one");
+    }));
+    Assert.Equal(1, Logged("Error", "IAfterCommit", "The cache is down."));
+}, "one");
+foreach (bool commits in new[] { true, false })
+{
+    await CheckAsync($"A transaction of the caller ({commits})", (request, write) => request.Ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+    {
+        await using IDbContextTransaction own = await request.Ledger.Database.BeginTransactionAsync();
+        await request.SendAsync(() => write("one"));
+        await (commits ? own.CommitAsync() : own.RollbackAsync());
+    }), commits ? ["one"] : []);
+    await CheckAsync($"A scope of the caller ({commits})", (request, write) => request.Ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+    {
+        using TransactionScope own = new(TransactionScopeAsyncFlowOption.Enabled);
+        await request.SendAsync(() => write("one"));
+        if (commits)
+            own.Complete();
+    }), commits ? ["one"] : []);
+}
+
+await cases.RunAsync("A behavior that follows the advice of the start", async () =>
+{
+    await using Request request = new(app);
+    request.Get<IMemoryCache>().Set("prices", 1);
+    await request.SendAsync(new SetPrice());
+    Assert.Null(request.Get<IMemoryCache>().Get("prices"));
+    Assert.Equal(0, Logged("Warning", "use a cache"));
+});
+
+record SetPrice : ICommand;
+
+[PipelineBehavior(typeof(Evicting<,>))]
+class SetPriceHandler : IRequestHandler<SetPrice>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(SetPrice command, CancellationToken cancellationToken) => Unit.Value;
+}
+
+class Evicting<TRequest, TResponse>(IMemoryCache cache, IAfterCommit afterCommit) : IPipelineBehavior<TRequest, TResponse>
+{
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken);
+        await afterCommit.RunAsync(async () => cache.Remove("prices"));
+        return result;
+    }
+}

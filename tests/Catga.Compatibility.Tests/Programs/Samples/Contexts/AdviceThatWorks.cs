@@ -1,0 +1,311 @@
+// Release: 456fcfd
+// Contexts and registrations that do not fit. Each case finds the message, follows its advice, and sees a success.
+// Uses: Cases
+using Autofac;
+using Autofac.Extensions.DependencyInjection;
+using Catga.AspNetCore;
+using Catga.EntityFrameworkCore;
+using Catga.Service;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.Caching.Memory;
+using Npgsql.EntityFrameworkCore.PostgreSQL.Infrastructure;
+
+using Cases cases = new();
+string database = await NewPostgresAsync();
+WebApplicationBuilder Begin(string billing = "", Action<NpgsqlDbContextOptionsBuilder>? shop = null, string? server = null)
+{
+    WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+    builder.Logging.AddFilter("Microsoft", LogLevel.None);
+    builder.Services.AddMemoryCache().AddDbContext<Shop>(options => options.UseNpgsql(server ?? database, shop));
+    builder.Services.AddDbContext<Billing>(options => options.UseNpgsql((server ?? database) + billing, own => own.MapEnum<Kind>("kind")));
+    return builder;
+}
+
+Task<WebApplication> LaunchAsync(WebApplicationBuilder builder)
+{
+    builder.Services.AddCatga().UseDatabase<Shop>();
+    return StartAsync(builder.Build());
+}
+
+async Task SendAsync(WebApplication app, IRequest<Unit> command) => (await app.Services.GetRequiredService<ISender>().SendAsync(command)).GetValueOrThrow();
+Task<int> CountAsync(WebApplication app, string text) => InScopeAsync(app, async (Shop shop) => await shop.Rows.CountAsync(row => row.Text == text)
+    + await shop.Database.SqlQuery<int>($"""SELECT 1 AS "Value" FROM billing."Invoices" WHERE "Text" = {text}""").CountAsync());
+
+WebApplication first = Begin().Build();
+await InScopeAsync(first, (Shop shop) => shop.Database.EnsureCreatedAsync());
+await InScopeAsync(first, async (Billing billing) =>
+{
+    await billing.GetService<IRelationalDatabaseCreator>().CreateTablesAsync();
+    return await billing.Database.ExecuteSqlRawAsync("""INSERT INTO "Rows" ("Text") SELECT 'source' FROM generate_series(1, 5)""");
+});
+await first.DisposeAsync();
+
+await cases.RunAsync("A context with a key", async () =>
+{
+    WebApplicationBuilder builder = Begin();
+    builder.Services.AddKeyedScoped<Billing>("archive");
+    await (await LaunchAsync(builder)).StopAsync();
+    await (await LaunchAsync(Begin())).StopAsync();
+    Assert.Equal(1, Logged("Warning", "registered with a key", "Billing (archive)"));
+});
+await cases.RunAsync("Autofac", async () =>
+{
+    WebApplicationBuilder builder = Begin();
+    builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory(container => container.RegisterType<Shop>().As<IShop>()));
+    await (await LaunchAsync(builder)).StopAsync();
+    Assert.Equal(1, Logged("Warning", "Another container", "IShop", "GetRequiredService"));
+
+    // The registration in Autofac comes last, so half of the advice changes nothing.
+    builder = Begin();
+    builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory(container => container.RegisterType<Shop>().As<IShop>()));
+    builder.Services.AddScoped<IShop>(services => services.GetRequiredService<Shop>());
+    await (await LaunchAsync(builder)).StopAsync();
+    Assert.Equal(2, Logged("Another container"));
+
+    builder = Begin();
+    builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory());
+    builder.Services.AddScoped<IShop>(services => services.GetRequiredService<Shop>());
+    WebApplication app = await LaunchAsync(builder);
+    await SendAsync(app, new Sell("autofac"));
+    Assert.Equal((1, 2), (await CountAsync(app, "autofac"), Logged("Another container")));
+    await app.StopAsync();
+});
+
+static void Scan(IServiceCollection services) => services.Scan(scan => scan.FromAssemblyOf<Shop>()
+    .AddClasses(classes => classes.NotInNamespaces("Catga").Where(type => !type.IsAssignableTo(typeof(IHostedService))), publicOnly: false)
+    .AsImplementedInterfaces().WithScopedLifetime());
+
+await cases.RunAsync("A scan after UseDatabase", async () =>
+{
+    WebApplicationBuilder builder = Begin();
+    builder.Services.AddCatga().UseDatabase<Shop>();
+    Scan(builder.Services);
+    string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(builder.Build()))).Message;
+    Assert.Contains(": IShop (Shop).", refusal);
+    Assert.Contains("scan", refusal);
+});
+
+await cases.RunAsync("A scan before UseDatabase", async () =>
+{
+    WebApplicationBuilder builder = Begin();
+    Scan(builder.Services);
+    WebApplication app = await LaunchAsync(builder);
+    await SendAsync(app, new Sell("scanned"));
+    Assert.Equal(1, await CountAsync(app, "scanned"));
+    await app.StopAsync();
+});
+
+await cases.RunAsync("A module with its own search path", async () =>
+{
+    WebApplication app = await LaunchAsync(Begin(";Search Path=billing"));
+    string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(app, new Bill("path")))).Message;
+    Assert.All([refusal, Log.Last(line => line.Contains("Billing is not part"))], advice =>
+        Assert.Matches(@"same connection string.*HasDefaultSchema.*\[NotTransactional\], and let them call SaveChangesAsync", advice));
+    Assert.DoesNotContain(
+        "Remove [NotTransactional]",
+        (await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(app, new BillAlone("path", Saves: false)))).Message);
+
+    await SendAsync(app, new BillAlone("path", Saves: true));
+    Assert.Equal(1, await CountAsync(app, "path"));
+    await app.StopAsync();
+});
+
+await cases.RunAsync("A second context with an enum", async () =>
+{
+    WebApplication app = await LaunchAsync(Begin());
+    await Assert.ThrowsAnyAsync<Exception>(() => SendAsync(app, new Bill("enum")));
+    Assert.Equal(1, Logged("Warning", "Billing uses the connection of Shop", "ConfigureDataSource"));
+    await app.StopAsync();
+
+    // Npgsql keeps one data source for each connection string.
+    app = await LaunchAsync(Begin(shop: shop => shop.ConfigureDataSource(source => source.MapEnum<Kind>("kind")), server: $"{database};Timeout=16"));
+    await SendAsync(app, new Bill("enum"));
+    Assert.Equal(1, await CountAsync(app, "enum"));
+    await app.StopAsync();
+});
+
+await cases.RunAsync("A command for each row of a stream", async () =>
+{
+    WebApplication app = await LaunchAsync(Begin());
+    await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+    ISender sender = scope.ServiceProvider.GetRequiredService<ISender>();
+    Assert.Contains("service scope of its own", (await Assert.ThrowsAsync<InvalidOperationException>(async () =>
+    {
+        await foreach (Row row in sender.StreamAsync(new ReadRows()))
+            await sender.SendAsync(new Copy());
+    })).Message);
+
+    await foreach (Row row in sender.StreamAsync(new ReadRows()))
+        await SendAsync(app, new Copy());
+    Assert.Equal(5, await CountAsync(app, "copy"));
+    await app.StopAsync();
+});
+
+await cases.RunAsync("Tables from a hosted service", async () =>
+{
+    string empty = await NewPostgresAsync();
+    await using (Billing creator = new(new DbContextOptionsBuilder<Billing>().UseNpgsql(empty).Options))
+        await creator.GetService<IRelationalDatabaseCreator>().CreateAsync();
+    WebApplicationBuilder builder = Begin(server: empty);
+    builder.Services.AddHostedService<SlowCreator>();
+    Assert.Contains("do it in StartAsync", (await Assert.ThrowsAsync<InvalidOperationException>(() => LaunchAsync(builder))).Message);
+
+    (builder = Begin(server: empty)).Services.AddHostedService<Creator>();
+    await (await LaunchAsync(builder)).StopAsync();
+});
+
+await cases.RunAsync("A GET with a transaction", async () =>
+{
+    WebApplicationBuilder builder = Begin();
+    builder.Services.AddCatga().UseDatabase<Shop>();
+    WebApplication app = builder.Build();
+    app.MapGet<Show>("/plain");
+    app.MapGet<ShowQuery>("/query");
+    using HttpClient client = ClientOf(await StartAsync(app));
+    Assert.Equal((1, 0), (Logged("Warning", "GET /plain", "Make Show an IQuery<T>"), Logged("GET /query")));
+
+    Assert.Contains("****", await client.GetStringAsync("/query"));
+    Assert.Equal(0, await CountAsync(app, "****"));
+    await app.StopAsync();
+});
+
+await cases.RunAsync("A behavior with a cache", async () =>
+{
+    Assert.NotEqual(0, Logged("Information", "run inside of transactions", "Evicting"));
+    Assert.NotEqual(0, Logged("Warning", "use a cache", "Evicting", "IAfterCommit"));
+});
+
+enum Kind
+{
+    Credit,
+}
+
+class Row
+{
+    public int Id { get; set; }
+
+    public required string Text { get; set; }
+}
+
+class Invoice
+{
+    public int Id { get; set; }
+
+    public required string Text { get; set; }
+
+    public Kind Kind { get; set; }
+}
+
+interface IShop
+{
+    DbSet<Row> Rows { get; }
+}
+
+class Shop(DbContextOptions<Shop> options) : DbContext(options), IShop
+{
+    public DbSet<Row> Rows => Set<Row>();
+
+    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaModel(version: 2);
+}
+
+class Billing(DbContextOptions<Billing> options) : DbContext(options)
+{
+    public DbSet<Invoice> Invoices => Set<Invoice>();
+
+    protected override void OnModelCreating(ModelBuilder model) => model.Entity<Invoice>().ToTable("Invoices", "billing");
+}
+
+class Creator(IServiceProvider services) : IHostedService
+{
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await using AsyncServiceScope scope = services.CreateAsyncScope();
+        await scope.ServiceProvider.GetRequiredService<Shop>().Database.EnsureCreatedAsync(cancellationToken);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
+
+/// <summary>Has not created the tables yet when the start looks for them.</summary>
+class SlowCreator : BackgroundService
+{
+    protected override Task ExecuteAsync(CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
+}
+
+record Sell(string Text) : ICommand;
+
+record Bill(string Text) : ICommand;
+
+record BillAlone(string Text, bool Saves) : ICommand;
+
+record Copy : ICommand;
+
+record ReadRows : IStreamRequest<Row>;
+
+record Show : IRequest<Row>;
+
+record ShowQuery : IQuery<Row>;
+
+[PipelineBehavior(typeof(Evicting<,>))]
+class SellHandler(IShop shop) : IRequestHandler<Sell>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Sell command, CancellationToken cancellationToken)
+    {
+        shop.Rows.Add(new() { Text = command.Text });
+        return Unit.Value;
+    }
+}
+
+class BillHandler(Billing billing) : IRequestHandler<Bill>, IRequestHandler<Copy>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Bill command, CancellationToken cancellationToken)
+    {
+        billing.Invoices.Add(new() { Text = command.Text });
+        return Unit.Value;
+    }
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Copy command, CancellationToken cancellationToken)
+    {
+        await billing.Database.ExecuteSqlRawAsync("""INSERT INTO billing."Invoices" ("Text", "Kind") VALUES ('copy', 'credit')""");
+        return Unit.Value;
+    }
+}
+
+[NotTransactional]
+class BillAloneHandler(Billing billing) : IRequestHandler<BillAlone>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(BillAlone command, CancellationToken cancellationToken)
+    {
+        billing.Invoices.Add(new() { Text = command.Text });
+        if (command.Saves)
+            await billing.SaveChangesAsync(cancellationToken);
+        return Unit.Value;
+    }
+}
+
+class RowsHandler(Shop shop) : IStreamRequestHandler<ReadRows, Row>, IRequestHandler<Show, Row>, IRequestHandler<ShowQuery, Row>
+{
+    public IAsyncEnumerable<Row> HandleAsync(ReadRows request, CancellationToken cancellationToken) =>
+        shop.Rows.Where(row => row.Text == "source").AsAsyncEnumerable();
+
+    public ValueTask<CatgaResult<Row>> HandleAsync(Show request, CancellationToken cancellationToken) => HandleAsync(new ShowQuery(), cancellationToken);
+
+    public async ValueTask<CatgaResult<Row>> HandleAsync(ShowQuery request, CancellationToken cancellationToken)
+    {
+        Row row = await shop.Rows.FirstAsync(cancellationToken);
+        row.Text = "****";
+        return row;
+    }
+}
+
+class Evicting<TRequest, TResponse>(IMemoryCache cache) : IPipelineBehavior<TRequest, TResponse>
+{
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken);
+        cache.Remove("rows");
+        return result;
+    }
+}

@@ -1,0 +1,351 @@
+// Release: 456fcfd
+// What is saved and answered when a handler has returned: after its caller has left, with keys of the database, with
+// nested commands, and with many domain events. The cases run with both versions of the defaults.
+// Uses: Cases
+// Uses: Ledger
+using Catga.Behaviors;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+using Cases cases = new();
+foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, false) })
+{
+    int logged = Log.Count;
+    bool IsNamed(params string[] texts) => Log.Skip(logged).Any(line => texts.All(line.Contains));
+    WebApplication app = await Ledger.StartAsync(await NewPostgresAsync(), defaults, services => services
+        .ConfigureDbContext<Ledger>(options => options.AddInterceptors(intercepts ? [new Audit()] : []))
+        .AddSingleton<Card>()
+        .Configure<ResilienceOptions>(options => options.Timeout.Timeout = TimeSpan.FromMilliseconds(500))
+        .Configure<EntityFrameworkOptions>(options => options.PublishDomainEvents<Tag>(tag => tag.Events, tag => tag.Events.Clear())));
+    async Task CheckAsync(string name, Func<Request, Task> check, params string[] notes) =>
+        await cases.RunAsync($"{name} ({defaults}, {intercepts})", async () =>
+        {
+            await using Request request = new(app);
+            await request.Ledger.Notes.ExecuteDeleteAsync();
+            request.Get<Card>().Reset();
+            await check(request);
+            Assert.Equal(notes, await request.ReadNotesAsync());
+        });
+    async Task<T> SendAsync<T>(IRequest<T> command, CancellationToken cancellationToken = default) =>
+        (await app.Services.GetRequiredService<ISender>().SendAsync(command, cancellationToken)).GetValueOrThrow();
+    async Task ChargeOnceAsync(Request request, IRequest<Unit> command)
+    {
+        await Record.ExceptionAsync(() => SendAsync(command, request.Get<Card>().Client.Token));
+        await SendAsync(command);
+        Assert.Equal(1, request.Get<Card>().Charges);
+    }
+
+    await CheckAsync("Finished work is committed", request => ChargeOnceAsync(request, new Charge(Guid.NewGuid(), Saves: false)), "charged");
+    await CheckAsync("Work that its handler has saved is committed", request => ChargeOnceAsync(request, new Charge(Guid.NewGuid(), Saves: true)), "charged");
+    await CheckAsync("Work without a transaction is recorded, and has its event", async request =>
+    {
+        await ChargeOnceAsync(request, new ChargeAlone(Guid.NewGuid()));
+        Assert.Equal(["charged"], await request.ReadHeardAsync());
+    }, "charged");
+    await CheckAsync("Work that ends after its timeout is committed", request => SendAsync(new Dawdle()), "late");
+    foreach (IRequest<Unit> import in new IRequest<Unit>[] { new Poll(), new Swallow(), new Forward() })
+    {
+        await CheckAsync($"Work that {import.GetType().Name} has broken off is rolled back", async request =>
+        {
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => SendAsync(import, request.Get<Card>().Client.Token));
+            Assert.True(IsNamed("Warning", $"of {import.GetType().Name} has succeeded after its cancellation"));
+        });
+    }
+
+    // With an interceptor, a further statement of Catga meets the cancelled token, as an unsaved change does.
+    await CheckAsync("Half of the work that its handler has saved is rolled back or named", async request =>
+    {
+        Exception? failure = await Record.ExceptionAsync(() => SendAsync(new Poll(Saves: true), request.Get<Card>().Client.Token));
+        Assert.Equal(intercepts, failure is OperationCanceledException);
+        Assert.Equal(!intercepts, IsNamed("Warning", "of Poll has succeeded after its cancellation, and what it has saved is committed"));
+    }, intercepts ? [] : ["half"]);
+    await CheckAsync("A sender can give a command a budget", request => request.SendAsync(async () =>
+        await request.Get<ISender>().SendAsync(new Poll(), request.Get<Card>().Client.Token)), "half");
+
+    await CheckAsync("A repeat gets the generated key", async request =>
+    {
+        AddNote command = new(Guid.NewGuid());
+        int first = (await SendAsync(command)).Id;
+        Assert.Equal((true, first), (first > 0, (await SendAsync(command)).Id));
+        Assert.False(IsNamed(nameof(AddNote), "empty id"));
+    }, "new");
+    await CheckAsync("A reply that the save gives a cycle is recorded as it was", async request =>
+    {
+        AddTags command = new(Guid.NewGuid());
+        await SendAsync(command);
+        Assert.Single((await SendAsync(command)).Children);
+        Assert.True(IsNamed("Warning", "A Tag cannot be written as JSON after the save"));
+    });
+    await CheckAsync("A key that is copied too early is named", async request =>
+    {
+        Assert.Equal(0, await SendAsync(new CopyKey(Saves: false)));
+        Assert.True(IsNamed("Warning", "handler of CopyKey has added a Note", "its response", "SaveChangesAsync"));
+        Assert.True(IsNamed("Warning", "handler of CopyKey has added a Note", nameof(NoteAdded)));
+    }, "new");
+    await CheckAsync("A key that is copied after a save is real", async request => Assert.NotEqual(0, await SendAsync(new CopyKey(Saves: true))), "new");
+
+    async Task SubscribeTwiceAsync(Request request)
+    {
+        Assert.True((await request.Get<ISender>().SendAsync(new Subscribe("bob"))).Value);
+        Assert.False((await request.Get<ISender>().SendAsync(new Subscribe("bob"))).Value);
+    }
+
+    await CheckAsync("A nested command sees the one before", request => request.SendAsync(() => SubscribeTwiceAsync(request)), "bob");
+    await CheckAsync("A nested command sees the one before beside changes of the sender", request => request.SendAsync(async () =>
+    {
+        request.Write("own");
+        await SubscribeTwiceAsync(request);
+    }), "bob", "own");
+    await CheckAsync("Nested commands that begin together see each other", request => request.SendAsync(async () =>
+    {
+        await request.SendAsync(new Subscribe("ann"));
+        await Task.WhenAll(request.SendAsync(new Subscribe("bob")), request.SendAsync(new Subscribe("bob")));
+    }), "ann", "bob");
+    await CheckAsync("A sender can complete its entity after its commands", request => request.SendAsync(async () =>
+    {
+        Note incomplete = request.Ledger.Add(new Note { Text = null! }).Entity;
+        await request.SendAsync(new Subscribe("ann"));
+        await request.SendAsync(new Subscribe("bob"));
+        incomplete.Text = "own";
+        Assert.True(IsNamed("Warning", "Do sends Subscribe, whose queries miss"));
+    }), "ann", "bob", "own");
+    await CheckAsync("A refusal of the sender takes saved commands back", request => request.SendAsync(() => SubscribeTwiceAsync(request), refuses: true));
+    if (defaults == 2)
+    {
+        await CheckAsync("A nested command answers and records its generated key", async request =>
+        {
+            (AddNote command, int first) = (new(Guid.NewGuid()), 0);
+            await request.SendAsync(async () => first = (await request.Get<ISender>().SendAsync(command)).Value.Id);
+            Assert.Equal((true, first), (first > 0, (await SendAsync(command)).Id));
+        }, "new");
+    }
+
+    await CheckAsync("Many saves can have domain events", request => request.SendAsync(async () =>
+    {
+        for (int row = 0; row < 101; row++)
+        {
+            request.Ledger.Add(new Tag { Events = { new Tagged(Echoes: false) } });
+            await request.Ledger.SaveChangesAsync();
+        }
+    }));
+    await CheckAsync("A key that a domain event copies is named until the event comes after the save", async request =>
+    {
+        await SendAsync(new Announce(SavesFirst: true));
+        Assert.False(IsNamed("handler of Announce has added"));
+        await SendAsync(new Announce(SavesFirst: false));
+        Assert.True(IsNamed("Warning", "handler of Announce has added a Tag", nameof(NoteAdded), "domain event"));
+    });
+    await CheckAsync("A caught exception of a domain event is named", async request =>
+    {
+        await request.SendAsync(async () =>
+        {
+            request.Ledger.Add(new Tag { Events = { new Broke() } });
+            await Assert.ThrowsAnyAsync<Exception>(() => request.Ledger.SaveChangesAsync());
+            request.Write("on");
+        });
+        Assert.True(IsNamed("Warning", "handler of Do has caught the exception of a domain event"));
+    }, "on");
+    await CheckAsync("Domain events that cause each other fail", async request => Assert.Contains(
+        "cause each other's events",
+        (await Assert.ThrowsAnyAsync<Exception>(() => request.SendAsync(async () => request.Ledger.Add(new Tag { Events = { new Tagged(Echoes: true) } })))).ToString()));
+    await app.StopAsync();
+}
+
+class Audit : DbCommandInterceptor;
+
+/// <summary>The client leaves while its card is charged.</summary>
+class Card
+{
+    public CancellationTokenSource Client { get; private set; } = new();
+
+    public int Charges { get; private set; }
+
+    public void Reset() => (Client, Charges) = (new(), 0);
+
+    public Task ChargeAsync()
+    {
+        Charges++;
+        return Client.CancelAsync();
+    }
+}
+
+class Tag
+{
+    public int Id { get; set; }
+
+    public Tag? Parent { get; set; }
+
+    public List<Tag> Children { get; set; } = [];
+
+    public List<INotification> Events { get; } = [];
+}
+
+partial class Ledger
+{
+    partial void AddEntities(ModelBuilder model) => model.Entity<Tag>().Ignore(tag => tag.Events);
+}
+
+record Charge(Guid MessageId, bool Saves) : ICommand, IIdentified;
+
+record ChargeAlone(Guid MessageId) : ICommand, IIdentified;
+
+record Dawdle : ICommand;
+
+record Poll(bool Saves = false) : ICommand;
+
+record Swallow : ICommand;
+
+record Forward : ICommand;
+
+record AddNote(Guid MessageId) : ICommand<Note>, IIdentified;
+
+record AddTags(Guid MessageId) : ICommand<Tag>, IIdentified;
+
+record CopyKey(bool Saves) : ICommand<int>;
+
+record NoteAdded(int NoteId) : INotification;
+
+record Subscribe(string Name) : ICommand<bool>;
+
+record Tagged(bool Echoes) : INotification;
+
+record Announce(bool SavesFirst) : ICommand;
+
+record Announced(Tag Tag) : INotification;
+
+record Broke : INotification;
+
+class AnnounceHandler(Ledger ledger, IOutbox outbox) : IRequestHandler<Announce>, INotificationHandler<Announced>, INotificationHandler<Broke>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Announce command, CancellationToken cancellationToken)
+    {
+        Tag tag = ledger.Add(new Tag()).Entity;
+        if (command.SavesFirst)
+            await ledger.SaveChangesAsync(cancellationToken);
+        tag.Events.Add(new Announced(tag));
+        await ledger.SaveChangesAsync(cancellationToken);
+        return Unit.Value;
+    }
+
+    public async ValueTask HandleAsync(Announced announced, CancellationToken cancellationToken) => outbox.Enqueue(new NoteAdded(announced.Tag.Id));
+
+    public ValueTask HandleAsync(Broke broke, CancellationToken cancellationToken) => throw new InvalidDataException();
+}
+
+class ChargeHandler(Ledger ledger, Card card) : IRequestHandler<Charge>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Charge command, CancellationToken cancellationToken)
+    {
+        await ledger.Accounts.AnyAsync(cancellationToken);
+        await card.ChargeAsync();
+        ledger.Add(new Note { Text = "charged" });
+        if (command.Saves)
+            await ledger.SaveChangesAsync(CancellationToken.None);
+        return Unit.Value;
+    }
+}
+
+[NotTransactional]
+class ChargeAloneHandler(ChargeHandler charges, IOutbox outbox) : IRequestHandler<ChargeAlone>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(ChargeAlone command, CancellationToken cancellationToken)
+    {
+        outbox.Enqueue(new Noted("charged"));
+        return charges.HandleAsync(new(command.MessageId, Saves: true), cancellationToken);
+    }
+}
+
+[Timeout]
+class DawdleHandler(Ledger ledger) : IRequestHandler<Dawdle>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Dawdle command, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource late = new();
+        using (cancellationToken.Register(late.SetResult))
+            await late.Task;
+        ledger.Add(new Note { Text = "late" });
+        return Unit.Value;
+    }
+}
+
+class PollHandler(Ledger ledger, Card card) : IRequestHandler<Poll>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Poll command, CancellationToken cancellationToken)
+    {
+        for (int row = 0; row < 2 && !cancellationToken.IsCancellationRequested; row++)
+        {
+            ledger.Add(new Note { Text = "half" });
+            if (command.Saves)
+                await ledger.SaveChangesAsync(cancellationToken);
+            await card.ChargeAsync();
+        }
+
+        return Unit.Value;
+    }
+}
+
+class SwallowHandler(Ledger ledger, Card card) : IRequestHandler<Swallow>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Swallow command, CancellationToken cancellationToken)
+    {
+        ledger.Add(new Note { Text = "half" });
+        await card.ChargeAsync();
+        try
+        {
+            await Task.Delay(Timeout.Infinite, cancellationToken);
+        }
+        catch (Exception)
+        {
+        }
+
+        return Unit.Value;
+    }
+}
+
+class ForwardHandler(ISender sender) : IRequestHandler<Forward>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Forward command, CancellationToken cancellationToken) =>
+        sender.SendAsync(new Poll(), cancellationToken);
+}
+
+class NoteHandler(Ledger ledger, IOutbox outbox)
+    : IRequestHandler<AddNote, Note>, IRequestHandler<CopyKey, int>, IRequestHandler<Subscribe, bool>
+{
+    public async ValueTask<CatgaResult<Note>> HandleAsync(AddNote command, CancellationToken cancellationToken) =>
+        ledger.Add(new Note { Text = "new" }).Entity;
+
+    public async ValueTask<CatgaResult<int>> HandleAsync(CopyKey command, CancellationToken cancellationToken)
+    {
+        Note note = ledger.Add(new Note { Text = "new" }).Entity;
+        if (command.Saves)
+            await ledger.SaveChangesAsync(cancellationToken);
+        outbox.Enqueue(new NoteAdded(note.Id));
+        return note.Id;
+    }
+
+    public async ValueTask<CatgaResult<bool>> HandleAsync(Subscribe command, CancellationToken cancellationToken)
+    {
+        if (await ledger.Notes.AnyAsync(note => note.Text == command.Name, cancellationToken))
+            return false;
+
+        ledger.Add(new Note { Text = command.Name });
+        return true;
+    }
+}
+
+class TaggedHandler(Ledger ledger) : IRequestHandler<AddTags, Tag>, INotificationHandler<Tagged>, INotificationHandler<NoteAdded>
+{
+    public async ValueTask<CatgaResult<Tag>> HandleAsync(AddTags command, CancellationToken cancellationToken)
+    {
+        Tag parent = ledger.Add(new Tag()).Entity;
+        parent.Children.Add(new());
+        return parent;
+    }
+
+    public async ValueTask HandleAsync(Tagged tagged, CancellationToken cancellationToken)
+    {
+        if (tagged.Echoes)
+            ledger.Add(new Tag { Events = { tagged } });
+    }
+
+    public ValueTask HandleAsync(NoteAdded added, CancellationToken cancellationToken) => default;
+}

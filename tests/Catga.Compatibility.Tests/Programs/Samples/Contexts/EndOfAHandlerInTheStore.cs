@@ -1,0 +1,50 @@
+// Release: 456fcfd
+// In the replicated store too, the work of a handler that ignores its token is committed after its caller has left.
+using Catga.Service;
+using Catga.Store;
+
+WebApplicationBuilder builder = CreateNodeBuilder("Catga:Defaults=2", $"Cluster:PersistentStatePath={NewFolder()}");
+builder.Services.AddSingleton<Card>().AddCatga().UseReplicatedStore();
+WebApplication app = await StartAsync(builder.Build());
+(ISender sender, Card card) = (app.Services.GetRequiredService<ISender>(), app.Services.GetRequiredService<Card>());
+
+Pay payment = new(Guid.NewGuid());
+await Record.ExceptionAsync(async () => await sender.SendAsync(payment, card.Client.Token));
+Assert.Equal((1, 1), ((await sender.SendAsync(payment)).Value, card.Charges));
+
+// A handler that looks at its token can have left half of its work.
+card.Client = new();
+await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await sender.SendAsync(new Import(), card.Client.Token));
+Assert.Equal(2, (await sender.SendAsync(new Pay(Guid.NewGuid()))).Value);
+
+class Card
+{
+    public CancellationTokenSource Client { get; set; } = new();
+
+    public int Charges { get; set; }
+}
+
+record Pay(Guid MessageId) : ICommand<int>, IIdentified;
+
+record Import : ICommand<bool>;
+
+class PayHandler(IStoreTransaction store, Card card) : IRequestHandler<Pay, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(Pay payment, CancellationToken cancellationToken)
+    {
+        card.Charges++;
+        await card.Client.CancelAsync();
+        store.Put("payments", store.Get<int>("payments") + 1);
+        return store.Get<int>("payments");
+    }
+}
+
+class ImportHandler(IStoreTransaction store, Card card) : IRequestHandler<Import, bool>
+{
+    public async ValueTask<CatgaResult<bool>> HandleAsync(Import import, CancellationToken cancellationToken)
+    {
+        store.Put("payments", 100);
+        await card.Client.CancelAsync();
+        return cancellationToken.IsCancellationRequested;
+    }
+}

@@ -1,0 +1,46 @@
+// Enqueues share their round trips, but neither a refused row nor a silent connection holds the others up.
+// Release: afc9352
+// Uses: Works
+using Catga.Compatibility.Tests.Programs;
+
+using Gateway gateway = new(await NewPostgresAsync());
+WebApplication app = await LaunchAsync($"{gateway.Connection};Command Timeout=600", "Catga:Defaults=2", "Logging:LogLevel:Default=Warning");
+await InScopeAsync(app, (Desk desk) => desk.Database.ExecuteSqlRawAsync("""
+    ALTER TABLE "CatgaWork" ADD CHECK ("Content" NOT LIKE '%bad%'), ADD CHECK (pg_advisory_xact_lock_shared(1)::text = '')
+    """));
+
+string[] texts = [.. Enumerable.Range(0, 200).Select(number => number % 50 == 7 ? "bad" : $"{number}")];
+Exception?[] failures = await Task.WhenAll(texts.Select(async text => await Record.ExceptionAsync(() => EnqueueAsync(text))));
+Assert.Equal(texts.Select(text => text == "bad"), failures.Select(failure => failure is not null));
+await UntilAsync("the others have run", async () => (await app.RowsAsync()).Length >= 196);
+Assert.Equal(texts.Where(text => text != "bad").Order(), (await app.RowsAsync()).Order());
+
+// The lock keeps a batch on its way until the proxy has forgotten its connection. A lock on the table would also
+// stop the preparation of the statement, before any value is sent.
+Task lost = await InScopeAsync(app, async (Desk desk) =>
+{
+    await using var transaction = await desk.Database.BeginTransactionAsync();
+    await desk.Database.ExecuteSqlRawAsync("SELECT pg_advisory_xact_lock(1)");
+    Task sending = EnqueueAsync("without an answer");
+    await UntilAsync("it is sent", () => gateway.Drop(request => request.Contains("without an answer")) == 1);
+    return sending;
+});
+await EnqueueAsync("next").WaitAsync(TimeSpan.FromMinutes(1));
+Assert.False(lost.IsCompleted);
+gateway.Heal();
+Assert.NotNull(await Record.ExceptionAsync(() => lost));
+await UntilAsync("both have run", async () => (await app.RowsAsync()).Length == 198);
+await app.StopAsync();
+
+Task EnqueueAsync(string text) => app.Jobs().EnqueueAsync(new Write(text)).OkAsync();
+
+record Write(string Text) : ICommand;
+
+class WriteHandler(Desk desk) : IRequestHandler<Write>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Write request, CancellationToken cancellationToken)
+    {
+        desk.Write(request.Text);
+        return Unit.Value;
+    }
+}

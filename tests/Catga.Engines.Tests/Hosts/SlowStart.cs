@@ -1,0 +1,23 @@
+using Microsoft.Extensions.Hosting;
+
+namespace Catga.Engines.Tests.Hosts;
+
+/// <summary>A service of the application that keeps the port of its node closed until a test lets it go on.</summary>
+internal sealed class SlowStart : IHostedService
+{
+    private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the services before this one have started.</summary>
+    public Task Reached => _reached.Task;
+
+    public void End() => _ended.TrySetResult();
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _reached.SetResult();
+        return _ended.Task;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}

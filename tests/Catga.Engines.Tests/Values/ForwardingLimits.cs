@@ -1,0 +1,91 @@
+using Catga.Cluster;
+using Catga.Engines.Tests.Harness;
+using Catga.Engines.Tests.Shops;
+using Catga.TestKit.Waiting;
+using Microsoft.AspNetCore.Builder;
+
+namespace Catga.Engines.Tests.Values;
+
+/// <summary>The limits of forwarding do not apply to a command on the leader, so a single node warns of them.</summary>
+[Trait("Kind", "Elections")]
+public sealed class ForwardingLimits(Servers servers)
+{
+    [Theory]
+    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes")]
+    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Traits = ["Suite", "Full"])]
+    public async Task A_single_node_runs_what_is_too_large_and_warns_once(int sent, int answered, string setting)
+    {
+        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1);
+        (ShopNode node, _) = await shop.ElectAsync();
+        PlaceOrder large = new("ann", "tea", new('n', sent), answered);
+
+        CatgaResult<Receipt>[] orders =
+            [await node.SendAsync(new PlaceOrder("ann", "tea")), await node.SendAsync(large), await node.SendAsync(large)];
+
+        Assert.All(orders, order => Assert.True(order.IsSuccess, $"{order.Error}"));
+        Assert.Contains(setting, Assert.Single(node.Warnings, line => line.Contains(nameof(PlaceOrder))));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_single_node_runs_what_takes_too_long_and_warns()
+    {
+        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: AllowTwoSeconds);
+        (ShopNode node, _) = await shop.ElectAsync();
+
+        CatgaResult<Unit> baked = await node.SendAsync(new Bake(TimeSpan.FromSeconds(2.5)));
+
+        Assert.True(baked.IsSuccess, $"{baked.Error}");
+        Assert.Contains("Cluster:Forwarding:Timeout", Assert.Single(node.Warnings, line => line.Contains(nameof(Bake))));
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(Engine.Raft)]
+    [InlineData(Engine.Database)]
+    public async Task A_follower_names_the_limit_of_the_size(Engine engine)
+    {
+        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3);
+        (_, ShopNode follower) = await shop.ElectAsync();
+
+        CatgaResult<Receipt> sent = await follower.SendAsync(new PlaceOrder("ann", "tea", new('n', 2_000_000)));
+        CatgaResult<Receipt> answered = await follower.SendAsync(new PlaceOrder("ann", "tea", "", 20_000_000));
+
+        Assert.Contains("Cluster:Forwarding:MaxRequestBytes", sent.Error?.Message);
+        Assert.Contains("Cluster:Forwarding:MaxReplyBytes", answered.Error?.Message);
+        Assert.DoesNotContain("Timeout", answered.Error!.Message);
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(Engine.Raft)]
+    [InlineData(Engine.Database)]
+    public async Task A_follower_names_the_limit_of_the_time(Engine engine)
+    {
+        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: AllowTwoSeconds);
+        (_, ShopNode follower) = await shop.ElectAsync();
+
+        CatgaResult<Unit> baked = await follower.SendAsync(new Bake(TimeSpan.FromSeconds(4)));
+
+        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, baked.Error?.Code);
+        Assert.Contains("Cluster:Forwarding:Timeout", baked.Error!.Message);
+    }
+
+    private static void AllowTwoSeconds(int _, WebApplicationBuilder builder)
+    {
+        builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:02";
+        builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:01";
+    }
+}
+
+internal sealed record Bake(TimeSpan Duration) : ICommand;
+
+[ForwardToLeader]
+internal sealed class BakeHandler : IRequestHandler<Bake>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Bake request, CancellationToken cancellationToken)
+    {
+        await Poll.LastAsync(request.Duration);
+        return CatgaResult.Success();
+    }
+}

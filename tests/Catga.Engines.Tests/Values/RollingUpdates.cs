@@ -1,0 +1,125 @@
+using Catga.Cluster;
+using Catga.Cluster.DependencyInjection;
+using Catga.Engines.Tests.Harness;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Engines.Tests.Values;
+
+/// <summary>The leader and the follower have different releases of a command.</summary>
+[Trait("Kind", "Elections")]
+public sealed class RollingUpdates(Servers servers)
+{
+    [Theory]
+    [InlineData(Engine.Raft)]
+    [InlineData(Engine.Database, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.Etcd, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.Kubernetes, Explicit = true)]
+    public async Task Both_nodes_warn_once_of_a_member_that_the_leader_does_not_know(Engine engine)
+    {
+        await using Deployment shop = await StartAsync<WholeRefund, PartialRefund>(servers, engine);
+
+        await shop.Nodes[1].SendAsync(new PartialRefund(7, Amount: 5));
+        CatgaResult<int> refunded = await shop.Nodes[1].SendAsync(new PartialRefund(7, Amount: 5));
+
+        Assert.Equal(100, refunded.Value);
+        Assert.All(shop.Nodes, node => Assert.Contains("$.amount", Assert.Single(WarningsOf(node))));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task Both_nodes_warn_of_a_member_that_the_follower_does_not_send()
+    {
+        await using Deployment shop = await StartAsync<PartialRefund, WholeRefund>(servers, Engine.Raft);
+
+        CatgaResult<int> refunded = await shop.Nodes[1].SendAsync(new WholeRefund(7));
+
+        Assert.Equal(0, refunded.Value);
+        Assert.All(shop.Nodes, node => Assert.Contains("$.amount", Assert.Single(WarningsOf(node))));
+    }
+
+    [Fact]
+    public async Task An_attribute_in_the_release_of_the_follower_lets_the_old_leader_refuse()
+    {
+        await using Deployment shop = await StartAsync<WholeRefund, ExactRefund>(servers, Engine.Raft);
+
+        CatgaResult<int> refunded = await shop.Nodes[1].SendAsync(new ExactRefund(7, Amount: 5));
+
+        Assert.Equal(ClusterErrorCodes.UnknownMessage, refunded.Error?.Code);
+        Assert.Contains("$.amount", refunded.Error!.Message);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task An_attribute_in_the_release_of_the_leader_refuses_the_old_follower()
+    {
+        await using Deployment shop = await StartAsync<ExactRefund, WholeRefund>(servers, Engine.Raft);
+
+        CatgaResult<int> refunded = await shop.Nodes[1].SendAsync(new WholeRefund(7));
+
+        Assert.Equal(ClusterErrorCodes.UnknownMessage, refunded.Error?.Code);
+        Assert.Contains("$.amount", refunded.Error!.Message);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_command_with_the_attribute_runs_if_the_members_are_the_same()
+    {
+        await using Deployment shop = await StartAsync<PartialRefund, ExactRefund>(servers, Engine.Raft);
+
+        CatgaResult<int> refunded = await shop.Nodes[1].SendAsync(new ExactRefund(7, Amount: 5));
+
+        Assert.Equal(5, refunded.Value);
+        Assert.All(shop.Nodes, node => Assert.Empty(WarningsOf(node)));
+    }
+
+    /// <summary>Starts the leader as node 0, and the follower as node 1.</summary>
+    private static async Task<Deployment> StartAsync<TOfLeader, TOfFollower>(Servers servers, Engine engine)
+        where TOfLeader : IRefund
+        where TOfFollower : IRefund
+    {
+        Deployment shop = await Deployment.StartAsync(servers, engine, 2, configure: (number, builder) =>
+        {
+            builder.Configuration["Cluster:Standby"] = $"{number > 0}";
+            _ = number == 0 ? Add<TOfLeader>(builder.Services) : Add<TOfFollower>(builder.Services);
+        });
+        await shop.ElectAsync();
+        return shop;
+    }
+
+    private static IServiceCollection Add<T>(IServiceCollection services)
+        where T : IRefund =>
+        services.AddRequestHandler<T, int, RefundHandler<T>>().AddForwardToLeaderBehavior<T, int>();
+
+    private static IEnumerable<string> WarningsOf(ShopNode node) => node.Warnings.Where(line => line.Contains("shop.refund"));
+}
+
+internal interface IRefund : ICommand<int>
+{
+    int Pay();
+}
+
+[MessageName("shop.refund")]
+internal sealed record WholeRefund(int OrderId) : IRefund
+{
+    public int Pay() => 100;
+}
+
+[MessageName("shop.refund")]
+internal sealed record PartialRefund(int OrderId, int Amount) : IRefund
+{
+    public int Pay() => Amount;
+}
+
+[MessageName("shop.refund")]
+[RefuseLostValues]
+internal sealed record ExactRefund(int OrderId, int Amount) : IRefund
+{
+    public int Pay() => Amount;
+}
+
+[NotRegistered]
+internal sealed class RefundHandler<T> : IRequestHandler<T, int>
+    where T : IRefund
+{
+    public ValueTask<CatgaResult<int>> HandleAsync(T request, CancellationToken cancellationToken) => new(request.Pay());
+}

@@ -1,2 +1,0 @@
-// The tests start database servers.
-[assembly: Trait("Kind", "Slow")]

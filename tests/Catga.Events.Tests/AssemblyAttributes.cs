@@ -1,3 +1,0 @@
-// The tests start a database server and a broker.
-[assembly: Trait("Kind", "Slow")]
-[assembly: AssemblyFixture(typeof(Databases))]

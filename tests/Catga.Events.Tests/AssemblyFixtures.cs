@@ -1,3 +1,0 @@
-using Catga.TestKit.Brokers;
-
-[assembly: AssemblyFixture(typeof(TestBroker))]

@@ -1,0 +1,89 @@
+using Catga.Jobs.Tests.Commands.Applications;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Jobs.Tests.Commands.Work;
+
+/// <summary>Processes that share a database, and have no cluster.</summary>
+public sealed class ReplicaTests : IDisposable
+{
+    private readonly BankDatabase _database = new();
+    private readonly Script _first = new();
+    private readonly Script _second = new();
+
+    public void Dispose() => _database.Dispose();
+
+    [Fact]
+    public async Task One_replica_runs_the_delayed_commands_and_another_one_takes_over_when_it_stops()
+    {
+        await using Replica first = await Replica.StartAsync(_database, _first);
+        await PayAsync(first, amount: 1);
+        await Eventually.HoldsAsync(() => _database.ReadAmounts().Length == 1, "the first payment");
+        await using Replica second = await Replica.StartAsync(_database, _second);
+
+        for (int amount = 2; amount <= 5; amount++)
+            await PayAsync(second, amount);
+        await first.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 5, "the other payments");
+        (int, int) whileBothRan = (_first.Runs, _second.Runs);
+        await first.DisposeAsync();
+        await PayAsync(second, amount: 6);
+        await second.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 6, "the last payment");
+
+        Assert.Equal((5, 0), whileBothRan);
+        Assert.Equal([1, 2, 3, 4, 5, 6], _database.ReadAmounts().Order());
+    }
+
+    [Fact]
+    public async Task A_replica_takes_the_jobs_over_from_one_that_is_silent()
+    {
+        await using Replica frozen = await Replica.StartAsync(_database, _first);
+        await PayAsync(frozen, amount: 1);
+        await Eventually.HoldsAsync(() => Count("CatgaJobRuns WHERE EndedAt IS NOT NULL") == 1, "the first payment");
+        await using Replica next = await Replica.StartAsync(_database, _second);
+
+        // The clock of the silent replica never shows this time.
+        await PayAsync(next, amount: 2, next.Clock.GetUtcNow().AddMinutes(1));
+        await next.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 2, "the second payment");
+
+        Assert.Equal((1, 1), (_first.Runs, _second.Runs));
+    }
+
+    [Fact]
+    public async Task Expired_replies_are_removed_soon_after_the_start_and_in_parts()
+    {
+        _database.Execute(
+            """
+            WITH RECURSIVE numbers(n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM numbers WHERE n < 1200)
+            INSERT INTO CatgaReplies (Id, MessageName, MessageId, Response, ExpiresAt)
+            SELECT printf('00000000-0000-0000-0000-%012d', n), 'bank.pay', '00000000-0000-0000-0000-000000000000',
+                'null', iif(n = 0, '2100-01-01 00:00:00', '1999-01-01 00:00:00') FROM numbers;
+            CREATE TRIGGER KeepLast BEFORE DELETE ON CatgaReplies WHEN (SELECT COUNT(*) FROM CatgaReplies) < 100
+            BEGIN SELECT RAISE(ABORT, 'The disk is full.'); END;
+            """);
+        await using Replica replica = await Replica.StartAsync(_database, _first);
+
+        // The last part fails. If one statement took all rows, none of them would be gone.
+        replica.Clock.Advance(TimeSpan.FromSeconds(30));
+        await Eventually.HoldsAsync(
+            () => replica.Log.Lines.Any(line => line.Contains("Expired replies", StringComparison.Ordinal)),
+            "the failure of the last part");
+        int afterFailure = Count("CatgaReplies");
+        _database.Execute("DROP TRIGGER KeepLast");
+        await replica.AdvanceUntilAsync(() => Count("CatgaReplies") == 1, "the next attempt");
+
+        Assert.Equal(201, afterFailure);
+    }
+
+    private static async Task PayAsync(Replica replica, int amount, DateTimeOffset? time = null)
+    {
+        CatgaResult<Guid> sent = await replica.Services.GetRequiredService<IJobScheduler>()
+            .SendAtAsync(new Pay(Guid.NewGuid(), amount), time ?? DateTimeOffset.UnixEpoch);
+        Assert.True(sent.IsSuccess);
+    }
+
+    private int Count(string rows)
+    {
+        using BankContext context = _database.Open();
+        string query = $"SELECT COUNT(*) AS Value FROM {rows}";
+        return context.Database.SqlQueryRaw<int>(query).Single();
+    }
+}

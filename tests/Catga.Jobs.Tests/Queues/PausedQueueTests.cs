@@ -1,0 +1,78 @@
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+public sealed class PausedQueueTests(TestServers servers)
+{
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite, false)]
+    [InlineData(StoreKind.Postgres, false, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Postgres, true, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, false, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.SqlServer, false, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Replicated, false)]
+    public async Task No_replica_begins_a_run_of_a_paused_queue_until_it_is_resumed(StoreKind store, bool hasTotalLimit)
+    {
+        await using Site site = new(servers, store)
+        {
+            Configure = (_, jobs) => jobs.AddQueue("mails", perReplica: 2, total: hasTotalLimit ? 3 : null),
+        };
+        site.Act = call => call.Text == "taken" ? site.Gate.Task : Task.CompletedTask;
+        await site.StartAsync();
+        Guid taken = await site.EnqueueAsync(new Mail("taken"));
+        await site.AdvanceUntilAsync("the first call", () => Task.FromResult(!site.Calls.IsEmpty));
+
+        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        Guid waiting = await site.EnqueueAsync(new Mail("waiting"));
+        site.Gate.SetResult();
+        await site.WaitForStateAsync(taken, JobRunState.Succeeded);
+
+        // Each replica polls, and tidies up its marks twice, before this run of another queue is due.
+        DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(35);
+        Guid other = (await site.Jobs.SendAtAsync(new Export("other"), later, null, Cancelled)).GetValueOrThrow();
+        await site.AdvanceUntilAsync("the other run", async () => (await site.FindAsync(other)).EndedAt is not null, steps: 4);
+
+        Assert.Equal(0, (await site.FindAsync(waiting)).Starts);
+        Assert.True(await site.ReadQueueAsync("mails") is { IsPaused: true, Waiting: 1, Problem: null });
+        Assert.Single(site.Log.Split('\n'), line => line.Contains("has paused the queue mails", StringComparison.Ordinal));
+        (await site.Jobs.ResumeQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        await site.WaitForStateAsync(waiting, JobRunState.Succeeded);
+        Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
+    }
+
+    [Theory]
+    [InlineData("mail")]
+    [InlineData("")]
+    [InlineData("../mails")]
+    public async Task A_queue_that_does_not_exist_is_not_paused(string name)
+    {
+        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+
+        CatgaError? error = (await site.Jobs.PauseQueueAsync(name, Cancelled)).Error;
+
+        Assert.Equal(CatgaErrorCodes.NotFound, error?.Code);
+        Assert.Contains("mails", error!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_replica_that_ignores_the_pause_is_named()
+    {
+        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        JobRun run = await site.FindAsync(await site.EnqueueAsync(new Mail("hello")));
+
+        // An older release stores this when it has taken the run.
+        DateTimeOffset later = run.DueAt.AddSeconds(10);
+        JobRun ended = run with { State = JobRunState.Succeeded, Starts = 1, Node = "old-pod", BeganAt = later, EndedAt = later };
+        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [ended] }, Cancelled));
+
+        await site.AdvanceUntilAsync(
+            "the warning", () => Task.FromResult(site.Log.Contains("is paused, but old-pod has begun", StringComparison.Ordinal)), steps: 4);
+        Assert.Contains("older release", (await site.ReadQueueAsync("mails")).Problem, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,183 @@
+using System.Data.Common;
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using MySqlConnector;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>The database refuses something. The trouble stays with the work that has it, and is named.</summary>
+[Trait("Suite", "Full")]
+public sealed class TroubledStoreTests(TestServers servers)
+{
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    [Theory]
+    [InlineData("utf8mb3", "InvalidOperationException: Keine Tür ?")]
+    [InlineData("ascii", "See the log.")]
+    public async Task An_error_with_a_character_that_its_column_lacks_is_stored_reduced(string charset, string stored)
+    {
+        await using Site site = await new Site(servers, StoreKind.MariaDb).StartAsync(replicas: 1);
+        await ExecuteAsync(site, $"ALTER TABLE CatgaWork CONVERT TO CHARACTER SET {charset}");
+        site.Act = static call => call.Text == "sound" ? Task.CompletedTask : throw new InvalidOperationException("Keine Tür 😀");
+
+        Guid failing = await site.EnqueueAsync(new Mail("failing"));
+        await site.WaitForStateAsync(failing, JobRunState.Failed);
+        await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("sound")), JobRunState.Succeeded);
+
+        Assert.Equal(stored, (await site.FindAsync(failing)).Error);
+    }
+
+    [Fact]
+    public async Task An_end_that_is_always_refused_holds_up_nothing_and_is_named_until_its_run_is_stopped()
+    {
+        await using Site site = new(servers, StoreKind.Postgres) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await site.StartAsync(replicas: 1);
+        await ExecuteAsync(site, """ALTER TABLE "CatgaWork" ADD CHECK ("Error" NOT LIKE '%forbidden%')""");
+        site.Act = static call => call.Text == "sound" ? Task.CompletedTask : throw new InvalidOperationException("forbidden");
+
+        Guid refused = await site.EnqueueAsync(new Mail("failing"));
+        await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("sound")), JobRunState.Succeeded);
+
+        await WaitForHealthAsync(site, "refuses the end of a run of WorkNode.Mail");
+        Assert.Contains($"The end of the run {refused}", site.Log, StringComparison.Ordinal);
+        (await site.Jobs.StopRunAsync(refused, Cancelled)).GetValueOrThrow();
+        await site.WaitForStateAsync(refused, JobRunState.Cancelled);
+        await WaitForHealthAsync(site, "No work stands still");
+        Assert.Equal(2, site.Calls.Count);
+    }
+
+    [Fact]
+    public async Task Runs_that_keep_beginning_without_an_end_are_counted_and_named()
+    {
+        await using Site site = await new Site(servers, StoreKind.Postgres).StartAsync(replicas: 1);
+        site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
+        Guid id = await site.EnqueueAsync(new Book("long"));
+
+        // The heartbeat fails whenever the run has begun.
+        for (int calls = 1; calls <= 3; calls++)
+        {
+            await site.AdvanceUntilAsync("a beginning", () => Task.FromResult(site.Calls.Count == calls));
+            await ExecuteAsync(site, """ALTER TABLE "CatgaWorkers" ADD CONSTRAINT no_beats CHECK (false) NOT VALID""");
+            await site.AdvanceUntilAsync(
+                "its cancellation", () => Task.FromResult(site.Calls.ElementAt(calls - 1).Cancelled.IsCancellationRequested));
+            await ExecuteAsync(site, """ALTER TABLE "CatgaWorkers" DROP CONSTRAINT no_beats""");
+        }
+
+        await WaitForHealthAsync(site, "Runs of WorkNode.Book keep beginning without an end: they were cancelled 3 times");
+        site.Gate.SetResult();
+        await site.WaitForStateAsync(id, JobRunState.Succeeded);
+        await WaitForHealthAsync(site, "No work stands still");
+    }
+
+    [Fact]
+    public async Task Commands_reach_the_new_primary_of_MariaDB_although_the_old_one_still_answers()
+    {
+        string name = $"failover_{Guid.NewGuid():N}"[..30];
+        string folder = Directory.CreateDirectory(Path.Combine(servers.Folder, name)).FullName;
+        string address = Path.Combine(folder, "primary");
+        await using MariaDbServer old = new(folder);
+        await old.StartAsync();
+        foreach (string server in (string[])[old.Connection, servers.MariaDb])
+        {
+            await using WorkContext context =
+                new(new DbContextOptionsBuilder<WorkContext>().UseMySql($"{server};Database={name}", MariaDbServer.Version).Options);
+            await context.Database.EnsureCreatedAsync(Cancelled);
+            await ExecuteAsync(server, $"CREATE USER '{name}'@'localhost'; GRANT ALL ON {name}.* TO '{name}'@'localhost'");
+        }
+
+        PointTo(old.Connection);
+        await using Site site = new(servers, StoreKind.MariaDb) { Connection = $"Server={address};Protocol=unix;User ID={name};Database={name}" };
+        await site.StartAsync(replicas: 1);
+        Assert.True(await TryBookAsync());
+
+        await ExecuteAsync(old.Connection, "SET GLOBAL read_only = 1");
+        PointTo(servers.MariaDb);
+
+        await site.AdvanceUntilAsync("a command succeeds", TryBookAsync);
+        Assert.Equal(["order"], await site.ReadEffectsAsync());
+
+        void PointTo(string server)
+        {
+            File.Delete(address);
+            File.CreateSymbolicLink(address, new MySqlConnectionStringBuilder(server).Server);
+        }
+
+        async Task<bool> TryBookAsync()
+        {
+            try
+            {
+                return (await ManyCommandsContract.SendAsync(site, new Book("order"))).IsSuccess;
+            }
+            catch (Exception failure) when (failure.GetBaseException() is DbException)
+            {
+                return false;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_transaction_that_the_server_ends_as_idle_names_the_attribute()
+    {
+        string database = $"{servers.Postgres};Database=idle_{Guid.NewGuid():N}";
+        (await Faults.WorkerProcess.CreateClientAsync(database)).Dispose();
+        await using Site site = new(servers, StoreKind.Postgres)
+        {
+            Connection = $"{database};Options=-c idle_in_transaction_session_timeout=1000",
+        };
+        site.Act = static async call =>
+        {
+            await call.Services.GetRequiredService<IEffects>().ReadAsync();
+            await Poll.LastAsync(TimeSpan.FromSeconds(2));
+        };
+        await site.StartAsync(replicas: 1);
+
+        // It shares the model of Entity Framework, and its database has no limit.
+        await using Site neighbour = await new Site(servers, StoreKind.Postgres).StartAsync(replicas: 1);
+        Guid id = await site.EnqueueAsync(new Book("slow"));
+        await site.UntilAsync("the failure", async () => (await site.FindAsync(id)).Error is not null);
+
+        Assert.Contains("[NotTransactional]", (await site.FindAsync(id)).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Postgres)]
+    [InlineData(StoreKind.MariaDb)]
+    public async Task The_start_says_permission_denied_if_the_user_may_not_read_the_tables(StoreKind store)
+    {
+        string name = $"guest_{Guid.NewGuid():N}"[..30];
+        string owner = $"{(store == StoreKind.Postgres ? servers.Postgres : servers.MariaDb)};Database={name}";
+        await using (Site first = await new Site(servers, store) { Connection = owner }.StartAsync(replicas: 1))
+        {
+            await ExecuteAsync(first, store == StoreKind.Postgres
+                ? $"CREATE USER {name}"
+                : $"CREATE USER '{name}'@'localhost'; GRANT SELECT ON Effect TO '{name}'@'localhost'");
+        }
+
+        await using Site site = new(servers, store)
+        {
+            Connection = $"{owner};{(store == StoreKind.Postgres ? "Username" : "User ID")}={name}",
+        };
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => site.StartAsync(replicas: 1));
+
+        Assert.Contains("Permission denied for these tables: ", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("migration", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<int> ExecuteAsync(Site site, string statement) =>
+        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, Cancelled));
+
+    private static async Task ExecuteAsync(string server, string statements)
+    {
+        await using MySqlConnection connection = new(server);
+        await connection.OpenAsync(Cancelled);
+        await using MySqlCommand command = new(statements, connection);
+        await command.ExecuteNonQueryAsync(Cancelled);
+    }
+
+    private static Task WaitForHealthAsync(Site site, string text) => site.AdvanceUntilAsync(text, async () =>
+        (await site.Replicas[0].GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled))
+            .Entries["catga-work"].Description!.Contains(text, StringComparison.Ordinal));
+}

@@ -1,0 +1,186 @@
+using Catga.EntityFrameworkCore;
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Time.Testing;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>Workers freeze, end and stop, and queues and commands get other names.</summary>
+public sealed class WorkerTests(TestServers servers)
+{
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    // If the other replica does not end the session of the frozen worker, only the fence refuses the commit.
+    [Theory]
+    [InlineData(StoreKind.Postgres, false)]
+    [InlineData(StoreKind.Postgres, true)]
+    [InlineData(StoreKind.MariaDb, false)]
+    [InlineData(StoreKind.MariaDb, true)]
+    [Trait("Suite", "Full")]
+    public async Task The_run_of_a_frozen_worker_moves_and_its_late_commit_is_refused(StoreKind store, bool endsSession)
+    {
+        await using Site site = new(servers, store)
+        {
+            Configure = static (_, jobs) => jobs.AddQueue("default", 1),
+            More = services =>
+                services.PostConfigure<EntityFrameworkOptions>(options => options.EndsFrozenTransactions = endsSession),
+        };
+        await site.StartAsync(replicas: 1);
+        site.Act = call => call.Replica == "replica 0" ? site.Gate.Task : Task.CompletedTask;
+        Guid id = await site.EnqueueAsync(new Book("once"));
+        await site.WaitForCallsAsync(1);
+        await site.AddReplicaAsync();
+
+        await site.WaitForStateAsync(id, JobRunState.Succeeded, only: 1);
+        site.Gate.SetResult();
+        await site.StopAsync(0);
+
+        Assert.Equal(["once"], await site.ReadEffectsAsync());
+        Assert.True(await site.FindAsync(id) is { State: JobRunState.Succeeded, Starts: 2, Failures: 0 });
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Replicated)]
+    public async Task A_stopped_handler_that_ignores_its_token_commits_nothing(StoreKind store)
+    {
+        await using Site site = await new Site(servers, store).StartAsync();
+        site.Act = _ => site.Gate.Task;
+        Guid id = await site.EnqueueAsync(new Book("too late"));
+        await site.WaitForCallsAsync(1);
+
+        Assert.True((await site.Jobs.StopRunAsync(id, Cancelled)).IsSuccess);
+        site.Gate.SetResult();
+        await site.WaitForStateAsync(id, JobRunState.Cancelled);
+
+        Assert.Empty(await site.ReadEffectsAsync());
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_follower_works_on_through_an_election_and_its_run_moves_when_it_ends()
+    {
+        await using Site site = new(servers, StoreKind.Replicated)
+        {
+            Configure = static (number, jobs) => jobs.AddQueue("mails", number == 0 ? 0 : 1),
+        };
+        site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
+        await site.StartAsync(replicas: 3);
+        Guid[] ids = [await site.EnqueueAsync(new Mail("one")), await site.EnqueueAsync(new Mail("two"))];
+        await site.WaitForCallsAsync(2);
+
+        site.Cluster.Elect(site.Cluster.Nodes[2]);
+        site.Cluster.Kill(site.Cluster.Nodes[1]);
+        site.Gate.SetResult();
+        foreach (Guid id in ids)
+            await site.WaitForStateAsync(id, JobRunState.Succeeded);
+
+        IReadOnlyList<JobRun> runs = await site.FindAsync(new RunSearch { Queue = "mails" });
+        Assert.Equal([("node3", 1), ("node3", 2)], runs.Select(run => (run.Node!, run.Starts)).Order());
+    }
+
+    [Fact]
+    public async Task A_stop_of_the_process_returns_a_long_run_without_counting_the_attempt()
+    {
+        await using Site site = new(servers, StoreKind.Sqlite)
+        {
+            Configure = static (_, jobs) => jobs.StopTimeout = TimeSpan.Zero,
+        };
+        site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
+        await site.StartAsync(replicas: 1);
+        Guid id = await site.EnqueueAsync(new Mail("long"));
+        await site.WaitForCallsAsync(1);
+
+        await site.StopAsync(0);
+
+        Assert.True(await site.FindAsync(id) is { State: JobRunState.Waiting, Starts: 0, Failures: 0 });
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Replicated)]
+    public async Task A_renamed_queue_is_served_and_a_renamed_command_is_named_and_holds_nothing_up(StoreKind store)
+    {
+        await using Site site = await new Site(servers, store).StartAsync(replicas: 1);
+        JobRun[] unknown = [.. Enumerable.Range(0, 30).Select(_ => Stored("default", "Old.Name"))];
+        JobRun moved = Stored("old-queue", "WorkNode.Book");
+        await site.Replicas[0].GetRequiredService<IJobStore>()
+            .SaveAsync(new() { Runs = [.. unknown, moved] }, Cancelled);
+
+        await site.WaitForStateAsync(await site.EnqueueAsync(new Book("new")), JobRunState.Succeeded);
+        await site.WaitForStateAsync(moved.Id, JobRunState.Succeeded);
+
+        Assert.Contains("Old.Name", (await site.ReadQueueAsync("default")).Problem, StringComparison.Ordinal);
+        Assert.Equal(30, (await site.Jobs.StopRunsAsync(new() { Name = "Old.Name" }, Cancelled)).Value);
+        Assert.Null((await site.ReadQueueAsync("default")).Problem);
+    }
+
+    [Fact]
+    public async Task The_health_check_names_a_queue_that_no_replica_serves()
+    {
+        await using Site site = new(servers, StoreKind.Sqlite)
+        {
+            Configure = static (_, jobs) => jobs.AddQueue("mails", 0).AddQueue("mail"),
+        };
+        await site.StartAsync(replicas: 1);
+        await site.EnqueueAsync(new Mail("forgotten"));
+        HealthCheckService health = site.Replicas[0].GetRequiredService<HealthCheckService>();
+        var clock = (FakeTimeProvider)site.Replicas[0].GetRequiredService<TimeProvider>();
+
+        await site.UntilAsync("the health check", async () =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(20));
+            return (await health.CheckHealthAsync(check => check.Name == "catga-work", Cancelled)).Entries["catga-work"]
+                .Description!
+                .Contains("Runs are due in the queue mails, and no replica takes them.", StringComparison.Ordinal);
+        });
+
+        Assert.Contains("The queue mail has a limit, but no handler names it", site.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Runs_whose_holder_was_deleted_by_hand_get_their_key()
+    {
+        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        site.Act = call => call.Text == "ship a 0" ? throw new TimeoutException() : Task.CompletedTask;
+        Guid holder = await site.EnqueueAsync(new Ship("a", 0));
+        Guid blocked = await site.EnqueueAsync(new Ship("a", 1));
+        await site.UntilAsync(
+            "the block", async () => await site.ReadQueueAsync("default") is { Retried: 1, Blocked: 1 });
+
+        await site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database
+            .ExecuteSqlAsync($"DELETE FROM CatgaWork WHERE Id = {holder}", Cancelled));
+
+        await site.WaitForStateAsync(blocked, JobRunState.Succeeded);
+        Assert.Equal(["ship a 1"], await site.ReadEffectsAsync());
+    }
+
+    [Fact]
+    public async Task A_process_runs_only_one_at_a_time_of_the_runs_during_which_two_processes_have_ended()
+    {
+        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
+        JobRun[] suspects =
+            [.. Enumerable.Range(0, 3).Select(_ => Stored("mails", "WorkNode.Mail") with { Starts = 2 })];
+        await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = suspects }, Cancelled);
+
+        await site.EnqueueAsync(new Mail("innocent"));
+        await site.WaitForCallsAsync(2);
+
+        Assert.True(await site.ReadQueueAsync("mails") is { Running: 2, Waiting: 2, Due: 0 });
+    }
+
+    private static JobRun Stored(string queue, string message) => new()
+    {
+        Id = Guid.NewGuid(),
+        Job = "",
+        Queue = queue,
+        Message = message,
+        Content = """{"text":"stored"}""",
+        DueAt = DateTimeOffset.UnixEpoch,
+        StartAt = DateTimeOffset.UnixEpoch,
+    };
+}

@@ -1,0 +1,94 @@
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Applications;
+
+internal sealed record Plain(int Number) : ICommand;
+
+/// <summary>A command that a caller sends with the id of another one.</summary>
+internal sealed record Other(int Number) : ICommand;
+
+internal sealed record Tick : ICommand;
+
+internal sealed record Keyed(int Number, string Key) : ICommand;
+
+internal sealed record Limited(int Number) : ICommand;
+
+internal sealed record Pages(int Number) : ICommand;
+
+internal sealed record Mail(int Number) : ICommand;
+
+/// <summary>Adds a command or an event in a transaction.</summary>
+internal sealed record Order(int Number, DateTimeOffset? Time, bool RollsBack) : ICommand;
+
+internal class PlainHandler(Script script) : IRequestHandler<Plain>, IRequestHandler<Other>, IRequestHandler<Tick>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Plain request, CancellationToken cancellationToken) =>
+        script.RunAsync(nameof(Plain), request.Number, cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Other request, CancellationToken cancellationToken) =>
+        script.RunAsync(nameof(Other), request.Number, cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Tick request, CancellationToken cancellationToken) =>
+        script.RunAsync(nameof(Tick), number: 0, cancellationToken);
+}
+
+[Background(MaxAttempts = Workshop.Attempts, FirstPauseSeconds = 1)]
+internal sealed class MarkedHandler(Script script) : PlainHandler(script);
+
+[Background(MaxAttempts = Workshop.Attempts, FirstPauseSeconds = 1)]
+[OneAtATime(nameof(Keyed.Key))]
+internal sealed class KeyedHandler(Script script) : IRequestHandler<Keyed>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Keyed request, CancellationToken cancellationToken) =>
+        script.RunAsync(nameof(Keyed), request.Number, cancellationToken);
+}
+
+[Background(Queue = Workshop.Queue, MaxAttempts = Workshop.Attempts, FirstPauseSeconds = 1, TimeLimitSeconds = 8)]
+internal sealed class LimitedHandler(Script script) : IRequestHandler<Limited>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Limited request, CancellationToken cancellationToken) =>
+        script.RunAsync(nameof(Limited), request.Number, cancellationToken);
+}
+
+/// <summary>Leaves its loop when it is cancelled, and returns a success all the same.</summary>
+[NotTransactional]
+internal sealed class PagesHandler(Replica replica) : IRequestHandler<Pages>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Pages request, CancellationToken cancellationToken)
+    {
+        Assignment work = Script.Begin(replica, nameof(Pages), request.Number)!;
+        int left = 10;
+        for (; left > 0 && !cancellationToken.IsCancellationRequested; left--)
+            await replica.WaitAsync(TimeSpan.FromMilliseconds(500), CancellationToken.None);
+        work.IsFinished |= left == 0;
+        return Unit.Value;
+    }
+}
+
+[Background(MaxAttempts = 1)]
+[NotTransactional]
+internal sealed class MailHandler(Replica replica) : IRequestHandler<Mail>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Mail request, CancellationToken cancellationToken)
+    {
+        Assignment work = Script.Begin(replica, nameof(Mail), request.Number)!;
+        await replica.WaitAsync(TimeSpan.FromSeconds(4), CancellationToken.None);
+        work.IsFinished = true;
+        return Unit.Value;
+    }
+}
+
+internal sealed class OrderHandler(Replica replica, IJobScheduler jobs, IOutbox outbox) : IRequestHandler<Order>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Order request, CancellationToken cancellationToken)
+    {
+        Assignment work = replica.World.Assignments[request.Number];
+        if (work.Kind == Kind.Event)
+            outbox.Enqueue(new Noted(work.Number), key: work.Key);
+        else if (await jobs.AddAsync(work, request.Time) is { } error)
+            return error;
+
+        await replica.WaitAsync(replica.World.UpTo(0.3), cancellationToken);
+        return request.RollsBack ? CatgaError.Invalid("The caller rolls back.") : Unit.Value;
+    }
+}

@@ -1,0 +1,47 @@
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Applications;
+
+/// <summary>Does what an assignment says, in the transaction of a handler.</summary>
+internal sealed class Script(Replica replica, IEffects effects)
+{
+    internal static Assignment? Begin(Replica replica, string handler, int number)
+    {
+        Assignment? work = replica.World.Assignments.GetValueOrDefault(number);
+        replica.World.Note($"{replica} begins {handler} {number}");
+        work?.Attempts.Enqueue(replica);
+        return work;
+    }
+
+    internal async ValueTask<CatgaResult<Unit>> RunAsync(string handler, int number, CancellationToken cancellationToken)
+    {
+        World world = replica.World;
+        (long began, Assignment? work) = (world.Moment(), Begin(replica, handler, number));
+        replica.Handlers[began] = handler;
+        try
+        {
+            world.Require(
+                replica.Handlers.Values.Count(name => name == nameof(Limited)) <= Workshop.PerReplica,
+                "A replica has more runs of a queue than its limit.");
+            world.Require(
+                replica.Release.IsWorker
+                || replica.Handlers.Values.Count(name => !Listeners.Of(replica.Release).Contains(name)) <= Workshop.MaxConcurrency,
+                "A replica has more runs than its limit for all queues.");
+            if (work?.KillsProcess == true && handler is nameof(Plain) or "Invoice")
+                replica.End($"is killed by {work}");
+
+            // Half of the handlers are in a call that takes no token, so only a fence keeps them from committing.
+            await replica.WaitAsync(work?.Duration ?? world.UpTo(5), world.Chance(0.5) ? cancellationToken : default);
+            if (work?.Attempts.Count <= work?.Failures)
+                throw new InvalidOperationException("The handler fails.");
+
+            effects.Add(new(handler, number, began, world.Moment()));
+            world.Note($"{replica} returns from {handler} {number}");
+            return Unit.Value;
+        }
+        finally
+        {
+            replica.Handlers.TryRemove(began, out _);
+        }
+    }
+}

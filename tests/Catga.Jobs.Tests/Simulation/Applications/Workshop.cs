@@ -1,0 +1,64 @@
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Internal;
+
+namespace Catga.Jobs.Tests.Simulation.Applications;
+
+/// <summary>The application that the simulation runs.</summary>
+internal static class Workshop
+{
+    internal const string Job = "tick";
+    internal const string Queue = "few";
+    internal const int Attempts = 3;
+    internal const int PerReplica = 2;
+    internal const int Total = 3;
+    internal const int MaxConcurrency = 4;
+
+    internal static IServiceCollection AddWorkshop(this IServiceCollection services, Release release)
+    {
+        services.AddSingleton<IHostEnvironment>(new HostingEnvironment
+        {
+            ApplicationName = release.IsWorker ? "Worker" : "Web",
+            EnvironmentName = Environments.Production,
+            ContentRootPath = Path.GetTempPath(),
+        });
+        _ = release.IsMarked
+            ? services.AddCommand<Plain, MarkedHandler>().AddCommand<Tick, MarkedHandler>()
+            : services.AddCommand<Plain, PlainHandler>().AddCommand<Tick, PlainHandler>();
+        return services
+            .UseDefaults(release.Defaults)
+            .AddScoped<Script>()
+            .AddCommand<Other, PlainHandler>()
+            .AddCommand<Limited, LimitedHandler>()
+            .AddCommand<Keyed, KeyedHandler>()
+            .AddPipelineBehavior<Keyed, Unit, OneAtATimeBehavior<Keyed, Unit>>(BehaviorOrder.OneAtATime)
+            .AddCommand<Order, OrderHandler>()
+            .AddPipelineBehavior<Order, Unit, OutboxBehavior<Order, Unit>>(BehaviorOrder.Outbox)
+            .AddRequestHandler<Pages, Unit, PagesHandler>()
+            .AddRequestHandler<Mail, Unit, MailHandler>()
+            .AddListeners(release)
+            .AddTroubles()
+            .AddSchedule(new Tick(), TimeSpan.FromSeconds(4), Job)
+            .AddJobs(options => options.MaxConcurrency = release.IsWorker ? null : MaxConcurrency)
+            .AddJobs(options => options.AddQueue(Queue, PerReplica, Total).StopTimeout = TimeSpan.FromSeconds(1));
+    }
+
+    internal static async Task<CatgaError?> AddAsync(this IJobScheduler jobs, Assignment work, DateTimeOffset? time)
+    {
+        ICommand command = work.Kind switch
+        {
+            Kind.Keyed => new Keyed(work.Number, work.Key),
+            Kind.Limited => new Limited(work.Number),
+            Kind.Pages => new Pages(work.Number),
+            Kind.Mail => new Mail(work.Number),
+            _ => new Plain(work.Number),
+        };
+        return (await (time is { } due ? jobs.SendAtAsync(command, due, work.Id) : jobs.EnqueueAsync(command, work.Id))).Error;
+    }
+
+    private static IServiceCollection AddCommand<TCommand, THandler>(this IServiceCollection services)
+        where TCommand : IRequest<Unit>
+        where THandler : class, IRequestHandler<TCommand, Unit> => services
+        .AddRequestHandler<TCommand, Unit, THandler>()
+        .AddPipelineBehavior<TCommand, Unit, TransactionalBehavior<TCommand, Unit>>(BehaviorOrder.Transaction);
+}

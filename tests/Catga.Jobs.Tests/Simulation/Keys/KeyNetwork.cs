@@ -1,0 +1,122 @@
+using Catga.Cluster;
+using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Locks;
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Keys;
+
+/// <summary>Carries the requests of one node to the leader, to other nodes and to the store.</summary>
+[NotRegistered]
+[Lifetime(ServiceLifetime.Singleton)]
+internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
+    : IRequestHandler<LockBatch, LockBatchReply>,
+    IRequestHandler<LockRequest, LockReply>,
+    IClusterMessenger,
+    IKeyFences
+{
+    private static readonly CatgaError Unknown = ClusterErrors.UnknownMessage("of a later release");
+
+    private World World => scenario.World;
+
+    public ValueTask<CatgaResult<LockBatchReply>> HandleAsync(LockBatch request, CancellationToken cancellationToken) =>
+        AskLeaderAsync<LockBatchReply>(
+            (leader, locks) => leader.IsEarlierRelease ? new(Unknown) : locks.HandleAsync(request, CancellationToken.None),
+            cancellationToken);
+
+    // An earlier release ignores the token with which a holder reclaims its lock.
+    public ValueTask<CatgaResult<LockReply>> HandleAsync(LockRequest request, CancellationToken cancellationToken) =>
+        AskLeaderAsync(
+            (leader, locks) =>
+                locks.HandleAsync(leader.IsEarlierRelease ? request with { Token = 0 } : request, CancellationToken.None),
+            cancellationToken);
+
+    public async ValueTask<NodeAnswer<TResponse>> SendToLeaderAsync<TResponse>(
+        IRequest<TResponse> request, CancellationToken cancellationToken = default)
+    {
+        CatgaResult<HolderList> answer = await AskLeaderAsync<HolderList>(
+            (leader, locks) => request is not ListHolders holders ? locks.HandleAsync(new ListHolders(null), CancellationToken.None)
+                : leader.IsEarlierRelease ? new(Unknown)
+                : locks.HandleAsync(holders, CancellationToken.None),
+            cancellationToken);
+        if (!answer.TryGetValue(out HolderList? list, out CatgaError? error))
+            return new(null, MessageOutcome.NotExecuted, error);
+
+        object response = request is ListHolders
+            ? list
+            : list.ByNode!.SelectMany(node => node.Resources, (node, name) => new HeldLock(name, node.Node, 0)).ToArray();
+        return new(null, MessageOutcome.Executed, CatgaResult.Success((TResponse)response));
+    }
+
+    public async ValueTask<NodeAnswer<TResponse>> SendToNodeAsync<TResponse>(
+        string nodeId, IRequest<TResponse> request, CancellationToken cancellationToken = default)
+    {
+        CatgaResult<Unit> answer = await CallAsync(
+            scenario.Alive.FirstOrDefault(node => node.Name == nodeId),
+            node => node.Services.GetRequiredService<KeyLocks>().HandleAsync(new KeysReleased(), CancellationToken.None),
+            cancellationToken);
+        return new(nodeId, MessageOutcome.Executed, (CatgaResult<TResponse>)(object)answer);
+    }
+
+    public Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeStoreAsync(
+        () => scenario.TryRaise(fence) ? null : new CatgaError(CatgaErrorCodes.Fenced, "There is a newer token."))
+        .WaitAsync(cancellationToken);
+
+    public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeStoreAsync(() =>
+    {
+        scenario.Remove(fence);
+        return null;
+    }).WaitAsync(cancellationToken);
+
+    public ValueTask<IReadOnlyList<NodeAnswer<TResponse>>> SendToAllAsync<TResponse>(
+        IRequest<TResponse> request, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public ValueTask<NodeAnswer<Unit>> PublishToNodeAsync(
+        string nodeId, INotification notification, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    public ValueTask<NodeAnswer<Unit>> PublishToLeaderAsync(
+        INotification notification, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public ValueTask<IReadOnlyList<NodeAnswer<Unit>>> PublishToAllAsync(
+        INotification notification, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    private Task TravelAsync(VirtualClock to) =>
+        to.PassAsync(World.UpTo(World.Chance(World.Slowness) ? 8 : 0.01), CancellationToken.None);
+
+    private async Task<CatgaError?> ChangeStoreAsync(Func<CatgaError?> change)
+    {
+        // A slow store gives former holders the time to commit, if a task does not wait for its fence.
+        await World.PassAsync(World.UpTo(World.Chance(World.Slowness * 10) ? 8 : 0.01));
+        CatgaError? refusal = change();
+        await TravelAsync(sender.Clock);
+        return World.Chance(World.Failures) ? throw new IOException("The answer of the store is lost.") : refusal;
+    }
+
+    private ValueTask<CatgaResult<T>> AskLeaderAsync<T>(
+        Func<KeyNode, LockService, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken) =>
+        CallAsync(scenario.Leader, node => ask(node, node.Services.GetRequiredService<LockService>()), cancellationToken);
+
+    // A request that is on its way arrives, also if its sender no longer waits.
+    private async ValueTask<CatgaResult<T>> CallAsync<T>(
+        KeyNode? receiver, Func<KeyNode, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (World.Chance(World.Failures))
+            _ = DeliverAsync();
+        return await DeliverAsync().WaitAsync(cancellationToken);
+
+        async Task<CatgaResult<T>> DeliverAsync()
+        {
+            CatgaResult<T> answer = CatgaError.Unavailable("The request is lost.");
+            if (receiver is not null && !sender.IsDead && !World.Chance(World.Failures)
+                && (receiver == sender || !(sender.IsSeparated || receiver.IsSeparated)))
+            {
+                await TravelAsync(receiver.Clock);
+                answer = await ask(receiver);
+            }
+
+            await TravelAsync(sender.Clock);
+            return World.Chance(World.Failures) ? CatgaError.Unavailable("The answer is lost.") : answer;
+        }
+    }
+}

@@ -1,0 +1,209 @@
+using Catga.Cluster;
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Keys;
+
+/// <summary>
+/// Runs the product's keyed tasks and lock service while nodes are killed, paused, stopped and added, leaders and keys
+/// change, and messages are late, lost or doubled. The election and the store are models.
+/// </summary>
+internal sealed class KeyScenario(World world)
+{
+    private const int Faults = 25;
+    private const int MostNodes = 6;
+
+    private readonly List<KeyNode> _nodes = [];
+    private readonly Dictionary<string, long> _fences = [];
+    private readonly Dictionary<string, (long Token, KeyNode Node)> _newest = [];
+    private readonly List<(string Key, KeyNode Node, CancellationToken Cancelled)> _running = [];
+    private int _names;
+    private long _term;
+
+    internal World World => world;
+
+    internal SortedSet<string> Keys { get; } = new(StringComparer.Ordinal);
+
+    internal KeyNode? Leader { get; private set; }
+
+    internal long LastToken { get; set; }
+
+    internal int Refused { get; private set; }
+
+    internal IEnumerable<KeyNode> Alive => _nodes.Where(node => !node.IsDead);
+
+    internal async Task RunAsync()
+    {
+        Task script = PlayAsync();
+        while (!script.IsCompleted && world.Violation is null)
+        {
+            while (ThreadPool.PendingWorkItemCount > 0)
+                await Task.Yield();
+            world.Time.Advance(world.Time.Now + TimeSpan.FromMinutes(1))?.Invoke();
+        }
+
+        if (script.IsCompleted)
+            await script;
+    }
+
+    internal bool TryRaise(KeyFence fence)
+    {
+        if (_fences.GetValueOrDefault(fence.Key) > fence.Token)
+            return false;
+        _fences[fence.Key] = fence.Token;
+        return true;
+    }
+
+    internal void Remove(KeyFence fence)
+    {
+        if (_fences.GetValueOrDefault(fence.Key) == fence.Token)
+            _fences.Remove(fence.Key);
+    }
+
+    /// <summary>Takes note that the task of a key begins.</summary>
+    /// <returns>Call it when the task has ended.</returns>
+    internal Action Begin(string key, long token, KeyNode node, CancellationToken cancellationToken)
+    {
+        world.Note($"{node} begins {key} with the token {token}");
+        (long newest, KeyNode? holder) = _newest.GetValueOrDefault(key);
+        world.Require(token > newest || (token == newest && holder == node), $"The token of {key} has not risen.");
+        world.Require(!_running.Exists(run => run.Key == key && run.Node == node), $"{node} runs {key} twice.");
+        world.Require(
+            !_running.Exists(run => run.Key == key && run.Node.IsAwake && !run.Cancelled.IsCancellationRequested),
+            $"{key} begins on {node}, and another node that is awake has not cancelled it.");
+        _newest[key] = (token, node);
+        _running.Add((key, node, cancellationToken));
+        return () => _running.Remove((key, node, cancellationToken));
+    }
+
+    /// <summary>Decides about a commit as the stores do, by the fence that the product has given to the task.</summary>
+    internal void Commit(string key, long token, KeyFence? fence)
+    {
+        if (fence is not null && _fences.GetValueOrDefault(fence.Key) != fence.Token)
+        {
+            Refused++;
+            world.Note($"The commit of {key} with the token {token} is refused");
+            return;
+        }
+
+        world.Require(_newest[key].Token == token, $"A commit of {key} with the former token {token} was accepted.");
+    }
+
+    private async Task PlayAsync()
+    {
+        ChangeKeys(added: 3 + world.Next(30), removed: 0);
+        for (int count = 0; count < 3; count++)
+            Add($"node{++_names}");
+        Elect();
+        (world.Slowness, world.Failures) = (world.Choose(0, 0.01, 0.05), world.Choose(0, 0.01, 0.05));
+        for (int fault = 0; fault < Faults; fault++)
+        {
+            await world.PassAsync(world.UpTo(world.Choose(1, 5, 15)));
+            Disturb(world.Choose([.. Alive]));
+        }
+
+        world.Note("The faults end");
+        (world.Slowness, world.Failures) = (0, 0);
+        Add($"node{++_names}", hasTask: true);
+        await world.PassAsync(TimeSpan.FromSeconds(90));
+        CheckRest();
+    }
+
+    private void Disturb(KeyNode node)
+    {
+        bool canSpare = Alive.Count(each => !each.IsStopping) > 1 && !node.IsStopping;
+        switch (world.Next(8))
+        {
+            case 0 when canSpare:
+                Kill(node);
+                if (world.Chance(0.5))
+                    Add(node.Name);
+                break;
+            case 1 when canSpare && node.IsAwake:
+                _ = StopAsync(node);
+                break;
+            case 2 or 3 when node.IsAwake:
+                node.Pause(world.UpTo(world.Choose(2, 20)));
+                if (node == Leader)
+                    _ = ReplaceLeaderAsync();
+                break;
+            case 4 when Alive.Count() < MostNodes:
+                Add($"node{++_names}");
+                break;
+            case 5:
+                _ = ReplaceLeaderAsync();
+                break;
+            case 6:
+                node.Separate(world.UpTo(15));
+                break;
+            default:
+                ChangeKeys(added: world.Next(8), removed: world.Next(8));
+                break;
+        }
+    }
+
+    private void Add(string name, bool? hasTask = null)
+    {
+        bool has = hasTask ?? world.Chance(0.85);
+        _nodes.Add(new(this, name, has, isEarlierRelease: !has && world.Chance(0.5)));
+    }
+
+    private void Kill(KeyNode node)
+    {
+        node.Kill();
+        if (node == Leader)
+            _ = ReplaceLeaderAsync();
+    }
+
+    private async Task StopAsync(KeyNode node)
+    {
+        await node.StopAsync();
+        Kill(node);
+    }
+
+    private async Task ReplaceLeaderAsync()
+    {
+        if (Leader is not { } former)
+            return;
+
+        Leader = null;
+        former.EndLeadership();
+        while (Leader is null)
+        {
+            await world.PassAsync(world.UpTo(world.Choose(0.5, 0.5, 6)));
+            Elect();
+        }
+    }
+
+    private void Elect()
+    {
+        if (Alive.Where(node => node.IsAwake).ToArray() is not { Length: > 0 } candidates)
+            return;
+
+        Leader = world.Choose(candidates);
+        Leader.BeginLeadership(++_term);
+    }
+
+    // Few names, so that removed keys come back.
+    private void ChangeKeys(int added, int removed)
+    {
+        for (int count = 0; count < removed; count++)
+            Keys.Remove($"key{world.Next(40)}");
+        for (int count = 0; count < added; count++)
+            Keys.Add($"key{world.Next(40)}");
+        world.Note($"The keys are {string.Join(' ', Keys)}");
+    }
+
+    private void CheckRest()
+    {
+        (string Key, KeyNode Node, CancellationToken)[] running = [.. _running.Where(run => !run.Node.IsDead)];
+        string[] keys = [.. running.Select(run => run.Key).Order(StringComparer.Ordinal)];
+        world.Require(keys.SequenceEqual(Keys), $"After the faults, these keys run: {string.Join(' ', keys)}.");
+
+        int[] counts = [.. Alive.Where(node => node.HasTask).Select(node => running.Count(run => run.Node == node))];
+        world.Require(
+            counts.Max() - counts.Min() <= int.Max(1, Keys.Count / counts.Length / 10),
+            $"After the faults, the nodes have {string.Join(", ", counts)} keys.");
+        foreach (string problem in Alive.SelectMany(node => node.Problems))
+            world.Require(false, $"After the faults, a health check says: {problem}");
+    }
+}

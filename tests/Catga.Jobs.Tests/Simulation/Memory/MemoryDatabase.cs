@@ -1,0 +1,45 @@
+using Catga.Jobs.Stores;
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Tests.Simulation.Memory;
+
+/// <summary>What the processes share. Runs and messages are in the product's own stores for memory.</summary>
+internal sealed class MemoryDatabase(World world)
+{
+    /// <summary>A run with this error cannot be stored, and the store does not say why.</summary>
+    internal const string RefusedText = "No store takes this text.";
+
+    internal InMemoryJobStore Jobs { get; } = new();
+
+    internal InMemoryOutboxStore Outbox { get; } = new(Options.Create(new InMemoryOutboxOptions()), world.Clock);
+
+    internal HashSet<(string Name, Guid Id)> Replies { get; } = [];
+
+    internal List<Effect> Effects { get; } = [];
+
+    internal MemoryLease SchedulerLease { get; } = new(world, "scheduler");
+
+    internal MemoryLease RelayLease { get; } = new(world, "relay");
+
+    internal List<Replica> Replicas { get; } = [];
+
+    /// <summary>Whether a process can wake the others, as with PostgreSQL.</summary>
+    internal bool Notifies { get; } = world.Chance(0.5);
+
+    internal async ValueTask<bool> SaveAsync(Replica replica, JobChanges changes)
+    {
+        if (changes.Runs.Any(run => run.Error?.Contains(RefusedText, StringComparison.Ordinal) == true))
+            throw new InvalidOperationException("The store refuses a row.");
+        if (!await Jobs.SaveAsync(changes))
+            return false;
+
+        foreach (JobRun run in changes.Runs)
+        {
+            world.Note($"    {replica} stores {run.Message.AsSpan(run.Message.LastIndexOf('.') + 1)} {run.Content} in "
+                + $"{run.Queue ?? "the scheduler"}: {run.State}, {run.Stage}, {run.Starts} starts, {run.Failures} failures. {run.Error}");
+        }
+
+        return true;
+    }
+}

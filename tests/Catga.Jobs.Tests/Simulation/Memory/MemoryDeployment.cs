@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using Catga.Background;
+using Catga.Jobs.Queues;
+using Catga.Jobs.Tests.Simulation.Applications;
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Tests.Simulation.Memory;
+
+/// <summary>Runs the hosted services of the product on a store in memory. It needs a pool with one thread.</summary>
+internal sealed class MemoryDeployment(World world) : Deployment
+{
+    // To register the services and to learn the JSON of the types would take most of the time of a seed.
+    private static readonly ConcurrentDictionary<Release, IServiceCollection> Registered = new();
+
+    private readonly MemoryDatabase _database = new(world);
+
+    internal override bool HasExactTime => true;
+
+    internal override async Task StartAsync(Replica replica)
+    {
+        replica.Services = Registered.GetOrAdd(replica.Release, Register).BuildServiceProvider();
+        replica.Services.GetRequiredService<Surroundings>().Value = (replica, _database);
+        _database.Replicas.Add(replica);
+        foreach (IHostedService service in HostedIn(replica))
+            await service.StartAsync(CancellationToken.None);
+    }
+
+    internal override async Task StopAsync(Replica replica, CancellationToken cancellationToken)
+    {
+        foreach (IHostedLifecycleService service in HostedIn(replica).Reverse().OfType<IHostedLifecycleService>())
+            await service.StoppingAsync(cancellationToken);
+        foreach (IHostedService service in HostedIn(replica).Reverse())
+            await service.StopAsync(cancellationToken);
+    }
+
+    internal override void FailOver() => world.Choose(_database.SchedulerLease, _database.RelayLease).Revoke();
+
+    internal override async ValueTask AdvanceAsync()
+    {
+        while (ThreadPool.PendingWorkItemCount > 0)
+            await Task.Yield();
+        world.Time.Advance(world.Time.Now + TimeSpan.FromMinutes(1))?.Invoke();
+    }
+
+    internal override Task<Effect[]> ReadEffectsAsync() => Task.FromResult<Effect[]>([.. _database.Effects]);
+
+    // Only the meters would keep the processes from being collected.
+    public override async ValueTask DisposeAsync()
+    {
+        while (ThreadPool.PendingWorkItemCount > 0)
+            await Task.Yield();
+        foreach (Replica replica in _database.Replicas)
+        {
+            replica.Services.GetRequiredService<WorkMonitor>().Dispose();
+            replica.Services.GetRequiredService<QueueKeeper>().Dispose();
+        }
+    }
+
+    private static IEnumerable<IHostedService> HostedIn(Replica replica) => replica.Services.GetServices<IHostedService>();
+
+    private static IServiceCollection Register(Release release)
+    {
+        IServiceCollection services = new ServiceCollection()
+            .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
+            .AddSingleton(new ServiceSetup("UseDatabase"))
+            .AddSingleton<Surroundings>()
+            .AddSingleton(static provider => provider.GetRequiredService<Surroundings>().Value.Replica)
+            .AddSingleton(static provider => provider.GetRequiredService<Surroundings>().Value.Database)
+            .AddSingleton<TimeProvider>(static provider => provider.GetRequiredService<Replica>().Clock)
+            .AddSingleton<IOutboxOperations>(static provider => provider.GetRequiredService<MemoryDatabase>().Outbox)
+            .AddSingleton<IJobStore, MemoryJobs>()
+            .AddSingleton<IOutboxStore, MemoryOutbox>()
+            .AddSingleton<ITransactionRunner, MemoryTransactions>()
+            .AddSingleton<IEffects, MemoryTransactions>()
+            .AddOutbox()
+            .AddInProcessMessageBus()
+            .AddHostedService<MemoryRelay>()
+            .AddWorkshop(release);
+        services.Remove(services.Single(service => service.ImplementationType == typeof(StartCheck)));
+        using ServiceProvider first = services.BuildServiceProvider();
+        return services
+            .AddSingleton(Options.Create(first.GetRequiredService<IOptions<MessageSerializerOptions>>().Value))
+            .AddSingleton(Options.Create(first.GetRequiredService<IOptions<OutboxRelayOptions>>().Value))
+            .AddSingleton(Options.Create(first.GetRequiredService<IOptions<JobOptions>>().Value))
+            .AddSingleton(first.GetRequiredService<MessageSerializer>());
+    }
+
+    private sealed class Surroundings
+    {
+        internal (Replica Replica, MemoryDatabase Database) Value { get; set; }
+    }
+}

@@ -1,0 +1,64 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Jobs.Entries;
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Memory;
+
+/// <summary>The way of one process to the shared runs.</summary>
+internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, CommandScope commands)
+    : OrderedJobStore, ISharedJobStore
+{
+    public override bool IsInTransaction => Transaction is not null;
+
+    private MemoryTransaction? Transaction => (MemoryTransaction?)commands.Context.Transaction;
+
+    public async ValueTask<IWorkPermit?> TakeLeaseAsync(CancellationToken cancellationToken) =>
+        await database.SchedulerLease.TakeAsync(replica, cancellationToken);
+
+    public override async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
+    {
+        World world = replica.World;
+        if (Transaction is { } transaction)
+        {
+            JobRun expected = changes.RemovedRuns is [var removed] ? removed : changes.Runs[0];
+            IReadOnlyList<JobRun> stored = await FindRunsAsync([expected.Id], cancellationToken);
+            if (expected is { Version: 0, SharesId: false }
+                ? stored.Count > 0
+                : expected.Version != (stored.FirstOrDefault(run => run.Identity == expected.Identity)?.Version ?? 0))
+            {
+                return false;
+            }
+
+            transaction.Changes = changes;
+            return true;
+        }
+
+        // The jitter follows from the id, so a random one would change the history.
+        if (changes is { Jobs: [_], Runs: [{ Version: 0, Id.Version: 7 } added] })
+            changes = changes with { Runs = [added with { Id = world.NewId() }] };
+        if (replica.IsSilent || !world.Chance(world.Failures))
+            return await replica.CallAsync(() => database.SaveAsync(replica, changes), cancellationToken);
+
+        world.Time.Add(world.Time.Now + world.UpTo(2), () => _ = database.SaveAsync(replica, changes).AsTask());
+        throw new IOException("The caller has stopped waiting, but its request is still on its way.");
+    }
+
+    public override void Announce(string queue)
+    {
+        if (Transaction is { } transaction)
+            transaction.Committed += Wake;
+        else
+            Wake();
+
+        void Wake()
+        {
+            foreach (Replica each in database.Replicas.Where(each => each == replica || (database.Notifies && !each.IsSilent)))
+                each.Services.GetRequiredService<JobSignals>().Wake(queue);
+        }
+    }
+
+    internal override ValueTask<IReadOnlyList<T>> ReadAsync<T>(
+        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        replica.CallAsync(() => database.Jobs.ReadAsync(query, cancellationToken), cancellationToken);
+}

@@ -1,0 +1,60 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Microsoft.Extensions.Hosting;
+
+namespace Catga.Jobs.Tests.Simulation.Memory;
+
+/// <summary>The way of one process to the shared outbox.</summary>
+internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, CommandScope commands)
+    : IOutboxStore, IRelayedOutbox, IFairOutbox
+{
+    private readonly InMemoryOutboxStore _outbox = database.Outbox;
+
+    public ChangeSignal Changed => ((IRelayedOutbox)_outbox).Changed;
+
+    public void Connect(RelayQueue? queue) => ((IRelayedOutbox)_outbox).Connect(queue);
+
+    // The jitter follows from the id, so a random one would change the history.
+    public ValueTask<CatgaResult<Unit>> AppendAsync(IReadOnlyList<EnqueuedMessage> messages, CancellationToken cancellationToken = default)
+    {
+        ((MemoryTransaction)commands.Context.Transaction!).Messages.AddRange(
+            messages.Select(message => message with { Envelope = message.Envelope with { Id = replica.World.NewId() } }));
+        return new(Unit.Value);
+    }
+
+    public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimAsync(
+        FencingToken token, int max, CancellationToken cancellationToken = default) =>
+        replica.CallAsync(() => _outbox.ClaimAsync(token, max, cancellationToken), cancellationToken);
+
+    public ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimOthersAsync(
+        FencingToken token, Crowd crowd, int max, CancellationToken cancellationToken) =>
+        replica.CallAsync(() => _outbox.ClaimOthersAsync(token, crowd, max, cancellationToken), cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> CompleteAsync(
+        FencingToken token, IReadOnlyList<Guid> messageIds, CancellationToken cancellationToken = default) =>
+        replica.CallAsync(() => _outbox.CompleteAsync(token, messageIds, cancellationToken), cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> FailAsync(
+        FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken = default) =>
+        replica.CallAsync(() => _outbox.FailAsync(token, failures, cancellationToken), cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> WaitForPendingAsync(FencingToken token, CancellationToken cancellationToken = default) =>
+        replica.CallAsync(() => _outbox.WaitForPendingAsync(token, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<OutboxMessage>> GetPendingAsync(int max, CancellationToken cancellationToken = default) =>
+        _outbox.GetPendingAsync(max, cancellationToken);
+
+    public ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default) =>
+        _outbox.MarkProcessedAsync(messageId, cancellationToken);
+}
+
+/// <summary>Runs the relay of the product while this process has its lease.</summary>
+internal sealed class MemoryRelay(Replica replica, MemoryDatabase database, OutboxRelay relay) : BackgroundService
+{
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new WorkRunner(TimeSpan.FromSeconds(1), static (_, _) => { }, replica.Clock, relay.Progress).RunAsync(
+            token => database.RelayLease.TakeAsync(replica, token),
+            (permit, token) => relay.RunAsync(permit.Token, token).AsTask(),
+            stoppingToken);
+}

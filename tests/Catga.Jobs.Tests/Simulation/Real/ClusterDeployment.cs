@@ -1,0 +1,60 @@
+using Catga.Jobs.Tests.Simulation.Applications;
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Catga.Service;
+using Catga.Store;
+
+namespace Catga.Jobs.Tests.Simulation.Real;
+
+/// <summary>Three nodes with <c>UseReplicatedStore</c>. They meet elections and frozen handlers, and one can die.</summary>
+internal sealed class ClusterDeployment(World world) : RealDeployment(world)
+{
+    private TestCluster _cluster = null!;
+
+    internal override bool CanRestart => false;
+
+    internal override async Task PrepareAsync(Replica[] replicas)
+    {
+        Queue<Replica> next = new(replicas);
+        _cluster = await TestCluster.StartAsync(services => services
+            .AddSingleton(next.Peek())
+            .AddScoped<IEffects, Effects>()
+            .AddWorkshop(next.Dequeue().Release)
+            .UseReplicatedStore());
+    }
+
+    internal override Task StartAsync(Replica replica)
+    {
+        TestNode node = _cluster.Nodes.Single(each => each.Services.GetRequiredService<Replica>() == replica);
+        (replica.Services, replica.Unwinds) = (node.Services, true);
+        _ = replica.Ended.ContinueWith(_ => _cluster.Kill(node), TaskScheduler.Default);
+        return Task.CompletedTask;
+    }
+
+    internal override Task StopAsync(Replica replica, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    internal override void FailOver()
+    {
+        _cluster.Elect(World.Choose([.. _cluster.Followers]));
+        World.Note("Another node leads");
+    }
+
+    internal override async Task<Effect[]> ReadEffectsAsync()
+    {
+        IStoreReader store = (await _cluster.Leader.Services.GetRequiredService<IReplicatedStore>().ReadAsync()).GetValueOrThrow();
+        return [.. store.Scan<Effect>("effects/", 1_000).Select(entry => entry.Value)];
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        for (Task stopping = _cluster.DisposeAsync().AsTask(); !stopping.IsCompleted;)
+            await AdvanceAsync();
+        await base.DisposeAsync();
+    }
+
+    protected override Task KeepPaceAsync() => Task.Run(() => _cluster.Clock.Advance(Step));
+
+    private sealed class Effects(IStoreTransaction store) : IEffects
+    {
+        public void Add(Effect effect) => store.Put($"effects/{effect.Began}", effect);
+    }
+}

@@ -1,0 +1,121 @@
+using Catga.Cluster;
+using Catga.Jobs.Tests.Simulation.Applications;
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Scenarios;
+
+/// <summary>Adds, repeats, stops and retries work on any process, and writes down the answers.</summary>
+internal sealed class Callers(World world, Fleet fleet)
+{
+    private readonly List<Task> _calls = [];
+
+    internal required bool HasPoison { get; init; }
+
+    internal void Act()
+    {
+        Assignment? old = world.Assignments.GetValueOrDefault(world.Assignments.Count - world.Next(6));
+        switch (old is { Kind: not Kind.Event, KillsProcess: false } ? world.Next(12) : -1)
+        {
+            case 0 or 1:
+                Add(old!, Verb.Add);
+                break;
+            case 2 or 3:
+                Ask(old!, Verb.Stop, "stop", async (_, jobs) => (await jobs.StopRunAsync(old!.Id)).Error);
+                break;
+            case 4:
+                Ask(old!, Verb.Stop, "cancel", async (_, jobs) => (await jobs.CancelAsync(old!.Id)).Error);
+                break;
+            case 5:
+                Ask(old!, Verb.AddOtherCommand, "schedule another command with the id of", async (scope, jobs) =>
+                    (await jobs.SendAtAsync(new Other(old!.Number), Soon(scope), old.Id)).Error);
+                break;
+            case 6:
+                Assignment any = world.Assignments[1 + world.Next(world.Assignments.Count)];
+                Ask(any, Verb.Retry, "retry", async (_, jobs) => (await jobs.RetryRunAsync(any.Id)).Error);
+                Ask(work: null, Verb.Add, "run the job", async (_, jobs) => (await jobs.RunNowAsync(Workshop.Job)).Error);
+                break;
+            default:
+                AddNew(world.Choose([.. Enum.GetValues<Kind>(), Kind.Plain, Kind.Keyed, Kind.Event]));
+                break;
+        }
+    }
+
+    /// <summary>Pauses the job, so that no new work wakes a process, and waits for the answers that can still come.</summary>
+    internal async Task EndAsync()
+    {
+        for (bool isPaused = false; !isPaused; await world.PassAsync(TimeSpan.FromMilliseconds(500)))
+        {
+            Ask(work: null, Verb.Stop, "pause the job", async (_, jobs) =>
+            {
+                CatgaResult<Unit> result = await jobs.PauseAsync(Workshop.Job);
+                isPaused = result.IsSuccess;
+                return result.Error;
+            });
+            await Task.WhenAll(_calls);
+        }
+    }
+
+    private DateTimeOffset Soon(IServiceProvider scope) => scope.GetRequiredService<TimeProvider>().GetUtcNow() + world.UpTo(3);
+
+    private void AddNew(Kind kind)
+    {
+        for (int count = kind is Kind.Limited or Kind.Keyed && world.Chance(0.2) ? 4 : 1; count > 0; count--)
+        {
+            int number = world.Assignments.Count + 1;
+            bool kills = HasPoison && number == 5;
+            Assignment work = world.Assignments[number] = new(number, !kills ? kind : fleet.HasNewDefaults ? Kind.Event : Kind.Plain)
+            {
+                Key = world.Choose("x", "y"),
+                Duration = world.UpTo(kind == Kind.Event ? 0.7 : world.Choose(0.2, 4)),
+                Failures = world.Chance(0.15) ? world.Choose(1, kind is Kind.Limited or Kind.Keyed ? Workshop.Attempts : 1) : 0,
+                KillsProcess = kills,
+                DueHandlers = [.. fleet.StartedHandlers.Keys.Order(StringComparer.Ordinal)],
+            };
+            Add(work, world.Chance(0.1) ? Verb.AddAndRollBack : Verb.Add);
+            if (work.Kind == Kind.Plain && world.Chance(0.3))
+                Add(work, Verb.Add);
+        }
+    }
+
+    private void Add(Assignment work, Verb verb)
+    {
+        bool isDelayed = work.Kind is not (Kind.Keyed or Kind.Event) && world.Chance(0.5);
+        bool rollsBack = verb == Verb.AddAndRollBack;
+        bool inHandler = rollsBack || work.Kind == Kind.Event || world.Chance(0.3);
+        Ask(work, verb, (isDelayed ? "schedule" : "enqueue") + (inHandler ? " in a handler" : ""), async (scope, jobs) =>
+        {
+            DateTimeOffset? time = isDelayed ? Soon(scope) : null;
+            return inHandler
+                ? (await scope.GetRequiredService<ISender>().SendAsync(new Order(work.Number, time, rollsBack))).Error
+                : await jobs.AddAsync(work, time);
+        });
+    }
+
+    private void Ask(Assignment? work, Verb verb, string what, Func<IServiceProvider, IJobScheduler, Task<CatgaError?>> ask)
+    {
+        if (fleet.Serving is not [_, ..] serving)
+            return;
+
+        Replica replica = world.Choose(serving);
+        Call call = new(verb, world.Time.Now);
+        work?.Calls.Enqueue(call);
+        _calls.Add(Task.WhenAny(Task.Run(AskAsync), replica.Ended));
+
+        async Task AskAsync()
+        {
+            world.Note($"{replica} is asked to {what} {work}");
+            try
+            {
+                await using AsyncServiceScope scope = replica.Services.CreateAsyncScope();
+                CatgaError? error = await ask(scope.ServiceProvider, scope.ServiceProvider.GetRequiredService<IJobScheduler>());
+                if (error?.Code != ClusterErrorCodes.OutcomeUnknown)
+                    (call.IsAccepted, call.Ended) = (error is null, world.Time.Now);
+                world.Note($"{replica} answers {error?.Code ?? "yes"}: {what} {work}");
+            }
+            catch (Exception failure)
+            {
+                world.Note($"{replica} fails to {what} {work}: {failure.Message}");
+            }
+        }
+    }
+}

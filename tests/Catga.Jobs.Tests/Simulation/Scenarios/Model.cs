@@ -1,0 +1,179 @@
+using Catga.Background;
+using Catga.Jobs.Tests.Simulation.Applications;
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Catga.Jobs.Tests.Simulation.Scenarios;
+
+/// <summary>What must be true of every history. It knows only the answers, the committed effects and the runs.</summary>
+/// <remarks>No effect is ever undone, and each has its moments. So one look at the end covers the whole history.</remarks>
+internal sealed class Model(World world, Fleet fleet)
+{
+    internal required bool HasOnlyPoison { get; init; }
+
+    // The health check has two minutes of patience, which take longer than the rest of a history.
+    private bool AwaitsHealth => world.Seed % 5 == 0;
+
+    private IServiceProvider Services => fleet.Serving[0].Services;
+
+    /// <summary>Names work that has not ended, unless no process has its handler and the health check says so.</summary>
+    internal async Task<string?> FindOpenWorkAsync()
+    {
+        if (fleet.Serving.Length == 0 || (await Services.GetRequiredService<IOutboxOperations>().GetStatusAsync()).Pending > 0)
+            return "the outbox";
+
+        foreach (JobRun run in (JobRun[])[.. await FindAsync(JobRunState.Waiting), .. await FindAsync(JobRunState.Running)])
+        {
+            if (run.State == JobRunState.Running || run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
+                || (AwaitsHealth && !(await ReadHealthAsync(fleet.Serving[0])).Contains(run.Message, StringComparison.Ordinal)))
+            {
+                return $"{run.Message} {run.Content}, which is {run.Stage}";
+            }
+        }
+
+        return null;
+    }
+
+    internal async Task CheckAsync(Effect[] effects)
+    {
+        IReadOnlyList<JobRun> runs = await FindAsync(state: null);
+        ILookup<int, Effect> ofWork = effects.ToLookup(effect => effect.Number);
+        foreach (Assignment work in world.Assignments.Values)
+        {
+            Call[] adds = [.. work.Calls.Where(call => call is { Verb: Verb.Add or Verb.AddOtherCommand, IsAccepted: not false })];
+            world.Require(adds.Length > 0 || work.Attempts.IsEmpty, $"{work} was refused or rolled back, and has run.");
+            if (work.Kind == Kind.Event)
+                CheckEvent(work, [.. ofWork[work.Number]], runs);
+            else
+                CheckId(work, adds, [.. ofWork[work.Number]], [.. runs.Where(run => run.Id == work.Id)]);
+        }
+
+        CheckLimit(effects.Where(effect => effect.Handler == nameof(Tick)), 1, "Two runs of the job overlap.");
+        CheckLimit(effects.Where(effect => effect.Handler == nameof(Limited)), Workshop.Total, "A queue exceeds its total limit.");
+        foreach (IGrouping<(string, string), Effect> line in effects
+            .Where(each => each.Handler == nameof(Keyed) || world.Assignments.GetValueOrDefault(each.Number)?.Kind == Kind.Event)
+            .GroupBy(effect => (effect.Handler, world.Assignments[effect.Number].Key)))
+        {
+            CheckOrder([.. line]);
+        }
+
+        world.Require(
+            !HasOnlyPoison || runs.All(run => run.State != JobRunState.Failed || run.Starts - run.Failures < 3
+                || world.Assignments.Values.Any(work => work.KillsProcess && (work.Id == run.Id || Delivers(run, work, "Invoice")))),
+            "A run has failed because another one kills its process.");
+    }
+
+    private static bool Delivers(JobRun run, Assignment work, string handler) =>
+        run.Message == $"noted#{handler}" && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal);
+
+    private static bool IsUntouched(Assignment work) =>
+        !work.Calls.Any(call => call is { Verb: Verb.Stop or Verb.Retry, IsAccepted: not false });
+
+    private static bool IsOther(JobRun run) => run.Message.EndsWith(nameof(Other), StringComparison.Ordinal);
+
+    // A command that is in no queue can stand beside another, enqueued one. Each of the two then takes effect once.
+    private void CheckId(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs)
+    {
+        // A stop ends one run.
+        world.Require(
+            effects.Length < Math.Max(1, runs.Length)
+            || !work.CallsOf(Verb.Stop).Any(stop => stop.IsAccepted == true && adds.All(add => add.Ended < stop.Began)),
+            $"{work} was stopped, and has an effect.");
+
+        // A cancelled command can be added again in the other table. The effect then belongs to the second run.
+        if (runs is [var one, var two] && IsOther(one) && IsOther(two) && runs.Any(run => run.State == JobRunState.Cancelled))
+            runs = [one.State == JobRunState.Cancelled ? two : one];
+        if (runs.Length != 2 || runs.Count(run => run.Queue is null) != 1 || runs.Where(IsOther).ToArray() is not [var other])
+        {
+            CheckCommand(work, adds, effects, runs, startsOfOther: 0);
+            return;
+        }
+
+        foreach (JobRun run in runs)
+        {
+            CheckCommand(
+                work,
+                [.. adds.Where(add => (add.Verb == Verb.AddOtherCommand) == IsOther(run))],
+                [.. effects.Where(effect => (effect.Handler == nameof(Other)) == IsOther(run))],
+                [run],
+                other.Starts);
+        }
+    }
+
+    private void CheckCommand(Assignment work, Call[] adds, Effect[] effects, JobRun[] runs, int startsOfOther)
+    {
+        world.Require(effects.Length <= 1 && runs.Length <= 1, $"{work} has {effects.Length} effects and {runs.Length} runs.");
+        if (runs is not [var run])
+        {
+            world.Require(adds.All(add => add.IsAccepted is null) && effects.Length == 0, $"{work} is lost.");
+            return;
+        }
+
+        bool hasSucceeded = run.State == JobRunState.Succeeded;
+        world.Require(!hasSucceeded || effects.Length == 1 || work.IsFinished, $"{work} has succeeded without doing its work.");
+        world.Require(hasSucceeded || effects.Length == 0, $"{work} has an effect, and is {run.State}.");
+        if (!IsUntouched(work))
+            return;
+
+        bool isOther = IsOther(run);
+        world.Require(
+            adds.All(add => add.IsAccepted is null || isOther == (add.Verb == Verb.AddOtherCommand)),
+            $"Two different commands were accepted with the id of {work}.");
+        int attempts = work.Kind == Kind.Mail ? 1 : Workshop.Attempts;
+        world.Require(
+            hasSucceeded || (run.State == JobRunState.Failed && (run.Failures >= attempts || run.Starts - run.Failures >= 3)),
+            $"{work} is {run.State} before its last attempt: {run.Error}");
+        world.Require(
+            isOther || work.Kind is Kind.Plain or Kind.Pages || run.Failures + (hasSucceeded ? 1 : 0) <= attempts,
+            $"{work} has too many attempts.");
+        world.Require(
+            isOther || work.Kind != Kind.Mail || !fleet.HasNewDefaults || work.Attempts.Count <= 1 + startsOfOther,
+            $"{work} has one attempt, and has begun twice.");
+    }
+
+    private void CheckEvent(Assignment work, Effect[] effects, IReadOnlyList<JobRun> runs)
+    {
+        world.Require(effects.DistinctBy(each => each.Handler).Count() == effects.Length, $"{work} has two effects of one handler.");
+        foreach (string handler in work.CallsOf(Verb.Add).Any(call => call.IsAccepted == true) ? work.DueHandlers : [])
+        {
+            world.Require(
+                effects.Any(effect => effect.Handler == handler) || runs.Any(run => Delivers(run, work, handler)
+                    && run.State is JobRunState.Failed or JobRunState.Waiting),
+                $"{work} has not reached {handler}.");
+        }
+    }
+
+    // A handler that has committed has had its run from its beginning to its end.
+    private void CheckLimit(IEnumerable<Effect> effects, int limit, string violation)
+    {
+        Effect[] all = [.. effects];
+        world.Require(all.All(one => all.Count(other => other.Began <= one.Began && one.Began < other.Ended) <= limit), violation);
+    }
+
+    private void CheckOrder(Effect[] line)
+    {
+        CheckLimit(line, 1, $"Two runs of {line[0].Handler} with one key overlap.");
+        foreach ((Effect first, Effect second) in from one in line from other in line where one.Began > other.Began select (one, other))
+        {
+            (Assignment earlier, Assignment later) = (world.Assignments[first.Number], world.Assignments[second.Number]);
+
+            // A repeated delivery can bring an event to a handler that did not exist at the first one.
+            bool predatesHandler = earlier.Kind == Kind.Event && !earlier.DueHandlers.Contains(first.Handler);
+            world.Require(
+                !IsUntouched(earlier) || predatesHandler
+                || !earlier.CallsOf(Verb.Add).Any(add => add.IsAccepted == true && later.Calls.All(call => add.Ended < call.Began)),
+                $"{later} has overtaken {earlier} in {first.Handler}.");
+        }
+    }
+
+    private bool HasHandler(string name) => fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
+
+    internal static async Task<string> ReadHealthAsync(Replica replica)
+    {
+        WorkMonitor monitor = replica.Services.GetRequiredService<WorkMonitor>();
+        return (await monitor.CheckHealthAsync(new() { Registration = new("work", monitor, HealthStatus.Degraded, []) })).Description!;
+    }
+
+    private async Task<IReadOnlyList<JobRun>> FindAsync(JobRunState? state) =>
+        (await Services.GetRequiredService<IJobScheduler>().FindRunsAsync(new() { State = state, Max = 1_000 })).GetValueOrThrow();
+}

@@ -1,0 +1,68 @@
+using Catga.Jobs.Tests.Simulation.Real;
+using Catga.Jobs.Tests.Simulation.Scenarios;
+using Catga.Jobs.Tests.Simulation.Worlds;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Processes;
+
+namespace Catga.Jobs.Tests.Simulation;
+
+public sealed class SimulationTests(TestServers servers)
+{
+    [Theory]
+    [InlineData("1", "30")]
+    [InlineData("31", "135", Traits = ["Suite", "Full"])]
+    [InlineData("166", "135", Traits = ["Suite", "Full"])]
+    public async Task All_work_keeps_its_rules_in_random_histories(string first, string count) =>
+        Assert.StartsWith($"{count} seeds, 0 with", await SimulateAsync("--from", first, "--seeds", count), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_cancelled_run_that_is_replaced_passes_its_key_on() =>
+        Assert.StartsWith("1 seeds, 0 with", await SimulateAsync("--from", "1075", "--seeds", "1"), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_seed_has_the_same_history_each_time()
+    {
+        string history = await SimulateAsync("--seed", "7");
+
+        Assert.Contains("begins", history, StringComparison.Ordinal);
+        Assert.Equal(history, await SimulateAsync("--seed", "7"));
+    }
+
+    [Theory]
+    [InlineData("PostgreSQL", 1, Traits = ["Suite", "Full"])]
+    [InlineData("PostgreSQL", 2, Traits = ["Suite", "Full"])]
+    [InlineData("MariaDB", 3, Traits = ["Suite", "Full"])]
+    [InlineData("MariaDB", 4, Traits = ["Suite", "Full"])]
+    [InlineData("SQLite", 5, Traits = ["Suite", "Full"])]
+    [InlineData("SQLite", 6, Traits = ["Suite", "Full"])]
+    [InlineData("replicated", 7)]
+    [InlineData("replicated", 8, Traits = ["Suite", "Full"])]
+    public async Task The_same_rules_hold_in_a_real_store(string store, int seed)
+    {
+        // SQLite blocks a thread for each writer that waits.
+        Assert.True(ThreadPool.SetMinThreads(100, 100));
+        World world = new(seed);
+        string name = $"simulation_{seed}";
+        await using Deployment deployment = store == "replicated"
+            ? new ClusterDeployment(world)
+            : new DatabaseDeployment(world, store switch
+            {
+                "PostgreSQL" => options => options.UseNpgsql($"{servers.Postgres};Database={name}"),
+                "MariaDB" => options => options.UseMySql($"{servers.MariaDb};Database={name}", new MariaDbServerVersion("10.11")),
+                _ => options => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, name)}"),
+            });
+
+        await Task.Run(new Scenario(world, deployment).RunAsync, TestContext.Current.CancellationToken);
+
+        Assert.True(world.Violation is null, $"Seed {seed}: {world.Violation}\n{world.History}");
+        Assert.NotEmpty(await deployment.ReadEffectsAsync());
+    }
+
+    private static async Task<string> SimulateAsync(params string[] options)
+    {
+        (int exitCode, string output) =
+            await Command.TryLongAsync("dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", .. options]);
+        Assert.True(exitCode == 0, output);
+        return output;
+    }
+}

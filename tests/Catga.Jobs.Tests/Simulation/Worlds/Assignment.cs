@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+
+namespace Catga.Jobs.Tests.Simulation.Worlds;
+
+/// <summary>One id or one event: what its handler has to do, and what its callers were told.</summary>
+internal sealed class Assignment(int number, Kind kind)
+{
+    internal int Number => number;
+
+    internal Kind Kind => kind;
+
+    internal Guid Id { get; } = new(number, 0, 0, new byte[8]);
+
+    internal required string Key { get; init; }
+
+    internal required TimeSpan Duration { get; init; }
+
+    /// <summary>How many of the first attempts throw an exception.</summary>
+    internal int Failures { get; init; }
+
+    internal bool KillsProcess { get; init; }
+
+    /// <summary>The handlers of an event that some process had started with before it was published.</summary>
+    internal string[] DueHandlers { get; init; } = [];
+
+    internal ConcurrentQueue<Call> Calls { get; } = new();
+
+    /// <summary>The process of each attempt.</summary>
+    internal ConcurrentQueue<Replica> Attempts { get; } = new();
+
+    /// <summary>Whether a handler without a transaction has done all of its work.</summary>
+    internal bool IsFinished { get; set; }
+
+    public override string ToString() => $"{kind} {number}";
+
+    internal IEnumerable<Call> CallsOf(Verb verb) => Calls.Where(call => call.Verb == verb);
+}
+
+internal enum Kind
+{
+    Plain,
+    Keyed,
+    Limited,
+    Pages,
+    Mail,
+    Event,
+}
+
+internal enum Verb
+{
+    Add,
+    AddAndRollBack,
+    AddOtherCommand,
+    Stop,
+    Retry,
+}
+
+/// <summary>What a caller has asked for.</summary>
+internal sealed record Call(Verb Verb, TimeSpan Began)
+{
+    /// <summary>Null while the caller has no answer. Such a call can take effect at any time.</summary>
+    internal bool? IsAccepted { get; set; }
+
+    internal TimeSpan Ended { get; set; } = TimeSpan.MaxValue;
+}
+
+/// <summary>What a transaction has committed, with the moments at which its handler began and ended.</summary>
+internal sealed record Effect(string Handler, int Number, long Began, long Ended);
+
+internal interface IEffects
+{
+    void Add(Effect effect);
+}

@@ -1,0 +1,50 @@
+using Catga.Raft.Hosting.Formation;
+using Catga.Raft.Hosting.Transport;
+
+namespace Catga.Raft.Tests.Hosting.Codec;
+
+/// <summary>What a node says of itself arrives whole.</summary>
+public sealed class HelloCodecTests
+{
+    [Fact]
+    public void A_hello_comes_back_as_it_was()
+    {
+        PeerHello read = HelloCodec.Decode(HelloCodec.Encode(Samples.Hello));
+
+        Assert.Equal(Samples.Hello.Bootstrap, read.Bootstrap);
+        Assert.Equal(Samples.Describe(Samples.Founding), Samples.Describe(read.Founding!));
+        Assert.Equal(Samples.Founding.Id, read.Founding!.Id);
+        Assert.Equal(Samples.Hello.Metadata, read.Metadata);
+        Assert.Equal(
+            Samples.Hello with { Bootstrap = [], Founding = null },
+            read with { Bootstrap = [], Founding = null, Metadata = Samples.Hello.Metadata });
+    }
+
+    [Fact]
+    public void A_hello_without_a_cluster_comes_back_as_it_was()
+    {
+        PeerHello hello = Samples.Hello with { Founding = null, Bootstrap = [] };
+
+        PeerHello read = HelloCodec.Decode(HelloCodec.Encode(hello));
+
+        Assert.Null(read.Founding);
+        Assert.Empty(read.Bootstrap);
+    }
+
+    [Fact]
+    public void Half_a_hello_and_one_with_something_behind_it_are_refused()
+    {
+        byte[] whole = HelloCodec.Encode(Samples.Hello);
+
+        Assert.Throws<InvalidDataException>(() => HelloCodec.Decode(whole.AsMemory(0, whole.Length / 2)));
+        Assert.Throws<InvalidDataException>(() => HelloCodec.Decode((byte[])[.. whole, 0]));
+    }
+
+    [Fact]
+    public void An_endpoint_is_an_http_address()
+    {
+        PeerHello hello = Samples.Hello with { Endpoint = new Uri("file:///etc/passwd") };
+
+        Assert.Throws<InvalidDataException>(() => HelloCodec.Decode(HelloCodec.Encode(hello)));
+    }
+}

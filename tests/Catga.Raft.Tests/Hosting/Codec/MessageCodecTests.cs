@@ -1,0 +1,147 @@
+using Catga.Raft.Hosting.Format;
+using Catga.Raft.Hosting.Formation;
+using Catga.Raft.Hosting.Transport;
+
+namespace Catga.Raft.Tests.Hosting.Codec;
+
+/// <summary>What is written is read again, and nothing else is.</summary>
+public sealed class MessageCodecTests
+{
+    public static TheoryData<int> Numbers => [.. Enumerable.Range(0, Samples.Messages.Count)];
+
+    [Theory]
+    [MemberData(nameof(Numbers))]
+    public void Every_message_comes_back_as_it_was(int number)
+    {
+        object message = Samples.Messages[number];
+
+        ByteReader reader = new(Samples.Encode(message));
+        object read = MessageCodec.Read(ref reader);
+
+        Assert.Equal(Samples.Describe(message), Samples.Describe(read));
+        Assert.Equal(message.GetType(), read.GetType());
+        Assert.Equal(0, reader.Remaining);
+    }
+
+    [Fact]
+    public void The_samples_have_every_kind_of_message()
+    {
+        IEnumerable<Type> kinds = typeof(RaftMessage).Assembly.GetTypes().Concat(typeof(FormationMessage).Assembly.GetTypes())
+            .Where(type => !type.IsAbstract && (type.IsSubclassOf(typeof(RaftMessage)) || type.IsSubclassOf(typeof(FormationMessage))));
+
+        Assert.Empty(kinds.Except(Samples.Messages.Select(message => message.GetType())));
+    }
+
+    [Theory]
+    [MemberData(nameof(Numbers))]
+    public void A_message_that_breaks_off_is_no_message(int number)
+    {
+        byte[] whole = Samples.Encode(Samples.Messages[number]);
+
+        for (int length = 0; length < whole.Length; length++)
+        {
+            byte[] part = whole[..length];
+            Assert.Throws<InvalidDataException>(() => Read(part));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    [InlineData(255)]
+    public void An_unknown_kind_is_refused_by_its_number(byte kind)
+    {
+        InvalidDataException refusal = Assert.Throws<InvalidDataException>(() => Read([kind, 1, 1, 1, 1, 1, 1]));
+
+        Assert.Contains($"kind {kind}", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_hundred_thousand_changed_messages_are_read_or_refused_and_nothing_else()
+    {
+        Random random = new(20261126);
+        byte[][] good = [.. Samples.Messages.Select(Samples.Encode)];
+        int refused = 0;
+
+        for (int round = 0; round < 100_000; round++)
+        {
+            byte[] changed = [.. good[random.Next(good.Length)]];
+            for (int times = random.Next(1, 4); times > 0; times--)
+                changed[random.Next(changed.Length)] = (byte)random.Next(256);
+            try
+            {
+                Read(changed);
+            }
+            catch (InvalidDataException)
+            {
+                refused++;
+            }
+        }
+
+        Assert.InRange(refused, 10_000, 99_999);
+    }
+
+    [Fact]
+    public void A_count_that_the_bytes_cannot_hold_allocates_nothing()
+    {
+        // An append of 16,000 entries, of which none follows; a command of two gigabytes.
+        byte[] entries = [1, 1, 0, 0, 0x80, 0x7D];
+        byte[] command = [1, 1, 0, 0, 1, (byte)EntryKind.Command, 1, 1, 0xFF, 0xFF, 0xFF, 0xFF, 7];
+        Assert.Throws<InvalidDataException>(() => Read(entries));
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Throws<InvalidDataException>(() => Read(entries));
+        Assert.Throws<InvalidDataException>(() => Read(command));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 16 * 1024);
+    }
+
+    [Fact]
+    public void Commands_are_not_copied()
+    {
+        AppendEntries message = (AppendEntries)Samples.Messages[1];
+        byte[] bytes = Samples.Encode(message);
+
+        AppendEntries read = (AppendEntries)Read(bytes);
+        Array.Clear(bytes);
+
+        Assert.Equal("000000", Convert.ToHexString(read.Entries[1].Command.Span));
+    }
+
+    [Fact]
+    public void A_node_in_two_incarnations_is_no_configuration()
+    {
+        ByteWriter writer = new();
+        writer.Number(1);
+        writer.Number(2);
+        foreach (ulong incarnation in (ulong[])[1, 2])
+        {
+            writer.Member(new MemberId("a", incarnation));
+            writer.Flag(false);
+        }
+
+        writer.Number(0);
+        byte[] bytes = writer.ToArray();
+
+        Assert.Throws<InvalidDataException>(() =>
+        {
+            ByteReader reader = new(bytes);
+            reader.Configuration();
+        });
+    }
+
+    [Fact]
+    public void A_name_that_is_too_long_is_refused_before_it_is_sent()
+    {
+        ClusterConfiguration members = new([new MemberId(new string('x', 1025), 1)]);
+
+        Assert.Throws<InvalidDataException>(
+            () => Samples.Encode(new FormationMessage.Ready(new Founding(new SnapshotPoint(default, default, members), null))));
+    }
+
+    private static object Read(byte[] bytes)
+    {
+        ByteReader reader = new(bytes);
+        return MessageCodec.Read(ref reader);
+    }
+}

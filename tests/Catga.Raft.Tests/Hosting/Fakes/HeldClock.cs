@@ -1,0 +1,13 @@
+namespace Catga.Raft.Tests.Hosting.Fakes;
+
+/// <summary>A clock that the test moves.</summary>
+internal sealed class HeldClock : TimeProvider
+{
+    private long _ticks;
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public override long GetTimestamp() => _ticks;
+
+    public void Advance(TimeSpan time) => _ticks += time.Ticks;
+}

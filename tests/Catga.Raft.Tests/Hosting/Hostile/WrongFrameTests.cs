@@ -1,0 +1,83 @@
+using Catga.Raft.Hosting.Security;
+using Catga.Raft.Tests.Hosting.Fakes;
+
+namespace Catga.Raft.Tests.Hosting.Hostile;
+
+/// <summary>A frame that is not what must come next closes the stream, and the log says why.</summary>
+public sealed class WrongFrameTests
+{
+    private static readonly byte[] Message = Codec.Samples.Encode(new TimeoutNow(new Term(1)));
+
+    [Fact]
+    public Task A_replayed_frame() => ClosesAsync("frame 1 was received instead of frame 2", seal =>
+    {
+        byte[] frame = Seal(seal, Message);
+        return [.. frame, .. frame];
+    });
+
+    [Fact]
+    public Task Frames_in_another_order() => ClosesAsync("frame 2 was received instead of frame 1", seal =>
+    {
+        byte[] first = Seal(seal, Message);
+        return [.. Seal(seal, Message), .. first];
+    });
+
+    [Fact]
+    public Task A_changed_frame() => ClosesAsync("the checksum of frame 1 is wrong", seal =>
+    {
+        byte[] frame = Seal(seal, Message);
+        frame[FrameSeal.HeaderBytes] ^= 1;
+        return frame;
+    });
+
+    [Fact]
+    public Task Another_version() => ClosesAsync("a frame has version 2 and not 1", seal =>
+    {
+        byte[] frame = Seal(seal, Message);
+        frame[4] = 2;
+        return frame;
+    });
+
+    [Fact]
+    public Task A_length_beyond_the_limit() => ClosesAsync(
+        "a frame has 2147483647 bytes", _ => [.. BitConverter.GetBytes(int.MaxValue), .. new byte[10]]);
+
+    [Fact]
+    public Task A_length_below_the_least() => ClosesAsync(
+        "a frame has 3 bytes", _ => [3, 0, 0, 0, .. new byte[10]]);
+
+    [Fact]
+    public Task A_frame_of_no_kind() => ClosesAsync("a frame has the unknown kind 99", seal => Seal(seal, [], (FrameKind)99));
+
+    [Fact]
+    public Task A_second_verdict() => ClosesAsync("a frame has the unknown kind 1", seal => Seal(seal, [0], FrameKind.PeerCheckResult));
+
+    [Fact]
+    public Task A_message_of_no_kind() => ClosesAsync("The message kind 250 is unknown", seal => Seal(seal, [250, 1, 2, 3]));
+
+    [Fact]
+    public Task A_message_that_breaks_off() => ClosesAsync("bytes are expected", seal => Seal(seal, Message[..1]));
+
+    private static async Task ClosesAsync(string reason, Func<FrameSeal, byte[]> write)
+    {
+        await using PeerNode node = await PeerNode.StartAsync("node");
+        await using RawPeer peer = await RawPeer.MeetAsync(node, "peer");
+        using FrameSeal seal = new(peer.Opened!.Keys.SendFrames);
+        Seal(seal, [0]); // The verdict, which the peer has said.
+
+        await peer.WriteAsync(write(seal));
+        await peer.ReadToEndAsync();
+
+        await Eventually.IsTrueAsync(() => node.Events.PartedCount == 1, "they have parted");
+        Assert.Contains(
+            node.Log.Lines, line => line.StartsWith("Warning", StringComparison.Ordinal) && line.Contains(reason, StringComparison.Ordinal));
+        await using RawPeer good = await RawPeer.MeetAsync(node, "good");
+    }
+
+    private static byte[] Seal(FrameSeal seal, byte[] payload, FrameKind kind = FrameKind.Messages)
+    {
+        byte[] frame = new byte[payload.Length + FrameSeal.OverheadBytes];
+        seal.Seal(kind, payload, frame);
+        return frame;
+    }
+}

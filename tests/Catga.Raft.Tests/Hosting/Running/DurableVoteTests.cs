@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using Catga.Raft.Tests.Hosting.Fakes;
+
+namespace Catga.Raft.Tests.Hosting.Running;
+
+/// <summary>A node that forgets its vote in a crash can vote twice in one term (Raft §5.2).</summary>
+public sealed class DurableVoteTests
+{
+    [Fact]
+    public async Task No_request_for_votes_and_no_vote_leaves_a_node_before_its_disk_has_flushed_the_vote()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        await cluster.WriteAsync("before");
+        await cluster.HaveAsync("before");
+        TestNode leader = await cluster.LeaderAsync();
+        cluster.Clock.Pause();
+        await leader.KillAsync();
+        TestNode[] nodes = [.. cluster.Nodes.Where(node => node != leader)];
+        ConcurrentQueue<(RaftMessage Message, bool IsFlushed)> sent = [];
+        cluster.Hub.Loses = (to, message) =>
+        {
+            // Two nodes run, so a message to one of them comes from the other one.
+            if (message is VoteRequest or VoteReply { Granted: true }
+                && Array.Exists(nodes, node => node.Name == to.Node.Value))
+            {
+                (Term term, MemberId? votedFor) = nodes.Single(node => node.Name != to.Node.Value).Disk.FlushedVote;
+                sent.Enqueue((message, term > message.Term || (term == message.Term && votedFor is not null)));
+            }
+
+            return false;
+        };
+
+        cluster.Clock.Resume();
+        await cluster.WriteAsync("after");
+
+        Assert.Contains(sent, each => each.Message is VoteRequest);
+        Assert.Contains(sent, each => each.Message is VoteReply);
+        Assert.DoesNotContain(sent, each => !each.IsFlushed);
+    }
+}

@@ -1,0 +1,19 @@
+using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Runtime;
+
+namespace Catga.Raft.Tests.Hosting.Running;
+
+public sealed class FirstStatusTests
+{
+    // A broadcast goes to all members with another name, so the node would otherwise send it to its own address.
+    [Fact]
+    public void Before_its_first_turn_a_node_is_among_the_members_with_its_name()
+    {
+        RaftHostOptions options = new() { NodeId = "own", LocalEndpoint = new Uri("http://localhost:5001") };
+        options.Members.Add(new Uri("http://localhost:5002"));
+
+        RaftHostStatus status = StatusPublisher.BeforeStart(options);
+
+        Assert.Equal(["own", null], status.Members.Select(member => member.Node?.Value));
+    }
+}

@@ -1,0 +1,26 @@
+using Catga.Raft.Hosting;
+using Catga.Raft.Tests.Hosting.Fakes;
+
+namespace Catga.Raft.Tests.Hosting.Running;
+
+public sealed class HangingDiskTests
+{
+    [Fact]
+    public async Task A_node_says_that_its_disk_does_not_answer_until_it_answers()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
+        TestNode only = cluster["a"];
+        int flushes = only.Disk.FlushCount;
+        only.Disk.Flushes.Reset();
+        Task<ProposalOutcome> write = only.ProposeAsync("late").AsTask();
+        await Eventually.IsTrueAsync(() => only.Disk.FlushCount > flushes, cluster.Describe);
+        Assert.False(only.Status.IsDiskHanging);
+
+        cluster.Clock.Skip(TimeSpan.FromSeconds(10));
+
+        await Eventually.IsTrueAsync(() => only.Status.IsDiskHanging, cluster.Describe);
+        only.Disk.Flushes.Set();
+        await write;
+        await Eventually.IsTrueAsync(() => !only.Status.IsDiskHanging, cluster.Describe);
+    }
+}

@@ -1,0 +1,167 @@
+using System.Collections.Concurrent;
+using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Runtime;
+using Catga.Raft.Tests.Hosting.Fakes;
+
+namespace Catga.Raft.Tests.Hosting.Running;
+
+public sealed class LeadershipTests
+{
+    [Fact]
+    public async Task A_leadership_term_is_confirmed_by_a_quorum_and_its_token_is_the_term()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode leader = await cluster.LeaderAsync();
+
+        RaftLeadership? leadership = await leader.Host.ConfirmLeadershipAsync(Eventually.Cancelled);
+
+        Assert.Equal(leader.Status.Raft!.Term, leadership?.Term);
+        Assert.False(leadership!.Lost.IsCancellationRequested);
+        Assert.Null(await cluster.Nodes.First(node => node != leader).Host.ConfirmLeadershipAsync(Eventually.Cancelled));
+    }
+
+    [Fact]
+    public async Task When_the_network_goes_silent_the_leadership_term_ends_with_the_lease_and_its_token_is_cancelled()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode leader = await cluster.LeaderAsync();
+        RaftLeadership leadership = await Eventually.IsAsync(() => leader.Host.Leadership);
+
+        cluster.Hub.Silence(leader.Endpoint);
+
+        await Eventually.IsTrueAsync(() => leader.Host.Leadership is null, cluster.Describe);
+        await Eventually.IsTrueAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
+        Assert.Null(await leader.Host.ConfirmLeadershipAsync(Eventually.Cancelled));
+    }
+
+    [Fact]
+    public async Task The_old_leadership_term_has_ended_before_the_next_begins()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode former = await cluster.LeaderAsync();
+        ConcurrentQueue<string> events = new();
+        foreach (TestNode node in cluster.Nodes)
+            node.Host.OnLeadershipChanged(leadership => events.Enqueue($"{node.Name} {(leadership is null ? "ends" : "begins")}"));
+        RaftLeadership leadership = await Eventually.IsAsync(() => former.Host.Leadership);
+
+        cluster.Hub.Silence(former.Endpoint);
+        await Eventually.IsTrueAsync(
+            () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
+
+        Assert.Null(former.Host.Leadership);
+        await Eventually.IsTrueAsync(() => EventsSinceSilence().Length >= 2, cluster.Describe);
+        Assert.Equal($"{former.Name} ends", EventsSinceSilence()[0]);
+        await Eventually.IsTrueAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
+
+        // A leader is seen a moment before its subscribers are told, so the first event can be that it began.
+        string[] EventsSinceSilence() => [.. events.SkipWhile(one => one == $"{former.Name} begins")];
+    }
+
+    [Fact]
+    public async Task A_subscriber_that_hangs_delays_nobody_and_misses_nothing()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode leader = await cluster.LeaderAsync();
+        using ManualResetEventSlim gate = new();
+        ConcurrentQueue<bool> slow = new();
+        ConcurrentQueue<bool> quick = new();
+        leader.Host.OnLeadershipChanged(leadership =>
+        {
+            gate.Wait(TimeSpan.FromSeconds(30));
+            slow.Enqueue(leadership is not null);
+        });
+        leader.Host.OnLeadershipChanged(leadership => quick.Enqueue(leadership is not null));
+        NodeId self = new(leader.Name);
+
+        TestNode other = cluster.Nodes.First(node => node != leader);
+        Assert.Null(await leader.Host.TransferLeadershipAsync(new NodeId(other.Name), Eventually.Cancelled));
+        await Eventually.IsTrueAsync(() => other.Host.Leadership is not null, cluster.Describe);
+        Assert.Null(await other.Host.TransferLeadershipAsync(self, Eventually.Cancelled));
+
+        await Eventually.IsTrueAsync(() => SinceLoss(quick).Length >= 2, cluster.Describe);
+        Assert.Equal([false, true], SinceLoss(quick));
+        Assert.Empty(slow);
+        gate.Set();
+        await Eventually.IsTrueAsync(() => SinceLoss(slow).Length >= 2, cluster.Describe);
+        Assert.Equal([false, true], SinceLoss(slow));
+
+        // A leader is seen a moment before its subscribers are told, so the first event can be that it began.
+        static bool[] SinceLoss(ConcurrentQueue<bool> events) => [.. events.SkipWhile(leads => leads)];
+    }
+
+    [Fact]
+    public async Task A_subscriber_that_throws_is_logged_and_called_again()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode leader = await cluster.LeaderAsync();
+        int calls = 0;
+        cluster.Nodes.First(node => node != leader).Host.OnStatusChanged(_ =>
+        {
+            Interlocked.Increment(ref calls);
+            throw new InvalidOperationException("A subscriber's mistake.");
+        });
+
+        // First it is not connected any more, then there is another leader, whoever it is.
+        await leader.KillAsync();
+
+        await Eventually.IsTrueAsync(() => Volatile.Read(ref calls) >= 2, cluster.Describe);
+        Assert.True(cluster.Log.Has("subscriber"));
+    }
+
+    [Fact]
+    public async Task Nobody_is_called_because_the_log_has_grown()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode leader = await cluster.LeaderAsync();
+        await Eventually.IsTrueAsync(
+            () => leader.Status.Members.All(member => member.IsConnected) && leader.Status.LeaderEndpoint is not null,
+            cluster.Describe);
+
+        // Another turn: that of the last news has ended.
+        await leader.Host.TransferLeadershipAsync(new NodeId("nobody"), TestContext.Current.CancellationToken);
+        ConcurrentQueue<RaftHostStatus> told = [];
+        leader.Host.OnStatusChanged(told.Enqueue);
+
+        ProposalOutcome.Applied last = await cluster.WriteAsync("first");
+        for (int line = 0; line < 20; line++)
+            last = await cluster.WriteAsync($"{line}");
+        await leader.Host.TransferLeadershipAsync(target: null, TestContext.Current.CancellationToken);
+        await Eventually.IsTrueAsync(() => !told.IsEmpty, cluster.Describe);
+
+        Assert.All(told, status => Assert.True(status.Raft!.LastIndex >= last.Index, cluster.Describe()));
+    }
+
+    [Fact]
+    public void Once_somebody_was_told_that_a_leadership_term_is_over_a_lease_that_comes_later_is_another_leadership_term()
+    {
+        TimeSpan now = TimeSpan.FromSeconds(1);
+        Subscribers<RaftLeadership?> nobody = new(keepsAll: true, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        LeadershipLease keeper = new(() => now, nobody, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        keeper.Renew(new Term(3), TimeSpan.FromSeconds(2));
+        RaftLeadership first = keeper.Current!;
+        keeper.Renew(new Term(3), TimeSpan.FromSeconds(3));
+        Assert.Same(first, keeper.Current);
+
+        now = TimeSpan.FromSeconds(3);
+        Assert.Null(keeper.Current);
+        keeper.Renew(new Term(3), TimeSpan.FromSeconds(4));
+
+        Assert.NotNull(keeper.Current);
+        Assert.NotSame(first, keeper.Current);
+    }
+
+    [Fact]
+    public void A_lease_that_was_slept_through_is_over_though_no_timer_fired()
+    {
+        TimeSpan now = TimeSpan.FromSeconds(1);
+        Subscribers<RaftLeadership?> nobody = new(keepsAll: true, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        LeadershipLease keeper = new(() => now, nobody, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        keeper.Renew(new Term(3), TimeSpan.FromSeconds(2));
+        RaftLeadership first = keeper.Current!;
+
+        now = TimeSpan.FromHours(1);
+        keeper.Renew(new Term(3), TimeSpan.FromHours(2));
+
+        Assert.NotSame(first, keeper.Current);
+    }
+}

@@ -1,0 +1,54 @@
+using Catga.Raft.Tests.Hosting.Fakes;
+
+namespace Catga.Raft.Tests.Hosting.Running;
+
+public sealed class OldCopyTests
+{
+    [Fact]
+    public async Task A_node_with_an_older_copy_of_its_disk_says_so_and_learns_what_it_lacks()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        await cluster.WriteAsync("one");
+        await AllHaveAsync(cluster, "one");
+        TestNode restored = cluster.Nodes.First(node => node != cluster.Leader);
+        await restored.KillAsync();
+        MemoryDisk copy = restored.Disk.Copy();
+        await restored.StartAsync();
+        await cluster.WriteAsync("two");
+        await AllHaveAsync(cluster, "two");
+
+        await restored.KillAsync();
+        restored.Disk = copy;
+        await restored.StartAsync();
+
+        await AllHaveAsync(cluster, "two");
+        await Eventually.IsTrueAsync(
+            () => cluster.Log.Has("was restored from an older copy"),
+            cluster.Describe);
+    }
+
+    [Fact]
+    public async Task A_node_that_returns_with_a_former_folder_is_told_which_one_to_delete()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode node = cluster.Nodes.First(one => one != cluster.Leader);
+        MemoryDisk former = node.Disk;
+        await node.KillAsync();
+        node.Wipe();
+        await node.StartAsync();
+        await Eventually.IsTrueAsync(
+            () => node.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self), cluster.Describe);
+
+        await node.KillAsync();
+        node.Disk = former;
+        await node.StartAsync();
+
+        await Eventually.IsTrueAsync(
+            () => cluster.Hub.Refusals.Any(
+                reason => reason.Contains($"delete the folder {node.Name} ", StringComparison.Ordinal)),
+            cluster.Describe);
+    }
+
+    private static Task AllHaveAsync(TestCluster cluster, string line) => Eventually.IsTrueAsync(
+        () => cluster.Nodes.All(node => node.State.Lines.Contains(line)), cluster.Describe);
+}

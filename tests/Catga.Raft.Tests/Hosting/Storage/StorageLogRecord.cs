@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Raft.Tests.Hosting.Storage;
+
+/// <summary>Keeps what the storage says.</summary>
+internal sealed class StorageLogRecord : ILogger
+{
+    public List<string> Warnings { get; } = [];
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => true;
+
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        if (logLevel >= LogLevel.Warning)
+            Warnings.Add(formatter(state, exception));
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Formation;
+using Catga.Raft.Hosting.Transport;
+using Catga.Raft.Tests.Hosting.Fakes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Raft.Tests.Hosting.Streams;
+
+/// <summary>The endpoint comes up by itself, ahead of what the application does with requests.</summary>
+public sealed class RegistrationTests
+{
+    [Fact]
+    public async Task Registered_it_stands_ahead_of_the_applications_own_refusals()
+    {
+        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using WebApplication application = Build(application => application.Use(RefuseAll));
+        RaftTransport transport = await StartAsync(application);
+
+        // The application knows no peer. If it dialled too, they would meet even if its endpoint refused everything.
+        two.Transport.SetPeers([new Uri(application.Urls.First())]);
+
+        await Eventually.IsTrueAsync(() => transport.Find(two.Self.Node) == two.Self, "they have met");
+        using HttpClient client = new();
+        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(application.Urls.First()));
+        request.Headers.Host = "elsewhere.example";
+        using HttpResponseMessage refused = await client.SendAsync(request, TestContext.Current.CancellationToken);
+        Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
+        Assert.Same(transport, application.Services.GetRequiredService<IRaftTransport>());
+    }
+
+    private static WebApplication Build(Action<WebApplication> configure)
+    {
+        // The highest endpoint there is: it is dialled.
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.WebHost.UseSetting("AllowedHosts", "elsewhere.example");
+        builder.Services.AddSingleton(new RaftTransportOptions
+        {
+            LocalEndpoint = new Uri("http://zzz:1"), Secret = PeerNode.Secret,
+        });
+        builder.Services.AddRaftTransport();
+        WebApplication application = builder.Build();
+        configure(application);
+        return application;
+    }
+
+    private static async Task<RaftTransport> StartAsync(WebApplication application)
+    {
+        await application.StartAsync(TestContext.Current.CancellationToken);
+        RaftTransport transport = application.Services.GetRequiredService<RaftTransport>();
+        Uri address = new("http://zzz:1");
+        transport.Start(new RecordedEvents(new PeerHello
+        {
+            Self = new MemberId("application", 1),
+            Endpoint = address,
+            Bootstrap = [],
+            Founding = null,
+            JoinsExisting = false,
+            BornAt = 1,
+            SupportedFeatureLevel = 1,
+            CommittedFeatureLevel = 0,
+        }));
+        return transport;
+    }
+
+    private static Task RefuseAll(HttpContext context, RequestDelegate next)
+    {
+        context.Response.StatusCode = StatusCodes.Status401Unauthorized;
+        return Task.CompletedTask;
+    }
+}

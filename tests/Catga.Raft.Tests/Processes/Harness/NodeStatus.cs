@@ -1,0 +1,20 @@
+namespace Catga.Raft.Tests.Processes.Harness;
+
+/// <summary>What a node answers to <c>GET /status</c>.</summary>
+internal sealed record NodeStatus(
+    string Node,
+    string Phase,
+    string? Cluster,
+    string? Role,
+    string? Incarnation,
+    long Term,
+    string? Leader,
+    bool IsLeader,
+    long LastIndex,
+    long Commit,
+    long Applied,
+    int FeatureLevel,
+    IReadOnlyList<NodeMember> Members)
+{
+    public IEnumerable<string?> Voters => Members.Where(member => member.Voter).Select(member => member.Node);
+}

@@ -1,0 +1,104 @@
+using Catga.Raft.Tests.Processes.Oracle;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Raft.Tests.Processes.Harness;
+
+/// <summary>
+/// Clients that write until they are stopped. Each write has an id of its own.
+/// </summary>
+/// <remarks>
+/// A client pauses after each answer. Without the pause, the clients would take all of the processor's time from nodes that
+/// start or elect a leader.
+/// </remarks>
+internal sealed class Writers : IAsyncDisposable
+{
+    public const string Key = "key";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
+
+    private readonly TestCluster _cluster;
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly Task _all;
+
+    private Writers(TestCluster cluster, History history, int count)
+    {
+        _cluster = cluster;
+        History = history;
+        string group = $"{Guid.NewGuid():N}";
+        _all = Task.WhenAll(
+            Enumerable.Range(0, count).Select(writer => Task.Run(() => WriteAsync($"{group}-{writer}"))));
+    }
+
+    public History History { get; }
+
+    /// <summary>Starts writing.</summary>
+    /// <param name="cluster">Where to.</param>
+    /// <param name="history">What records the answers.</param>
+    /// <param name="count">How many clients; each has one write in flight.</param>
+    public static Writers Start(TestCluster cluster, History history, int count = 8) =>
+        new(cluster, history, count);
+
+    /// <summary>Waits until so many more writes were acknowledged: the cluster lives.</summary>
+    public Task ProgressAsync(int writes = 50)
+    {
+        int before = History.Acknowledged.Count();
+        return Poll.UntilAsync(
+            $"{writes} more writes are acknowledged",
+            () => Task.FromResult(History.Acknowledged.Count() >= before + writes));
+    }
+
+    /// <summary>Lets each client get its last answer.</summary>
+    public async Task StopAsync()
+    {
+        await _stopped.CancelAsync();
+        await _all;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _stopped.Dispose();
+    }
+
+    private async Task WriteAsync(string name)
+    {
+        int target = 0;
+        for (int number = 0; !_stopped.IsCancellationRequested; number++)
+        {
+            IReadOnlyList<ClusterNode> nodes = _cluster.Nodes;
+            Write write = await nodes[target % nodes.Count].Client.CountAsync(Key, $"{name}-{number}");
+            History.Add(write);
+            if (write.Outcome != WriteOutcome.Acknowledged)
+            {
+                int hinted = write.Leader is { } leader ? IndexOf(nodes, leader) : -1;
+                target = hinted >= 0 ? hinted : target + 1;
+            }
+
+            await PauseAsync();
+        }
+    }
+
+    private static int IndexOf(IReadOnlyList<ClusterNode> nodes, string name)
+    {
+        for (int index = 0; index < nodes.Count; index++)
+        {
+            if (nodes[index].Name == name)
+                return index;
+        }
+
+        return -1;
+    }
+
+    private async Task PauseAsync()
+    {
+        using PeriodicTimer timer = new(Pause);
+        try
+        {
+            await timer.WaitForNextTickAsync(_stopped.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The clients are stopped: the loop sees it.
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using Catga.Cluster;
+using Catga.Service.Tests.Events.Shop;
+using Catga.TestKit.Brokers;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Service.Tests.Events.Turns;
+
+/// <summary>Handlers with the same key, on two replicas that share a database.</summary>
+public sealed class TurnTests(TestBroker broker, Databases databases)
+{
+    private static readonly int Orders = Rounds.Of(brief: 10, extended: 50, soak: 200);
+
+    [Fact]
+    public async Task The_process_is_right_when_its_messages_come_together_early_twice_or_at_the_timeout()
+    {
+        string name = $"shop-{Guid.NewGuid():N}";
+        Action<DbContextOptionsBuilder> database = databases.Create(isPostgres: true);
+        await using App one = await StartCheckoutAsync(name, database);
+        await using App other = await StartCheckoutAsync(name, database);
+        Guid[][] orders = [.. Enumerable.Range(0, 3).Select(_ => Enumerable.Range(0, Orders).Select(_ => Guid.NewGuid()).ToArray())];
+        DateTimeOffset later = TimeProvider.System.GetUtcNow().AddDays(1);
+
+        await Task.WhenAll(
+        [
+            .. orders[0].Select(id => PublishAsync(one, new OrderAccepted(id, later), new PaymentReceived(id), new StockReserved(id))),
+            .. orders[1].Select(async id =>
+            {
+                await PublishAsync(other, new StockReserved(id), new PaymentReceived(id), new PaymentReceived(id));
+                await PublishAsync(one, new OrderAccepted(id, later), new OrderAccepted(id, later));
+            }),
+        ]);
+        await WaitForDecisionsAsync(one, [.. orders[0], .. orders[1]], isLate: false);
+        await Parallel.ForEachAsync(orders[2], new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (id, _) =>
+        {
+            // The timeout of a job and the payment meet. The command is sent directly too, so that they surely do.
+            await PublishAsync(one, new OrderAccepted(id, TimeProvider.System.GetUtcNow()), new StockReserved(id));
+            await Task.WhenAll(
+                PublishAsync(one, new PaymentReceived(id)),
+                other.InScopeAsync(async scope => (await scope.GetRequiredService<ISender>().SendAsync(new EndWaiting(id), App.Cancelled)).GetValueOrThrow()));
+        });
+        await WaitForDecisionsAsync(one, orders[2], isLate: true);
+
+        ILookup<string, string> decisions = (await one.ReadNotesAsync()).ToLookup(note => note[..36], note => note[37..]);
+        Assert.All(orders[0].Concat(orders[1]), id => Assert.Equal(["ship"], decisions[$"{id}"]));
+        Assert.All(orders[2], id => Assert.Matches("^(ship|cancel refund)$", string.Join(' ', decisions[$"{id}"])));
+        Assert.DoesNotContain("has failed", one.Log + other.Log);
+        TestContext.Current.SendDiagnosticMessage(
+            "{0} of {1} orders at their timeout were shipped", orders[2].Count(id => decisions[$"{id}"].Contains("ship")), Orders);
+    }
+
+    [Fact]
+    public async Task Commands_delivered_events_and_published_events_wait_for_each_other()
+    {
+        Action<DbContextOptionsBuilder> database = databases.Create(isPostgres: true);
+        await using App one = await StartCountingAsync(database);
+        await using App other = await StartCountingAsync(database);
+
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(call => CallAsync(call % 2 == 0 ? one : other, call % 3)));
+
+        Assert.Equal(Enumerable.Range(0, 30).Select(number => $"{number:00}"), await one.ReadNotesAsync());
+
+        static Task CallAsync(App app, int origin) => app.InScopeAsync(async scope =>
+        {
+            IMediator mediator = scope.GetRequiredService<IMediator>();
+            await (origin switch
+            {
+                0 => mediator.SendAsync(new Count(7.0m), App.Cancelled).AsTask(),
+                1 => app.ReceiveAsync(Placed.Name, """{"orderId":7}"""),
+                _ => mediator.PublishAsync(new Placed(7), App.Cancelled).AsTask(),
+            });
+            return true;
+        });
+    }
+
+    private static Task PublishAsync(App app, params INotification[] messages) =>
+        Task.WhenAll(messages.Select(message => app.PublishAsync(message)));
+
+    private static Task WaitForDecisionsAsync(App app, Guid[] orders, bool isLate) => app.UntilAsync(
+        "all decisions",
+        () => app.InScopeAsync(async scope =>
+        {
+            CheckoutContext shop = scope.GetRequiredService<CheckoutContext>();
+            Checkout[] all = await shop.Checkouts.ToArrayAsync(App.Cancelled);
+            return all.Count(each => orders.Contains(each.Id) && each is { IsAccepted: true, IsPaid: true, IsReserved: true } && each.IsLate == isLate) == orders.Length
+                && await shop.Set<Note>().CountAsync(App.Cancelled) >= all.Sum(each => each.IsRefunded ? 2 : 1);
+        }));
+
+    private static Task<App> StartCountingAsync(Action<DbContextOptionsBuilder> database) => new App().StartAsync(services => services
+        .AddRequestHandler<Count, Unit, Counter>().AddNotificationHandler<Placed, Counter>().UseShop(database).AddMessageReceiver());
+
+    private Task<App> StartCheckoutAsync(string name, Action<DbContextOptionsBuilder> database) => new App
+    {
+        Name = name,
+        Script = call =>
+        {
+            var decided = (CheckoutDecided)call.Message;
+            call.Get<ShopContext>().Add(new Note(Guid.NewGuid(), $"{decided.OrderId} {decided.Decision}"));
+            return Task.CompletedTask;
+        },
+    }.StartAsync(services => services
+        .AddNotificationHandler<OrderAccepted, CheckoutProcess>()
+        .AddNotificationHandler<PaymentReceived, CheckoutProcess>()
+        .AddNotificationHandler<StockReserved, CheckoutProcess>()
+        .AddRequestHandler<EndWaiting, Unit, CheckoutProcess>()
+        .AddNotificationHandler<CheckoutDecided, First<CheckoutDecided>>()
+        .AddDbContext<ShopContext>(database).AddScoped<ShopContext, CheckoutContext>()
+        .AddScoped(scope => (CheckoutContext)scope.GetRequiredService<ShopContext>())
+        .UseDatabase<ShopContext>().AddBroker(broker.Address));
+
+    internal sealed record Count(decimal OrderId) : ICommand;
+
+    /// <summary>Adds a row with the number of the rows before. Two that run together add the same number.</summary>
+    [OneAtATime(nameof(Placed.OrderId))]
+    internal sealed class Counter(ShopContext shop) : IRequestHandler<Count, Unit>, INotificationHandler<Placed>
+    {
+        public async ValueTask<CatgaResult<Unit>> HandleAsync(Count request, CancellationToken cancellationToken)
+        {
+            await HandleAsync(new Placed((int)request.OrderId), cancellationToken);
+            return Unit.Value;
+        }
+
+        public async ValueTask HandleAsync(Placed notification, CancellationToken cancellationToken) =>
+            shop.Add(new Note(Guid.NewGuid(), $"{await shop.Set<Note>().CountAsync(cancellationToken):00}"));
+    }
+}

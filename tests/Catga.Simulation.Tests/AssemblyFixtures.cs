@@ -1,3 +1,0 @@
-using Catga.TestKit.Databases;
-
-[assembly: AssemblyFixture(typeof(TestServers))]

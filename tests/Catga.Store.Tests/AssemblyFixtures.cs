@@ -1,3 +1,0 @@
-using Catga.TestKit.Processes;
-
-[assembly: AssemblyFixture(typeof(UserFolder))]
