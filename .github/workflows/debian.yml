@@ -1,0 +1,51 @@
+# Runs a test command as root in a Debian container. The other workflows call this one.
+name: Debian
+
+on:
+  workflow_call:
+    inputs:
+      name:
+        description: The name of the artifact with the reports of a failed run
+        type: string
+        required: true
+      command:
+        type: string
+        required: true
+      minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.minutes }}
+    # The tests install their servers from Debian, because Ubuntu has Chromium only as a snap. The privileges let them
+    # create network namespaces, and the init process reaps the programs that they kill.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size 1g
+    steps:
+      - name: Install what Git, .NET and Native AOT need
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates clang curl git jq libicu72 procps zlib1g-dev
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build releases from the history.
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      # The long runs get Kubernetes and the newer servers from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        if: contains(inputs.command, 'eng/faults')
+      - run: ${{ inputs.command }}
+        shell: bash
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: ${{ inputs.name }}
+          path: artifacts/*-reports

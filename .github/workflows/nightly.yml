@@ -1,0 +1,99 @@
+# The long runs start every night. A manual start can add SQL Server and Windows.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+    inputs:
+      sql-server:
+        description: Run the contracts on SQL Server
+        type: boolean
+        default: false
+      windows:
+        description: Run the first tier on Windows
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  faults:
+    name: Faults, newer servers and all releases
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: faults
+      # With CI=true, the contracts on a server that this machine lacks would count as failures.
+      command: eng/install servers && eng/install kubernetes && CI=false eng/faults
+      minutes: 300
+
+  simulations:
+    name: Simulations
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: eng/simulate --seeds 300
+      - run: eng/simulate work --seeds 3000
+      - run: eng/simulate keys --seeds 1000
+
+  sql-server:
+    name: Contracts on SQL Server
+    if: inputs.sql-server
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    services:
+      sql-server:
+        image: mcr.microsoft.com/mssql/server:2022-latest
+        env:
+          ACCEPT_EULA: 'Y'
+          MSSQL_SA_PASSWORD: Only-for-tests-1 # The server exists only during this job.
+        ports: ['127.0.0.1:1433:1433']
+        options: >-
+          --health-cmd "/opt/mssql-tools18/bin/sqlcmd -C -S localhost -U sa -P Only-for-tests-1 -Q 'SELECT 1'"
+          --health-interval 5s
+          --health-retries 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      # With CI=true, the skipped rows for databases that this machine lacks would count as failures.
+      - run: CI=false eng/faults --servers sqlserver
+        env:
+          CATGA_SQLSERVER: Server=127.0.0.1,1433;User Id=sa;Password=Only-for-tests-1;TrustServerCertificate=true
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: sql-server
+          path: artifacts/fault-reports
+
+  windows:
+    name: First tier on Windows
+    if: inputs.windows
+    runs-on: windows-2025
+    timeout-minutes: 60
+    steps:
+      - run: git config --global core.longpaths true
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: CI=false eng/test
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: windows
+          path: artifacts/test-reports
