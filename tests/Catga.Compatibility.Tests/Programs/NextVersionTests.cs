@@ -28,8 +28,8 @@ public sealed class NextVersionTests
     }
 
     // A program is skipped when it asks for PostgreSQL, MariaDB or SQL Server. Several have run on SQLite before that.
-    [Fact]
-    [Trait("Suite", "Full")]
+    // The test above is the short form.
+    [Fact(Explicit = true)]
     public async Task The_programs_about_contexts_and_health_pass_on_version_11()
     {
         using NextVersion next = await NextVersion.CreateAsync();

@@ -43,8 +43,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [EveryRelease(With = "three-nodes")]
-    [Trait("Suite", "Full")]
+    [EveryRelease(With = "three-nodes", LaterAreExplicit = true)]
     public async Task Three_nodes_find_everything_in_their_folders(Release release)
     {
         await release.UnpackAsync("three-nodes", _folder);
@@ -66,8 +65,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [EveryRelease(With = "backup")]
-    [Trait("Suite", "Full")]
+    [EveryRelease(With = "backup", LaterAreExplicit = true)]
     public async Task A_backup_is_restored_whole(Release release)
     {
         await release.UnpackAsync("backup", _folder);
@@ -82,8 +80,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [EveryRelease(With = "team-tasks")]
-    [Trait("Suite", "Full")]
+    [EveryRelease(With = "team-tasks", LaterAreExplicit = true)]
     public async Task The_tables_of_Entity_Framework_Core_keep_their_messages_and_replies(Release release)
     {
         await release.UnpackAsync("team-tasks", _folder);
@@ -94,8 +91,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [EveryRelease(With = "jobs-in-store")]
-    [Trait("Suite", "Full")]
+    [EveryRelease(With = "jobs-in-store", LaterAreExplicit = true)]
     public async Task The_replicated_store_keeps_its_jobs_and_delayed_commands(Release release)
     {
         await release.UnpackAsync("jobs-in-store", _folder);
@@ -106,8 +102,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [EveryRelease(With = "jobs-in-database")]
-    [Trait("Suite", "Full")]
+    [EveryRelease(With = "jobs-in-database", LaterAreExplicit = true)]
     public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_without_a_migration(Release release)
     {
         await release.UnpackAsync("jobs-in-database", _folder);
@@ -131,8 +126,7 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     }
 
     [Theory]
-    [EveryRelease(With = "work-in-store")]
-    [Trait("Suite", "Full")]
+    [EveryRelease(With = "work-in-store", LaterAreExplicit = true)]
     public async Task The_replicated_store_keeps_its_queues_and_half_delivered_events(Release release)
     {
         await release.UnpackAsync("work-in-store", _folder);
@@ -144,7 +138,6 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [EveryRelease(With = "work-in-database-defaults-2")]
-    [Trait("Suite", "Full")]
     public async Task A_database_keeps_its_work_with_the_defaults_of_version_2(Release release)
     {
         await release.UnpackAsync("work-in-database-defaults-2", _folder);
@@ -158,7 +151,6 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [EveryRelease(With = "work-in-store-defaults-2")]
-    [Trait("Suite", "Full")]
     public async Task The_replicated_store_keeps_its_work_with_the_defaults_of_version_2(Release release)
     {
         await release.UnpackAsync("work-in-store-defaults-2", _folder);
@@ -171,7 +163,6 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [EveryRelease(With = "work-in-database-defaults-2")]
-    [Trait("Suite", "Full")]
     public async Task A_database_keeps_its_records_of_handlers_and_forgets_the_process_that_was_killed(Release release)
     {
         await release.UnpackAsync("work-in-database-defaults-2", _folder);
@@ -194,7 +185,6 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
 
     [Theory]
     [EveryRelease(With = "work-in-database")]
-    [Trait("Suite", "Full")]
     public async Task Tables_that_a_service_has_claimed_are_refused_to_another_one(Release release)
     {
         await release.UnpackAsync("work-in-database", _folder);

@@ -26,16 +26,22 @@ public sealed class EveryReleaseAttribute : DataAttribute
     /// <summary>Whether CI runs only the previous release, and leaves the older ones to <c>eng/faults</c>.</summary>
     public bool OlderAreExplicit { get; set; }
 
+    /// <summary>Whether CI opens only the oldest data, and leaves later data of that format to <c>eng/faults</c>.</summary>
+    public bool LaterAreExplicit { get; set; }
+
     public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(
-        MethodInfo testMethod, DisposalTracker disposalTracker) => new(
-    [
-        .. from release in Release.All.SkipWhile(each => each.Commit != Since)
-           where With is null || Directory.EnumerateFiles(release.Data, $"{With}.*").Any()
-           select new TheoryDataRow<Release>(release)
-           {
-               Explicit = OlderAreExplicit && release != Release.Previous ? true : null,
-           },
-    ]);
+        MethodInfo testMethod, DisposalTracker disposalTracker)
+    {
+        Release[] releases =
+        [
+            .. Release.All.SkipWhile(each => each.Commit != Since)
+                .Where(each => With is null || Directory.EnumerateFiles(each.Data, $"{With}.*").Any()),
+        ];
+        return new(Array.ConvertAll(releases, release => new TheoryDataRow<Release>(release)
+        {
+            Explicit = (OlderAreExplicit && release != releases[^1]) || (LaterAreExplicit && release != releases[0]) ? true : null,
+        }));
+    }
 
     public override bool SupportsDiscoveryEnumeration() => true;
 }
