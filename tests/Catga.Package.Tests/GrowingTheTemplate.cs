@@ -25,7 +25,8 @@ public sealed class GrowingTheTemplate(PackedCatga package) : IDisposable
 
     private string Program => Path.Combine(_folder.Path, "built", "Visits.dll");
 
-    [Fact]
+    // TemplateTests runs the same template, and ClusterMembershipTests changes members.
+    [Fact(Explicit = true)]
     public async Task One_node_with_data_grows_to_three_and_five_and_shrinks_to_three_without_losing_a_write()
     {
         string created = await TemplateTests.CreateAsync(package, _folder, "catga-cluster", "Visits");

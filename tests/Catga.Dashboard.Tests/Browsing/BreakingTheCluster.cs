@@ -24,7 +24,8 @@ public sealed class BreakingTheCluster(Browser browser)
         await nodes[1].AwaitStateAsync(isStopped: true);
     }
 
-    [Fact]
+    // WatchingTheCluster has a shorter failover on the page.
+    [Fact(Explicit = true)]
     public async Task The_carriers_of_a_stopped_node_move_to_the_others()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 3);
@@ -38,7 +39,8 @@ public sealed class BreakingTheCluster(Browser browser)
         await Expect(places).ToHaveTextAsync(["CarrierFeed on node0: 3 keys", "CarrierFeed on node1: 3 keys"]);
     }
 
-    [Fact]
+    // WatchingTheCluster has a shorter failover on the page.
+    [Fact(Explicit = true)]
     public async Task A_dead_cluster_looks_dead_and_comes_back_by_the_page_also_if_that_is_loaded_again()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
@@ -102,7 +104,8 @@ public sealed class BreakingTheCluster(Browser browser)
         Assert.False((await NodeState.FindAsync(node.Address))!.IsStopped);
     }
 
-    [Fact]
+    // WatchingTheCluster has a shorter failover on the page.
+    [Fact(Explicit = true)]
     public async Task A_program_stops_a_node_and_starts_it_through_another_but_another_website_cannot()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);

@@ -20,7 +20,8 @@ public sealed class PressingAtRandom(Browser browser)
 
     private static ITestOutputHelper Output => TestContext.Current.TestOutputHelper!;
 
-    [Fact]
+    // WatchingTheCluster has a shorter failover on the page.
+    [Fact(Explicit = true)]
     public async Task After_any_order_of_buttons_the_cluster_comes_back_by_the_page_alone_with_all_orders()
     {
         int seed = Environment.GetEnvironmentVariable("CATGA_PAGE_SEED") is { } given

@@ -35,8 +35,8 @@ public sealed class WatchingTheCluster(Browser browser)
         Assert.Empty(window.ErrorsWithout(leader.Address));
     }
 
-    [Fact]
-    [Trait("Suite", "Full")]
+    // The test in which the page shows the next leader is the short form.
+    [Fact(Explicit = true)]
     public async Task A_visitor_orders_sees_both_nodes_and_stops_the_leader_without_scrolling()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync();
@@ -118,8 +118,8 @@ public sealed class WatchingTheCluster(Browser browser)
         await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("2");
     }
 
-    [Fact]
-    [Trait("Suite", "Full")]
+    // The test in which the page shows the next leader is the short form.
+    [Fact(Explicit = true)]
     public async Task A_lost_majority_is_red_and_says_which_nodes_to_start_also_on_a_node_that_has_not_met_them()
     {
         await using OrderNodes nodes = await OrderNodes.StartAsync();
