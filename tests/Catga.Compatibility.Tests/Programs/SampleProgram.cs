@@ -51,14 +51,18 @@ internal sealed record SampleProgram(string Name)
     }
 
     /// <summary>Compiles the program with the libraries and the source generator of one version.</summary>
-    internal byte[] Compile(Libraries libraries)
+    internal byte[] Compile(Libraries libraries) => Compile(
+        libraries, [PathOf(Name), .. Comments("// Uses: ").Select(PathOf)], OutputKind.ConsoleApplication, Package);
+
+    /// <summary>Compiles source files with the libraries and the source generator of one version.</summary>
+    internal static byte[] Compile(Libraries libraries, string[] files, OutputKind kind, string? package = null)
     {
         // A load context takes each name only once.
         var source = CSharpCompilation.Create(
             $"Sample{Guid.NewGuid():N}",
-            [Parse("Usings"), Parse(Name), .. Comments("// Uses: ").Select(Parse)],
-            [.. Platform, .. libraries.ReferencesOf(Package)],
-            new(OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable));
+            [Parse(PathOf("Usings")), .. files.Select(Parse)],
+            [.. Platform, .. libraries.ReferencesOf(package)],
+            new(kind, nullableContextOptions: NullableContextOptions.Enable));
         CSharpGeneratorDriver
             .Create([libraries.CreateGenerator()], parseOptions: Language, optionsProvider: new BuildProperties())
             .RunGeneratorsAndUpdateCompilation(source, out Compilation complete, out _);
@@ -76,6 +80,6 @@ internal sealed record SampleProgram(string Name)
 
     private static string PathOf(string name) => Path.Combine(Folder, $"{name}.cs");
 
-    private static SyntaxTree Parse(string name) =>
-        CSharpSyntaxTree.ParseText(File.ReadAllText(PathOf(name)), Language, PathOf(name), Encoding.UTF8);
+    private static SyntaxTree Parse(string file) =>
+        CSharpSyntaxTree.ParseText(File.ReadAllText(file), Language, file, Encoding.UTF8);
 }

@@ -1,0 +1,56 @@
+class FirstBehavior<TRequest, TResponse>(StepRunner steps, Journal journal)
+    : PlannedBehavior<TRequest, TResponse>(steps, journal, index: 0);
+
+class SecondBehavior<TRequest, TResponse>(StepRunner steps, Journal journal)
+    : PlannedBehavior<TRequest, TResponse>(steps, journal, index: 1);
+
+/// <summary>Follows one <see cref="BehaviorPlan"/> of the innermost send.</summary>
+abstract class PlannedBehavior<TRequest, TResponse>(StepRunner steps, Journal journal, int index)
+    : IPipelineBehavior<TRequest, TResponse>
+{
+    private const int MaxAttempts = 3;
+
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        RunningSend send = journal.Sends.Peek();
+        BehaviorPlan plan = send.Command.Behaviors[index];
+        string name = $"{send.Number} {plan.Kind}";
+        Receipt? own = await steps.RunAsync(plan.Before, cancellationToken);
+        if (plan.Kind == BehaviorKind.ShortCircuit)
+            return Results.Success<TResponse>(own! with { Name = name });
+
+        for (int attempt = 1; ; attempt++)
+        {
+            bool handlesFailure =
+                plan.Kind == BehaviorKind.Fallback || (plan.Kind == BehaviorKind.Retry && attempt < MaxAttempts);
+            CatgaResult<TResponse>? result = null;
+            try
+            {
+                result = await next.InvokeAsync(request, cancellationToken);
+                journal.Observe(name, Results.Describe(result.Value));
+            }
+            catch (Exception failure)
+            {
+                journal.Observe(name, Results.Describe(failure));
+                if (!handlesFailure)
+                    throw;
+            }
+
+            if (result is { } success && !Results.IsFailure(success))
+            {
+                if (plan.Kind == BehaviorKind.PassThrough)
+                    await steps.RunAsync(plan.After, cancellationToken);
+                return success;
+            }
+
+            if (!handlesFailure)
+                return result!.Value;
+
+            own = await steps.RunAsync(plan.After, cancellationToken);
+            if (plan.Kind == BehaviorKind.Fallback)
+                return Results.Success<TResponse>(own! with { Name = name });
+        }
+    }
+}
