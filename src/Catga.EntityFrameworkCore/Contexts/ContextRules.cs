@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Transactions;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -12,7 +11,10 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class ContextRules(
     IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults, ILogger<ContextRules> logger)
 {
-    private readonly ConcurrentDictionary<(string, Type, Type), bool> _warned = new();
+    private bool _hasWarnedOfIsolation;
+
+    /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
+    internal WarningLog Warnings { get; } = new(logger);
 
     internal EntityFrameworkOptions Options => options.Value;
 
@@ -28,8 +30,8 @@ internal sealed class ContextRules(
     /// <summary>Whether a handler can succeed although it leaves changes, which its sender may save.</summary>
     internal bool ToleratesUnsaved(Type request, DbContext context)
     {
-        if (!Refuses && IsFirst(nameof(ToleratesUnsaved), request, context.GetType()))
-            ContextLog.MayLoseChanges(logger, request.Name, context.GetType().Name);
+        if (!Refuses)
+            ContextLog.MayLoseChanges(Warnings, request.Name, context.GetType().Name);
         return !Refuses;
     }
 
@@ -44,51 +46,21 @@ internal sealed class ContextRules(
         return true;
     }
 
-    internal void WarnOfSaveOutside(Type request, DbContext context)
-    {
-        if (IsFirst(nameof(WarnOfSaveOutside), request, context.GetType()))
-            ContextLog.SavesOutside(logger, request.Name, context.GetType().Name);
-    }
-
     /// <summary>Whether the messages since a savepoint go when the handler rolls back to it.</summary>
     internal bool DiscardsAtSavepoint(Type request)
     {
-        if (!defaults.DiscardsAtSavepoint && IsFirst(nameof(DiscardsAtSavepoint), request, request))
-            ContextLog.KeepsMessages(logger, request.Name);
+        if (!defaults.DiscardsAtSavepoint)
+            ContextLog.KeepsMessages(Warnings, request.Name);
         return defaults.DiscardsAtSavepoint;
-    }
-
-    internal void WarnOfStaleParts(Type request, Type entity)
-    {
-        if (IsFirst(nameof(WarnOfStaleParts), request, entity))
-            ContextLog.StaysStale(logger, request.Name, entity.Name);
     }
 
     /// <summary>Whether an entity of the caller gets the concurrency token that its row has by now.</summary>
     /// <remarks>The caller may have compared the old one with the version that its user has edited.</remarks>
     internal bool ReloadsToken(Type request, Type entity)
     {
-        if (Options.ReloadsConcurrencyTokens is null && IsFirst(nameof(ReloadsToken), request, entity))
-            ContextLog.KeepsToken(logger, request.Name, entity.Name);
+        if (Options.ReloadsConcurrencyTokens is null)
+            ContextLog.KeepsToken(Warnings, request.Name, entity.Name);
         return Options.ReloadsConcurrencyTokens == true;
-    }
-
-    internal void WarnOfKeptChange(Type request, Type entity)
-    {
-        if (IsFirst(nameof(WarnOfKeptChange), request, entity))
-            ContextLog.SavesKept(logger, request.Name, entity.Name);
-    }
-
-    internal void WarnOfOwnSetup(Type request, DbContext context)
-    {
-        if (IsFirst(nameof(WarnOfOwnSetup), request, context.GetType()))
-            ContextLog.HasOwnSetup(logger, request.Name, context.GetType().Name);
-    }
-
-    internal void WarnOfUndoneJobChange(Type context)
-    {
-        if (IsFirst(nameof(WarnOfUndoneJobChange), context, context))
-            ContextLog.UndoesJobChange(logger, context.Name);
     }
 
     /// <summary>Reports a change of an entity that a rollback has detached.</summary>
@@ -102,54 +74,6 @@ internal sealed class ContextRules(
         ContextLog.ChangedDetached(logger, problem);
     }
 
-    internal void WarnOfRepeatedSave(Type request, Type entity)
-    {
-        if (IsFirst(nameof(WarnOfRepeatedSave), request, entity))
-            ContextLog.SavesAgain(logger, request.Name, entity.Name);
-    }
-
-    internal void WarnOfBrokenOffWork(Type request)
-    {
-        if (IsFirst(nameof(WarnOfBrokenOffWork), request, request))
-            ContextLog.IsBrokenOff(logger, request.Name);
-    }
-
-    internal void WarnOfCommittedPart(Type request)
-    {
-        if (IsFirst(nameof(WarnOfCommittedPart), request, request))
-            ContextLog.CommitsBrokenOffWork(logger, request.Name);
-    }
-
-    internal void WarnOfFailedEvent(Type request, Exception failure)
-    {
-        if (IsFirst(nameof(WarnOfFailedEvent), request, failure.GetType()))
-            ContextLog.IgnoresFailedEvent(logger, failure, request.Name);
-    }
-
-    internal void WarnOfEmptyKey(Type request, Type entity, string place)
-    {
-        if (IsFirst(place, request, entity))
-            ContextLog.CopiesEmptyKey(logger, request.Name, entity.Name, place);
-    }
-
-    internal void WarnOfEarlyReply(Type response, Exception failure)
-    {
-        if (IsFirst(nameof(WarnOfEarlyReply), response, response))
-            ContextLog.RecordsEarlyReply(logger, failure, response.Name);
-    }
-
-    internal void WarnOfHiddenChanges(Type sender, Type request)
-    {
-        if (IsFirst(nameof(WarnOfHiddenChanges), sender, request))
-            ContextLog.HidesChanges(logger, sender.Name, request.Name);
-    }
-
-    internal void WarnOfUnmappedType(Type borrower, Type lender)
-    {
-        if (IsFirst(nameof(WarnOfUnmappedType), borrower, lender))
-            ContextLog.LacksMapping(logger, borrower.Name, lender.Name);
-    }
-
     internal void NameInnerBehaviors(string behaviors) => ContextLog.RunInside(logger, behaviors);
 
     internal void ReportFailedAction(Exception failure) => ContextLog.ActionFailed(logger, failure);
@@ -157,11 +81,8 @@ internal sealed class ContextRules(
     /// <summary>Explains the errors of a caller's scope. Some come only at its end, after the command.</summary>
     internal void WatchScope(Type request) => Transaction.Current?.TransactionCompleted += (_, ended) =>
     {
-        if (ended.Transaction?.TransactionInformation.Status == TransactionStatus.Aborted
-            && IsFirst(nameof(WatchScope), request, request))
-        {
-            ContextLog.ScopeAborted(logger, request.Name);
-        }
+        if (ended.Transaction?.TransactionInformation.Status == TransactionStatus.Aborted)
+            ContextLog.ScopeAborted(Warnings, request.Name);
     };
 
     /// <summary>Warns if the search for an id also locks the ids beside it.</summary>
@@ -173,8 +94,8 @@ internal sealed class ContextRules(
         bool isSerializable = context.Database.CurrentTransaction is { } begun
             ? begun.GetDbTransaction().IsolationLevel == System.Data.IsolationLevel.Serializable
             : Transaction.Current?.IsolationLevel == IsolationLevel.Serializable;
-        if (isSerializable && IsFirst(nameof(CheckIsolation), context.GetType(), context.GetType()))
-            ContextLog.IsSerializable(logger, request);
+        if (isSerializable && !Interlocked.Exchange(ref _hasWarnedOfIsolation, value: true))
+            ContextLog.IsSerializable(Warnings, request);
     }
 
     /// <summary>Whether a context can take part in the transaction of another one.</summary>
@@ -182,7 +103,4 @@ internal sealed class ContextRules(
         Options.SharesTransaction && BorrowedConnection.IsPossible(borrower, lender)
         && (Options.SharesDespiteInterceptors || (SessionSetup.IsAlike(borrower, lender)
             && (!defaults.ComparesDataSources || SessionSetup.HaveSameSource(borrower, lender))));
-
-    private bool IsFirst(string warning, Type request, Type subject) =>
-        _warned.TryAdd((warning, request, subject), value: true);
 }

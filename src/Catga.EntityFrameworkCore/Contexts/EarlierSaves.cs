@@ -62,7 +62,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
             EntryValues? repeated =
                 Array.Find(left.Entries, entry => TrackedEntries.IsUnsaved(now.FindNewest(entry.Entry)));
             if (!isCorrected && repeated is not null)
-                rules.WarnOfRepeatedSave(request, repeated.Type.ClrType);
+                ContextLog.SavesAgain(rules.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
         int before = _running++;

@@ -50,9 +50,12 @@ internal sealed partial class GeneratedKeys(ContextRules rules)
     internal void Check(Type request, OutboxRow[] messages)
     {
         foreach ((Type answering, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
-            rules.WarnOfEmptyKey(answering, _entityByKey[key], "its response");
+            ContextLog.CopiesEmptyKey(rules.Warnings, answering.Name, _entityByKey[key].Name, "its response");
         if (Exist && Array.Find(messages, each => EmptyId.IsMatch(Encoding.UTF8.GetString(each.Payload))) is { } empty)
-            rules.WarnOfEmptyKey(request, _entityByKey.Values.First(), $"the event {empty.Name}");
+        {
+            ContextLog.CopiesEmptyKey(
+                rules.Warnings, request.Name, _entityByKey.Values.First().Name, $"the event {empty.Name}");
+        }
     }
 
     // A getter of the application can throw, or load something.

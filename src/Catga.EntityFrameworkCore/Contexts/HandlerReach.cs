@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using Catga.Dispatch;
-using Catga.Execution;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 
@@ -49,20 +48,6 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
         .Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type)
         .SelectMany(type => _calls.GetOrAdd(type, static each => [.. CalledMethods.Of(each)]));
 
-    /// <summary>Whether a handler that has just returned a success may have done only a part of its work.</summary>
-    /// <remarks>Code that only passes its token on ends with an exception, or has finished.</remarks>
-    internal bool MayBeBrokenOff(Type message, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested && HandlersOf(message).Any(handler =>
-            TokenUse.MayRead(handler, message) && (CallsOf(handler).Contains(CalledMethods.CatchesAll)
-                || Graph.Reach(handler).Append(handler).SelectMany(CallsOf)
-                    .Any(name => name is "get_IsCancellationRequested" or CalledMethods.CatchesCancellation)));
-
-    /// <inheritdoc cref="MayBeBrokenOff(Type, CancellationToken)"/>
-    internal bool MayBeBrokenOff(string recordedName, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested && catalog.Routes.Any(route =>
-            MessageNames.RecordedOf(route.MessageType) == recordedName
-            && MayBeBrokenOff(route.MessageType, cancellationToken));
-
     private bool Plan(Type message) => catalog.Find(message) is not null && !UsesContext(message)
         && (defaults.BeginsLate || Reach(message).Any(IsOtherWay));
 
@@ -70,7 +55,7 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
         .Concat(catalog.Find(message) is HandlerRoute ? InnerBehaviors(mediator.FindRequest(message).Behaviors) : [])
         .SelectMany(Graph.Reach);
 
-    private IEnumerable<Type> HandlersOf(Type message) => catalog.Find(message) switch
+    internal IEnumerable<Type> HandlersOf(Type message) => catalog.Find(message) switch
     {
         HandlerRoute route => [mediator.FindRequest(message).ReplacementHandler ?? route.Handler.Type],
         NotificationRoute =>

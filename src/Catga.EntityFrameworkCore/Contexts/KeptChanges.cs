@@ -23,7 +23,7 @@ internal sealed class KeptChanges(ContextRules rules)
         if (_kept.Remove(context, out var kept)
             && Array.Find(kept.Unsaved, entry => TrackedEntries.IsUnsaved(now.FindNewest(entry))) is { } saved)
         {
-            rules.WarnOfKeptChange(kept.Request, saved.Metadata.ClrType);
+            ContextLog.SavesKept(rules.Warnings, kept.Request.Name, saved.Metadata.ClrType.Name);
         }
     }
 }

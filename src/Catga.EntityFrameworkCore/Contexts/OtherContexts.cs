@@ -75,7 +75,7 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
             if (rules.WatchesUnsavedChanges && !rules.ToleratesUnsaved(request, left))
                 throw Refuse(left);
             if (IsOutsideForItsSetup(left))
-                rules.WarnOfOwnSetup(request, left);
+                ContextLog.HasOwnSetup(rules.Warnings, request.Name, left.GetType().Name);
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
             foreach (IGrouping<IEntityType, EntityEntry> type in entries.GroupBy(entry => entry.Metadata))
             {
                 if (FreshRows.StaysPartlyStale(type.Key) || type.Any(FreshRows.HasLoadedCollection))
-                    rules.WarnOfStaleParts(request, type.Key.ClrType);
+                    ContextLog.StaysStale(rules.Warnings, request.Name, type.Key.ClrType.Name);
             }
 
             // A new token would let the handler overwrite the parts that stay old.
@@ -141,7 +141,7 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
         if (rules.Options.SharesTransaction && !IsOutsideForItsSetup(context))
             throw Refuse(context);
 
-        rules.WarnOfSaveOutside(request, context);
+        ContextLog.SavesOutside(rules.Warnings, request.Name, context.GetType().Name);
     }
 
     private bool IsOutsideForItsSetup(DbContext context) =>

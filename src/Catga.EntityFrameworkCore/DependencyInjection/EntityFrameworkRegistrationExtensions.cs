@@ -107,11 +107,11 @@ public static class EntityFrameworkRegistrationExtensions
         TrackerInternals.Require();
         services.AddSingleton<CurrentTransaction>();
         services.AddSingleton<ReplyStatements>();
-        services.AddSingleton<TransactionParts>();
+        services.AddSingleton<TransactionServices>();
         services.AddSingleton(TransactionSlots.LimitBackground);
-        services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionParts>());
+        services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionServices>());
         services.AddScoped<ITransactionRunner>(static provider => new TransactionRunner(
-            provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionParts>(), provider));
+            provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionServices>(), provider));
         services.AddScoped<DomainEventPublisher>();
         services.AddSingleton<DomainEventInterceptor>();
         services.AddSingleton<ConnectionGuard>();
@@ -122,6 +122,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<CommitActions>();
         services.AddScoped<IAfterCommit, AfterCommit>();
         services.AddSingleton<HandlerReach>();
+        services.AddSingleton<CancellationPolicy>();
         CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
         services.AddSingleton(static provider => provider.GetRequiredService<ChosenDefaults>().ForDatabase());

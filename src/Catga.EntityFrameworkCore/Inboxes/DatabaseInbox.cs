@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 /// other, and a crash between the handler and the storage of its reply lets a repeat run again.
 /// </remarks>
 internal sealed class DatabaseInbox(
-    CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies, TransactionParts parts)
+    CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies, TransactionServices parts)
     : IInboxStore
 {
     private readonly InboxTurns _turns = new();
@@ -55,7 +55,7 @@ internal sealed class DatabaseInbox(
         InboxKey key, CatgaResult<TResponse> reply, CancellationToken cancellationToken = default)
     {
         var replyKey = ReplyKey.Of(key);
-        HandlerTransaction? transaction = current.Transaction;
+        UnitOfWork? transaction = current.Transaction;
 
         // The transaction is undone after a refusal. The refusal itself is stored after that.
         if (transaction is not null && reply.FindError() is not null)
@@ -71,7 +71,7 @@ internal sealed class DatabaseInbox(
 
         ReplyRow row = replies.Write(replyKey, reply);
         using FinishedWork work =
-            parts.Finish(parts.Reach.MayBeBrokenOff(key.MessageName, cancellationToken), cancellationToken);
+            parts.Finish(parts.Cancellations.MayBeIncomplete(key.MessageName, cancellationToken), cancellationToken);
         if (transaction is not null)
         {
             await transaction.Replies.CompleteAsync([row], work.Token).ConfigureAwait(false);

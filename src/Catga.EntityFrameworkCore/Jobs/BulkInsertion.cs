@@ -19,8 +19,8 @@ internal sealed class BulkInsertion(
     /// <summary>Returns false if a run exists, or one that is replaced has changed.</summary>
     internal async Task<bool> TryAddAsync(JobChanges changes, CancellationToken cancellationToken)
     {
-        HandlerTransaction? transaction = current.Transaction;
-        await served.RequireAsync(transaction?.IsElsewhere, "its enqueued commands", cancellationToken)
+        UnitOfWork? transaction = current.Transaction;
+        await served.RequireAsync(transaction?.UsesOtherDatabase, "its enqueued commands", cancellationToken)
             .ConfigureAwait(false);
         bool isAdded = await (transaction is null
             ? database.RunAsync((context, token) => AddAsync(context, changes, token), cancellationToken)

@@ -161,7 +161,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public void Announce(string queue)
     {
         if (_current.Transaction is { } transaction)
-            transaction.Ended += _ => _notifications.WakeWorkers(queue);
+            transaction.OnEnded(_ => _notifications.WakeWorkers(queue));
         else
             _notifications.WakeWorkers(queue);
     }
@@ -187,7 +187,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public async ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken)
     {
         bool checksOtherTable = run is { HasOwnId: true, IsDelivery: false, SharesId: false } && WhyNoQueues is null;
-        if (run.Queue is null && _current.Transaction?.IsOfCaller != true && Transaction.Current is null)
+        if (run.Queue is null && _current.Transaction?.IsEnlisted != true && Transaction.Current is null)
         {
             if (!checksOtherTable)
                 return await SaveAsync(new() { Runs = [run] }, cancellationToken).ConfigureAwait(false);
@@ -201,7 +201,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(changes);
-        HandlerTransaction? transaction = _current.Transaction;
+        UnitOfWork? transaction = _current.Transaction;
         await PrepareAsync(cancellationToken).ConfigureAwait(false);
 
         try
@@ -226,12 +226,12 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
     private async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        HandlerTransaction? transaction = _current.Transaction;
-        await _served.RequireAsync(transaction?.IsElsewhere, "its delayed commands", cancellationToken)
+        UnitOfWork? transaction = _current.Transaction;
+        await _served.RequireAsync(transaction?.UsesOtherDatabase, "its delayed commands", cancellationToken)
             .ConfigureAwait(false);
 
         // An older handler can count on the ids that the database gives to its entities here.
-        if (!_defaults.SchedulerSavesOnlyRuns && transaction is { IsOfCaller: false, Context: var context }
+        if (!_defaults.SchedulerSavesOnlyRuns && transaction is { IsEnlisted: false, Context: var context }
             && ScopeContexts.HasChanges(context))
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -289,7 +289,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             query(context, TableStatements.QueryCommitted<TRow>(context)).ToListAsync(cancellationToken);
 
         // A transaction sees its own changes.
-        List<TRow> rows = await (_current.Transaction is { IsElsewhere: false } transaction
+        List<TRow> rows = await (_current.Transaction is { UsesOtherDatabase: false } transaction
             ? ReadAsync(transaction.Context, cancellationToken)
             : _database.RunAsync(ReadAsync, cancellationToken)).ConfigureAwait(false);
         return [.. rows.Select(read)];

@@ -56,7 +56,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
 
     public async ValueTask<bool> TryEndAsync(JobRun ended)
     {
-        HandlerTransaction transaction = current.Transaction!;
+        UnitOfWork transaction = current.Transaction!;
         (Type table, (string, object?)[] values, (string, object?)[] where) =
             ended.Queue is null ? EndScheduled(ended) : EndQueued(ended);
         if (transaction.Batch is null)
@@ -65,7 +65,7 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
                 .RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
         }
 
-        transaction.ConditionOfCommit = BatchTable.Find(transaction.Context, table)!.Update(values, where);
+        transaction.Batch.Condition = BatchTable.Find(transaction.Context, table)!.Update(values, where);
         return true;
     }
 

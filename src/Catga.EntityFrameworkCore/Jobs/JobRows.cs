@@ -13,7 +13,7 @@ internal static class JobRows
 {
     /// <summary>Saves all changes or none. After a conflict, it returns false, or throws as the context does.</summary>
     internal static async Task<bool> SaveAsync(
-        ApplicationDatabase database, HandlerTransaction? own, JobChanges changes, CancellationToken cancellationToken)
+        ApplicationDatabase database, UnitOfWork? own, JobChanges changes, CancellationToken cancellationToken)
     {
         return own is not null
             ? await own.WriteAsync(each => WriteAsync(each, cancellationToken), cancellationToken).ConfigureAwait(false)

@@ -41,7 +41,7 @@ internal sealed class QueueClaims(ApplicationDatabase database, CurrentTransacti
         }
 
         if (current.Transaction is { } transaction)
-            transaction.Ended += _ => cursor.Include(startAt);
+            transaction.OnEnded(_ => cursor.Include(startAt));
         else
             cursor.Include(startAt);
     }

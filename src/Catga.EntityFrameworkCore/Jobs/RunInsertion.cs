@@ -43,7 +43,7 @@ internal sealed class RunInsertion(
         }
 
         string what = run.Queue is null ? "its delayed commands" : "its enqueued commands";
-        await served.RequireAsync(current.Transaction?.IsElsewhere, what, cancellationToken).ConfigureAwait(false);
+        await served.RequireAsync(current.Transaction?.UsesOtherDatabase, what, cancellationToken).ConfigureAwait(false);
         return await (current.Transaction is { } transaction
             ? transaction.WriteAsync(context => ChooseAsync(context, cancellationToken), cancellationToken)
             : database.RunAsync(ChooseAsync, cancellationToken)).ConfigureAwait(false);
@@ -71,7 +71,7 @@ internal sealed class RunInsertion(
 
     private async Task<bool> TryShareAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
         SessionSetup.IsPlain(context)
-        && !await served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false)
+        && !await served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false)
         && CreateBatch(context, run, checksOtherTable: false) is { } batch
         && await group!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
 

@@ -25,7 +25,11 @@ internal sealed class SchedulerCalls(CallerTransactions callers, ContextRules ru
             return call();
 
         if (hasChoice && chosen is null && !alwaysJoins && callers.Find(scope) is { } context)
-            callers.AfterRollback(context, scope, () => rules.WarnOfUndoneJobChange(context.GetType()));
+        {
+            callers.AfterRollback(
+                context, scope, () => ContextLog.UndoesJobChange(rules.Warnings, context.GetType().Name));
+        }
+
         return callers.JoinAsync(scope, call, cancellationToken);
     }
 }

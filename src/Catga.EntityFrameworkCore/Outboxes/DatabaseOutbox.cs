@@ -43,7 +43,7 @@ internal sealed class DatabaseOutbox(
 
         if (served.HasRelay)
         {
-            await served.RequireAsync(current.Transaction?.IsElsewhere, "its messages", cancellationToken)
+            await served.RequireAsync(current.Transaction?.UsesOtherDatabase, "its messages", cancellationToken)
                 .ConfigureAwait(false);
         }
 
@@ -60,7 +60,7 @@ internal sealed class DatabaseOutbox(
         else
         {
             // A caller that has chosen an id must learn now whether it exists.
-            transaction.Ended += _ => Wake();
+            transaction.OnEnded(_ => Wake());
             await transaction.SaveAsync(cancellationToken).ConfigureAwait(false);
             await transaction.WriteAsync(each => InsertAsync(each, messages, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
@@ -220,14 +220,14 @@ internal sealed class DatabaseOutbox(
     }
 
     /// <summary>Adds messages to a transaction, and gives them to the relay when it is committed.</summary>
-    private void AddTo(HandlerTransaction transaction, IReadOnlyList<EnqueuedMessage> messages)
+    private void AddTo(UnitOfWork transaction, IReadOnlyList<EnqueuedMessage> messages)
     {
         // The messages in the database of a tenant belong to the relay of that database. And only the database
         // knows what becomes of a transaction of the caller.
-        RelayQueue? queue = transaction.IsElsewhere || transaction.IsOfCaller ? null : _queue;
+        RelayQueue? queue = transaction.UsesOtherDatabase || transaction.IsEnlisted ? null : _queue;
         HashSet<Guid> reserved = [];
         HashSet<Guid> expected = [];
-        transaction.Ended += isCommitted =>
+        transaction.OnEnded(isCommitted =>
         {
             bool IsStored(Guid messageId) => isCommitted && !transaction.Messages.IsDiscarded(messageId);
 
@@ -236,7 +236,7 @@ internal sealed class DatabaseOutbox(
             int taken = reserved.Count(messageId => queue!.EndReservation(messageId, IsStored(messageId)));
             if (taken < messages.Count)
                 Wake();
-        };
+        });
         DateTime now = Now;
         foreach (EnqueuedMessage message in messages)
         {

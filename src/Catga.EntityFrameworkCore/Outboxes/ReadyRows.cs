@@ -48,7 +48,7 @@ internal sealed class ReadyRows(ApplicationDatabase database, ServedDatabase ser
             && GroupCommit.IsPossible(context) && !BatchedCommit.HasOtherInterceptors(context);
         if (_hasSession == false || BatchTable.Find(context, typeof(OutboxRow)) is not { IsPlain: true } messages
             || BatchTable.Find(context, typeof(FenceRow)) is not { IsPlain: true } fences
-            || await served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false))
+            || await served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false))
         {
             return null;
         }

@@ -92,7 +92,7 @@ internal sealed class KeyFences(CommandScope commands, ApplicationDatabase datab
     private async Task<CatgaError?> PassAsync(KeyFence fence, DbContext context, IdleLimit limit)
     {
         // The database of a tenant does not have the row, so a pause right after this check is not noticed.
-        if (await served.IsElsewhereAsync(context, CancellationToken.None).ConfigureAwait(false))
+        if (await served.IsOtherDatabaseAsync(context, CancellationToken.None).ConfigureAwait(false))
         {
             Task<long?> newest;
             using (ExecutionContext.SuppressFlow())

@@ -151,7 +151,7 @@ internal sealed class ReplyStatements(
     }
 
     /// <summary>Creates the row that an attempt of a transaction adds, to prove that it was committed.</summary>
-    internal ReplyRow CreateProof(string messageName)
+    internal ReplyRow CreateMarker(string messageName)
     {
         var id = Guid.NewGuid();
         return new() { Id = id, MessageName = messageName, MessageId = id, ExpiresAt = Now + ProofWindow };

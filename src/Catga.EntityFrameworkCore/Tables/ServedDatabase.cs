@@ -34,7 +34,7 @@ internal sealed class ServedDatabase(
     private bool Refuses => defaults.NeedsOwnDatabase && !options.Value.TenantsHaveWorkers;
 
     /// <summary>Whether a context has other tables than the work in the background.</summary>
-    internal async ValueTask<bool> IsElsewhereAsync(DbContext context, CancellationToken cancellationToken)
+    internal async ValueTask<bool> IsOtherDatabaseAsync(DbContext context, CancellationToken cancellationToken)
     {
         if (!HasRelay && !_hasJobs)
             return false;
@@ -82,7 +82,8 @@ internal sealed class ServedDatabase(
     internal async ValueTask RequireAsync(bool? isElsewhere, string what, CancellationToken cancellationToken)
     {
         if (options.Value.TenantsHaveWorkers || _hasWarned || !(isElsewhere ?? await database.RunAsync(
-            (context, token) => IsElsewhereAsync(context, token).AsTask(), cancellationToken).ConfigureAwait(false)))
+            (context, token) => IsOtherDatabaseAsync(context, token).AsTask(), cancellationToken)
+            .ConfigureAwait(false)))
         {
             return;
         }

@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Gives an action to the transaction that runs in a scope.</summary>
-internal sealed class AfterCommit(TransactionParts parts, IServiceProvider scope) : IAfterCommit
+internal sealed class AfterCommit(TransactionServices parts, IServiceProvider scope) : IAfterCommit
 {
     public ValueTask RunAsync(Func<Task> action)
     {

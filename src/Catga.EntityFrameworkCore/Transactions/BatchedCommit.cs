@@ -14,8 +14,11 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// them. If one of them is refused, the server skips the rest of the batch, and so commits nothing. The end of
 /// a run goes the same way, so a process that freezes never keeps the lock on that row.
 /// </remarks>
-internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
+internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
 {
+    /// <summary>A further statement of the batch, which must change exactly one row.</summary>
+    internal Statement? Condition { get; set; }
+
     /// <summary>Whether the condition has found no row, so that the transaction was undone instead.</summary>
     internal bool IsRefused { get; private set; }
 
@@ -28,7 +31,7 @@ internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableR
         && BatchTable.Find(context, typeof(ReplyRow)) is { IsPlain: true };
 
     /// <summary>Throws an exception if a commit would undo the transaction.</summary>
-    internal static async Task RequireNoErrorAsync(HandlerTransaction own, CancellationToken cancellationToken)
+    internal static async Task RequireNoErrorAsync(UnitOfWork own, CancellationToken cancellationToken)
     {
         try
         {
@@ -59,7 +62,7 @@ internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableR
         }
         catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
-            return rows.Count == 0 && own.ConditionOfCommit is null && own.ToleratesRollback()
+            return rows.Count == 0 && Condition is null && own.ToleratesRollback()
                 ? default
                 : throw CaughtError(refusal);
         }
@@ -100,7 +103,7 @@ internal sealed class BatchedCommit(HandlerTransaction own, IReadOnlyList<TableR
                 .Update([(nameof(ReplyRow.Response), reply.Response)], (nameof(ReplyRow.Id), reply.Id)));
         }
 
-        if (own.ConditionOfCommit is { } condition)
+        if (Condition is { } condition)
             statements.Add(condition with { Text = dialect.RequireOneRow(condition.Text) });
         if (statements.Count == 0 && own.Context.Dialect().CheckTransaction is { } check)
             statements.Add(new(check));

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Lets a caller with a transaction wait for its key in the database, and not in this process.</summary>
 /// <remarks>The handler before it can be waiting for one of its locks, and only the database notices that.</remarks>
-internal sealed class CallerLocksBehavior<TRequest, TResponse>(TransactionParts parts, IServiceProvider scope)
+internal sealed class CallerLocksBehavior<TRequest, TResponse>(TransactionServices parts, IServiceProvider scope)
     : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(

@@ -41,13 +41,13 @@ internal sealed class CallerTransactions(CurrentTransaction current, Application
         if (Find(scope) is not { } context)
             return await call().ConfigureAwait(false);
 
-        TransactionParts parts = scope.GetRequiredService<TransactionParts>();
-        HandlerTransaction joined = new(context, parts, scope)
+        TransactionServices parts = scope.GetRequiredService<TransactionServices>();
+        UnitOfWork joined = new(new EnlistedBoundary(context), parts, scope, context.GetType())
         {
-            Request = context.GetType(),
-            IsOfCaller = true,
-            IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
+            UsesOtherDatabase =
+                await parts.Served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
+        joined.Attach();
         current.Enter(joined);
         try
         {
@@ -55,7 +55,8 @@ internal sealed class CallerTransactions(CurrentTransaction current, Application
         }
         finally
         {
-            joined.End(isCommitted: false);
+            await joined.DisposeAsync().ConfigureAwait(false);
+            joined.NotifyEnded(isCommitted: false);
         }
     }
 

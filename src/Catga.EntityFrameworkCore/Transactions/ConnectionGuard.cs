@@ -15,7 +15,7 @@ internal sealed class ConnectionGuard(CurrentTransaction current) : DbConnection
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
     {
         // The execution strategies of all databases repeat a transaction after this type of exception.
-        return current.Transaction is { IsInDatabase: true } transaction
+        return current.Transaction is { Boundary.HasBegun: true } transaction
             && transaction.Contains(eventData.Context)
                 ? throw new TimeoutException(
                     "The connection to the database was lost during a transaction, so nothing of it is saved. This "

@@ -7,11 +7,11 @@ internal sealed class CurrentTransaction(CommandScope commands)
 {
     /// <summary>The transaction; null when there is none.</summary>
     /// <remarks>Work that the handler started and did not await can still run when the transaction has ended.</remarks>
-    internal HandlerTransaction? Transaction =>
-        commands.Context.Transaction is HandlerTransaction { HasEnded: false } running ? running : null;
+    internal UnitOfWork? Transaction =>
+        commands.Context.Transaction is UnitOfWork { State: not UnitOfWorkState.Ended } work ? work : null;
 
     /// <summary>Makes a transaction the current one until the caller's async method returns.</summary>
-    internal void Enter(HandlerTransaction running) =>
+    internal void Enter(UnitOfWork running) =>
         commands.Context = commands.Context with { Transaction = running };
 
     /// <summary>Lets the caller work outside of the transaction until its async method returns.</summary>

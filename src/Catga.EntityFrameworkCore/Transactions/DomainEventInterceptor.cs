@@ -50,29 +50,16 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
 
             // The handlers of the events can save too. Their events are then published inside of this call, and count.
             // Once the limit is reached, no other handler may begin the same cycle again.
-            int before = transaction.EventDepth;
-            if (before + round > MaxDepth)
+            int depth = transaction.EventDepth + round;
+            if (depth > MaxDepth)
             {
-                throw transaction.Broken ??= new InvalidOperationException(
+                throw transaction.Doom(new InvalidOperationException(
                     $"The handlers of events have caused further events {MaxDepth} times in a row. The last one is "
-                    + $"{events[0].GetType().Name}. Look for two handlers that cause each other's events.");
+                    + $"{events[0].GetType().Name}. Look for two handlers that cause each other's events."));
             }
 
-            try
-            {
-                transaction.EventDepth += round;
-                await transaction.Events.PublishAsync(events, cancellationToken).ConfigureAwait(false);
-                transaction.Others.Saves.WatchKeys(context);
-            }
-            catch (Exception failure)
-            {
-                transaction.EventFailure = failure;
-                throw;
-            }
-            finally
-            {
-                transaction.EventDepth = before;
-            }
+            await transaction.PublishAsync(events, depth, cancellationToken).ConfigureAwait(false);
+            transaction.Others.Saves.WatchKeys(context);
         }
     }
 

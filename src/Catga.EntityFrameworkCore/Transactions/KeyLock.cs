@@ -20,7 +20,7 @@ internal static class KeyLock
 
     /// <summary>Waits for the key of the running handler, if it has one, and reloads what was read before.</summary>
     internal static async Task TakeAsync(
-        HandlerTransaction transaction, CommandScope commands, Type messageType, CancellationToken cancellationToken)
+        UnitOfWork transaction, CommandScope commands, Type messageType, CancellationToken cancellationToken)
     {
         if (commands.Context.Turn?.KeyToLock(messageType) is not { } key)
             return;

@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// A save also writes the entities of the sender, which may be incomplete. So if there are some, it waits until another
 /// command begins, and if the database refuses it, the commit tries again.
 /// </remarks>
-internal sealed class NestedChanges(HandlerTransaction transaction, TransactionParts parts)
+internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices parts)
 {
     private readonly List<EntityEntry> _left = [];
 
@@ -22,7 +22,7 @@ internal sealed class NestedChanges(HandlerTransaction transaction, TransactionP
     internal async Task<EntryValues[]> BeginAsync(Type request, CancellationToken cancellationToken)
     {
         if (AreLeft() && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
-            parts.Contexts.WarnOfHiddenChanges(transaction.Request, request);
+            ContextLog.HidesChanges(parts.Warnings, transaction.Request.Name, request.Name);
         return [.. FindChanged().SelectMany(EntryValues.OfUnsaved)];
     }
 
@@ -80,12 +80,13 @@ internal sealed class NestedChanges(HandlerTransaction transaction, TransactionP
         try
         {
             using SavepointScope savepoints = new(transaction.Context, isEnabled: true);
-            using FinishedWork work = parts.Finish(isBrokenOff: false, cancellationToken);
+            using FinishedWork work = parts.Finish(wasCancelled: false, cancellationToken);
             await transaction.SaveChangesAsync(work.Token).ConfigureAwait(false);
             _left.Clear();
             return true;
         }
-        catch (DbUpdateException failure) when (transaction.Broken is null && failure != transaction.EventFailure)
+        catch (DbUpdateException failure)
+            when (transaction.State != UnitOfWorkState.Doomed && failure != transaction.EventFailure)
         {
             // The handler has not seen this error, so it has not given these changes up.
             transaction.Others.Saves.Forget();
@@ -94,7 +95,7 @@ internal sealed class NestedChanges(HandlerTransaction transaction, TransactionP
         catch (Exception failure)
         {
             // The entities have lost their domain events, so the sender must not go on without them.
-            transaction.Broken ??= failure;
+            transaction.Doom(failure);
             throw;
         }
     }

@@ -16,8 +16,13 @@ internal sealed class Savepoint(DbContext context)
     internal static bool IsPossible(DbContext context) =>
         context.Database.CurrentTransaction?.SupportsSavepoints != false;
 
-    internal Task CreateAsync(CancellationToken cancellationToken) =>
-        context.AskSessionAsync(_sql.GenerateCreateSavepointStatement(_name), cancellationToken);
+    internal static async Task<Savepoint> CreateAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        Savepoint savepoint = new(context);
+        string statement = savepoint._sql.GenerateCreateSavepointStatement(savepoint._name);
+        await context.AskSessionAsync(statement, cancellationToken).ConfigureAwait(false);
+        return savepoint;
+    }
 
     internal async Task RollBackAsync()
     {

@@ -77,11 +77,11 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
         if (Find(eventData) is not { } own)
             return;
 
-        own.Note(eventData.Exception);
+        own.NoteError(eventData.Exception);
         if (eventData.Exception is NotSupportedException or InvalidCastException
             && own.Others.Contains(eventData.Context))
         {
-            rules.WarnOfUnmappedType(eventData.Context!.GetType(), own.Context.GetType());
+            ContextLog.LacksMapping(rules.Warnings, eventData.Context!.GetType().Name, own.Context.GetType().Name);
         }
     }
 
@@ -92,7 +92,8 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
         return Task.CompletedTask;
     }
 
-    public void SaveChangesFailed(DbContextErrorEventData eventData) => Find(eventData)?.Note(eventData.Exception);
+    public void SaveChangesFailed(DbContextErrorEventData eventData) =>
+        Find(eventData)?.NoteError(eventData.Exception);
 
     public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
     {
@@ -100,7 +101,7 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
         return Task.CompletedTask;
     }
 
-    private HandlerTransaction? Find(DbContextEventData source) =>
+    private UnitOfWork? Find(DbContextEventData source) =>
         current.Transaction is { } own && own.Contains(source.Context) ? own : null;
 
     private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken) =>
@@ -108,17 +109,20 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
 
     private int Note(DbContextEventData source, int rows)
     {
-        if (rows <= 0 || current.Transaction is not { IsCommitting: false } own || source.Context is not { } context)
+        if (rows <= 0 || current.Transaction is not { State: not UnitOfWorkState.Committing } own
+            || source.Context is not { } context)
+        {
             return rows;
+        }
 
         if (own.Contains(context) || own.Others.IsJoinedByHand(context))
         {
-            own.HasWritten = true;
+            own.NoteWrite();
         }
         else if (!database.IsAtWork)
         {
-            own.WrittenOutside = context.GetType();
-            rules.WarnOfSaveOutside(own.Request, context);
+            own.NoteWriteOutside(context.GetType());
+            ContextLog.SavesOutside(rules.Warnings, own.Request.Name, context.GetType().Name);
         }
 
         return rows;

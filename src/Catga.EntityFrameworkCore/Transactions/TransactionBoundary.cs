@@ -7,84 +7,105 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>
-/// Begins and ends the part of the database's work that belongs to one attempt: a transaction, or a savepoint in the
-/// transaction of the caller. Its disposal rolls back what was not committed.
-/// </summary>
-internal sealed class TransactionBoundary(HandlerTransaction transaction, TransactionParts parts) : IAsyncDisposable
+/// <summary>Begins and ends a <see cref="UnitOfWork"/> in the database.</summary>
+internal abstract class TransactionBoundary(DbContext context)
 {
     // The drivers have no common type or code for this error.
     private static readonly string[] BusyConnection =
         ["Connection is busy", "already in progress", "already in use", "an open DataReader"];
 
-    private readonly DbContext _context = transaction.Context;
-    private SemaphoreSlim? _slot;
-    private IDbContextTransaction? _own;
-    private Savepoint? _ofCaller;
-    private Savepoint? _witness;
-    private bool _hasOpened;
+    internal DbContext Context => context;
 
-    internal IdleLimit Limit { get; } = new(transaction.Context);
+    internal IdleLimit Limit { get; } = new(context);
 
-    internal Guid Id => _own?.TransactionId ?? Guid.Empty;
+    /// <summary>Whether the transaction has a connection, so that the interceptors must guard it.</summary>
+    internal bool HasBegun { get; private protected set; }
 
-    /// <summary>Takes a connection, and lets the other contexts of the scope take part.</summary>
-    /// <param name="isNested">Whether a handler with a transaction in another scope waits for this one.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    internal async Task BeginAsync(bool isNested, CancellationToken cancellationToken)
+    private protected bool IsConnected =>
+        context.IsRelational() && context.Database.GetDbConnection().State == ConnectionState.Open;
+
+    internal static InvalidOperationException DescribeEnd(Type request, Exception? cause) => new(
+        $"The transaction of {request.Name} has ended before its handler, by a commit, a rollback, a deadlock or a "
+        + "change of the schema. Some statements of the handler may be committed. Catga stores nothing more, and does "
+        + "not repeat it. Let errors of the database pass, or use [NotTransactional].",
+        cause);
+
+    internal async Task BeginAsync(Type request, CancellationToken cancellationToken)
     {
         try
         {
-            await OpenAsync(isNested, cancellationToken).ConfigureAwait(false);
+            await OpenAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (Array.Exists(
             BusyConnection, text => failure.GetBaseException().Message.Contains(text, StringComparison.Ordinal)))
         {
             throw new InvalidOperationException(
-                $"{transaction.Request.Name} cannot begin its transaction, because its sender is still reading a query "
-                + $"of {_context.GetType().Name}. Read all rows first, or send the command in a service scope of its "
+                $"{request.Name} cannot begin its transaction, because its sender is still reading a query "
+                + $"of {context.GetType().Name}. Read all rows first, or send the command in a service scope of its "
                 + $"own. {failure.Message}",
                 failure);
         }
-
-        transaction.Others.Begin();
     }
 
-    private async Task OpenAsync(bool isNested, CancellationToken cancellationToken)
+    /// <summary>Whether the transaction is over, so that each further statement would commit by itself.</summary>
+    /// <remarks>No list of errors can tell, because that depends on triggers and on server settings.</remarks>
+    /// <param name="asksServer">Whether there is a reason to spend round trips.</param>
+    internal async ValueTask<bool> HasEndedAsync(bool asksServer)
     {
-        if (transaction.IsOfCaller)
+        // PostgreSQL refuses each statement after an error. A lost connection has its own guard.
+        if (!context.IsRelational() || context.Dialect().CheckTransaction is not null || !IsConnected)
+            return false;
+        if (context.Database.CurrentTransaction?.GetDbTransaction() is { Connection: null })
+            return true;
+        if (!asksServer || !context.Dialect().LosesTransactions)
+            return false;
+
+        try
         {
-            await _context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-            _hasOpened = transaction.IsInDatabase = true;
-            _ofCaller = await CreateSavepointAsync(cancellationToken).ConfigureAwait(false);
+            // Outside a transaction, a savepoint is gone at once.
+            Savepoint probe = await Savepoint.CreateAsync(context, CancellationToken.None).ConfigureAwait(false);
+            await probe.ReleaseAsync().ConfigureAwait(false);
+            return false;
         }
-        else
+        catch (DbException)
         {
-            if (!isNested)
-                _slot = await parts.Slots.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
-            _own = await _context.Database.BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken)
-                .ConfigureAwait(false);
-            transaction.IsInDatabase = true;
-
-            // An older program learns of a dead connection before its handler runs.
-            await parts.Database.MarkAsync(_context, mayWait: parts.Defaults.DefersMark, cancellationToken)
-                .ConfigureAwait(false);
-
-            // A savepoint ends with its transaction. Nothing else shows a deadlock that Dapper has met on MariaDB.
-            if (parts.Defaults.NoticesLostTransactions && _context.Dialect().LosesTransactions)
-                _witness = await CreateSavepointAsync(cancellationToken).ConfigureAwait(false);
+            return true;
         }
     }
 
     /// <summary>Throws an exception if the transaction has ended in a way that no interceptor has seen.</summary>
-    internal async Task RequireOpenAsync()
+    internal abstract Task RequireOpenAsync(Type request);
+
+    /// <summary>Commits without a cancellation token, because a cancellation would leave the outcome unknown.</summary>
+    internal abstract Task CommitAsync();
+
+    /// <summary>Rolls back whatever is not committed, and returns the connection.</summary>
+    internal abstract ValueTask EndAsync(Exception? rollbackCause);
+
+    private protected abstract Task OpenAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>A transaction that Catga begins and commits.</summary>
+/// <param name="context">The context of the handler.</param>
+/// <param name="parts">The services that all transactions share.</param>
+/// <param name="isNested">Whether a handler with a transaction in another scope waits for this one.</param>
+internal sealed class OwnedBoundary(DbContext context, TransactionServices parts, bool isNested)
+    : TransactionBoundary(context)
+{
+    private SemaphoreSlim? _slot;
+    private IDbContextTransaction? _transaction;
+    private Savepoint? _probe;
+
+    internal Guid Id => _transaction!.TransactionId;
+
+    internal override async Task RequireOpenAsync(Type request)
     {
         try
         {
-            await (_witness?.ReleaseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            await (_probe?.ReleaseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
 
             // After the end, Npgsql refuses the question, and other drivers have no connection.
-            if (IsConnected && _own?.GetDbTransaction() is { } own)
+            if (IsConnected && _transaction?.GetDbTransaction() is { } own)
             {
                 _ = own.IsolationLevel;
                 _ = own.Connection ?? throw new InvalidOperationException("The transaction has completed.");
@@ -92,64 +113,86 @@ internal sealed class TransactionBoundary(HandlerTransaction transaction, Transa
         }
         catch (Exception failure) when (failure is InvalidOperationException or DbException && IsConnected)
         {
-            throw TransactionEnd.Describe(transaction.Request, failure);
+            throw DescribeEnd(request, failure);
         }
-
-        // The savepoint in the caller's transaction would show its end only after the save.
-        if (transaction.IsOfCaller
-            && await TransactionEnd.HasComeAsync(_context, asksServer: true).ConfigureAwait(false))
-            throw TransactionEnd.Describe(transaction.Request, cause: null);
     }
 
-    internal async Task CommitAsync()
-    {
-        // A cancellation during the commit would leave the outcome open.
-        transaction.IsCommitting = true;
-        await (_own?.CommitAsync(CancellationToken.None) ?? _ofCaller!.ReleaseAsync()).ConfigureAwait(false);
-        _ofCaller = null;
-    }
+    internal override Task CommitAsync() => _transaction!.CommitAsync(CancellationToken.None);
 
-    public async ValueTask DisposeAsync()
+    internal override async ValueTask EndAsync(Exception? rollbackCause)
     {
-        transaction.IsInDatabase = false;
-        transaction.Beginning = null;
         try
         {
-            if (_own is not null)
-                await _own.DisposeAsync().ConfigureAwait(false);
-            else if (_ofCaller is not null)
-                await RollBackAsync(_ofCaller).ConfigureAwait(false);
+            if (_transaction is not null)
+                await _transaction.DisposeAsync().ConfigureAwait(false);
         }
         finally
         {
             _slot?.Release();
             await Limit.DisposeAsync().ConfigureAwait(false);
-            if (_hasOpened)
-                await _context.Database.CloseConnectionAsync().ConfigureAwait(false);
         }
     }
 
-    private bool IsConnected =>
-        _context.IsRelational() && _context.Database.GetDbConnection().State == ConnectionState.Open;
-
-    private async Task<Savepoint> CreateSavepointAsync(CancellationToken cancellationToken)
+    private protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
-        Savepoint savepoint = new(_context);
-        await savepoint.CreateAsync(cancellationToken).ConfigureAwait(false);
-        return savepoint;
+        if (!isNested)
+            _slot = await parts.Slots.TakeAsync(Context, cancellationToken).ConfigureAwait(false);
+        _transaction = await Context.Database.BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken)
+            .ConfigureAwait(false);
+        HasBegun = true;
+
+        // An older program learns of a dead connection before its handler runs.
+        await parts.Database.MarkAsync(Context, mayWait: parts.Defaults.DefersMark, cancellationToken)
+            .ConfigureAwait(false);
+
+        // A savepoint ends with its transaction. Nothing else shows a deadlock that Dapper has met on MariaDB.
+        if (parts.Defaults.NoticesLostTransactions && Context.Dialect().LosesTransactions)
+            _probe = await Savepoint.CreateAsync(Context, cancellationToken).ConfigureAwait(false);
+    }
+}
+
+/// <summary>A savepoint in a transaction that the application has begun.</summary>
+internal sealed class EnlistedBoundary(DbContext context) : TransactionBoundary(context)
+{
+    private Savepoint? _savepoint;
+
+    // The savepoint would show the end of the transaction only after the save.
+    internal override async Task RequireOpenAsync(Type request)
+    {
+        if (await HasEndedAsync(asksServer: true).ConfigureAwait(false))
+            throw DescribeEnd(request, cause: null);
     }
 
-    private async Task RollBackAsync(Savepoint savepoint)
+    internal override async Task CommitAsync()
+    {
+        await _savepoint!.ReleaseAsync().ConfigureAwait(false);
+        _savepoint = null;
+    }
+
+    internal override async ValueTask EndAsync(Exception? rollbackCause)
     {
         try
         {
-            if (IsConnected)
-                await savepoint.RollBackAsync().ConfigureAwait(false);
+            if (_savepoint is not null && IsConnected)
+                await _savepoint.RollBackAsync().ConfigureAwait(false);
         }
-        catch (Exception) when (transaction.Broken is { } cause)
+        catch (Exception) when (rollbackCause is not null)
         {
             // The whole transaction of the caller is gone. Its execution strategy must see why.
-            ExceptionDispatchInfo.Throw(cause);
+            ExceptionDispatchInfo.Throw(rollbackCause);
         }
+        finally
+        {
+            await Limit.DisposeAsync().ConfigureAwait(false);
+            if (HasBegun)
+                await Context.Database.CloseConnectionAsync().ConfigureAwait(false);
+        }
+    }
+
+    private protected override async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        await Context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        HasBegun = true;
+        _savepoint = await Savepoint.CreateAsync(Context, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -15,13 +15,13 @@ internal sealed class TransactionGuard(
     {
         if (Find(eventData) is null)
             return keys.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
-        if (Find(eventData) is not { IsCommitting: false } own)
+        if (Find(eventData) is not { State: not UnitOfWorkState.Committing } own)
             return result;
 
-        throw own.Broken ??= new InvalidOperationException(
+        throw own.Doom(new InvalidOperationException(
             $"The handler of {own.Request.Name} has tried to commit the transaction that Catga commits after it, so "
             + "nothing is saved. Let the unit of work only save while a transaction of somebody else is running, or "
-            + "give the handler [NotTransactional], and no [Transactional].");
+            + "give the handler [NotTransactional], and no [Transactional]."));
     }
 
     public override ValueTask<InterceptionResult> TransactionCommittingAsync(
@@ -29,7 +29,7 @@ internal sealed class TransactionGuard(
         TransactionEventData eventData,
         InterceptionResult result,
         CancellationToken cancellationToken = default) =>
-        Find(eventData) is { IsCommitting: true, Batch: { } batch }
+        Find(eventData) is { State: UnitOfWorkState.Committing, Batch: { } batch }
             ? batch.CommitAsync(transaction, cancellationToken)
             : Find(eventData) is null ? keys.RequireAsync(eventData.Context, transaction, result)
             : new(TransactionCommitting(transaction, eventData, result));
@@ -50,9 +50,9 @@ internal sealed class TransactionGuard(
         callers.NoteRollback(eventData.TransactionId);
         if (Find(eventData) is { } own)
         {
-            own.Broken ??= new InvalidOperationException(
+            own.Doom(new InvalidOperationException(
                 $"The handler of {own.Request.Name} has rolled its transaction back, and has gone on, so nothing is "
-                + "saved. Return an error instead, or roll back to a savepoint.");
+                + "saved. Return an error instead, or roll back to a savepoint."));
         }
     }
 
@@ -106,6 +106,6 @@ internal sealed class TransactionGuard(
         return Task.CompletedTask;
     }
 
-    private HandlerTransaction? Find(DbContextEventData source) =>
-        current.Transaction is { IsInDatabase: true } own && own.Contains(source.Context) ? own : null;
+    private UnitOfWork? Find(DbContextEventData source) =>
+        current.Transaction is { Boundary.HasBegun: true } own && own.Contains(source.Context) ? own : null;
 }

@@ -1,12 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>The replies of a transaction. They wait for the save, which generates keys and versions.</summary>
-internal sealed class TransactionReplies(DbContext context, TransactionParts parts)
+internal sealed class TransactionReplies(DbContext context, TransactionServices parts)
 {
     private readonly List<Reply> _waiting = [];
     private (object Result, ReplyRow Row)? _refusal;
@@ -31,7 +32,7 @@ internal sealed class TransactionReplies(DbContext context, TransactionParts par
             catch (Exception failure) when (failure is JsonException or NotSupportedException)
             {
                 // The save has set navigations, which can form a cycle.
-                parts.Contexts.WarnOfEarlyReply(typeof(TResponse), failure);
+                ContextLog.RecordsEarlyReply(parts.Warnings, failure, typeof(TResponse).Name);
                 return before;
             }
         }

@@ -12,7 +12,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <param name="context">The context of the scope, which the handler also gets.</param>
 /// <param name="parts">The services that all scopes share.</param>
 /// <param name="services">The services of the scope.</param>
-internal sealed class TransactionRunner(DbContext context, TransactionParts parts, IServiceProvider services)
+internal sealed class TransactionRunner(DbContext context, TransactionServices parts, IServiceProvider services)
     : ITransactionRunner
 {
     private readonly Sender _scope = new(outer: null);
@@ -49,7 +49,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
 
             RunningCommand? command =
                 parts.Commands.FindOwn(requestType, isNested: parts.Current.Transaction is not null);
-            using HandlerRun<TState, TResponse> run =
+            using CommandRetries<TState, TResponse> run =
                 new(context, parts, services, requestType, command, handler, state);
             return await run.RunAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -59,12 +59,12 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         }
     }
 
-    private HandlerTransaction? FindOuter() =>
+    private UnitOfWork? FindOuter() =>
         parts.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context) ? outer : null;
 
     // If the request fails, its changes can only be undone together with those of the handler that has sent it.
     private async ValueTask<CatgaResult<TResponse>> JoinAsync<TState, TResponse>(
-        HandlerTransaction outer,
+        UnitOfWork outer,
         Type requestType,
         Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         TState state,
@@ -106,12 +106,12 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
         {
             Interlocked.Decrement(ref _joined);
             if (hasFailed)
-                outer.Fail(requestType);
+                outer.NoteFailure(requestType);
         }
     }
 
     private async ValueTask<CatgaResult<TResponse>> NestAsync<TState, TResponse>(
-        HandlerTransaction outer,
+        UnitOfWork outer,
         Type requestType,
         Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         TState state,
@@ -121,26 +121,13 @@ internal sealed class TransactionRunner(DbContext context, TransactionParts part
             ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
         int replies = outer.Replies.Count;
-        CatgaResult<TResponse> result;
-        NestedCommand nested = new(outer, requestType);
-        await using (nested.ConfigureAwait(false))
-        {
-            await nested.BeginAsync(cancellationToken).ConfigureAwait(false);
-            try
+        CatgaResult<TResponse> result = await new Checkpoint(outer, requestType).RunAsync(
+            async token =>
             {
-                await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
-                result = await handler(state, cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception failure)
-            {
-                nested.Failure = failure;
-                throw;
-            }
-
-            if (result.FindError(requestType) is null)
-                await nested.CompleteAsync(cancellationToken).ConfigureAwait(false);
-        }
-
+                await KeyLock.TakeAsync(outer, parts.Commands, requestType, token).ConfigureAwait(false);
+                return await handler(state, token).ConfigureAwait(false);
+            },
+            cancellationToken).ConfigureAwait(false);
         if (result.FindError(requestType) is not null)
         {
             await outer.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);

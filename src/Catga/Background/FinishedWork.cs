@@ -12,13 +12,13 @@ internal sealed class FinishedWork : IDisposable
     private readonly CancellationTokenRegistration _lost;
 
     /// <summary>Begins when the handler has returned a success.</summary>
-    /// <param name="isBrokenOff">Whether the handler may have returned because of its cancellation.</param>
+    /// <param name="wasCancelled">Whether the handler may have returned because of its cancellation.</param>
     /// <param name="leadershipLost">Cancelled when the next leader must run the command; null without leaders.</param>
     /// <param name="cancellationToken">The token of the handler.</param>
-    internal FinishedWork(bool isBrokenOff, CancellationToken? leadershipLost, CancellationToken cancellationToken)
+    internal FinishedWork(bool wasCancelled, CancellationToken? leadershipLost, CancellationToken cancellationToken)
     {
         Token = cancellationToken;
-        if (isBrokenOff || !cancellationToken.CanBeCanceled)
+        if (wasCancelled || !cancellationToken.CanBeCanceled)
             return;
 
         CancellationTokenSource end = _end = new(Timeout.InfiniteTimeSpan, TimeProvider.System);

@@ -40,7 +40,7 @@ public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOu
                 return result;
 
             // A handler without a transaction has saved its changes, so its messages must follow whoever has left.
-            using FinishedWork work = new(isBrokenOff: false, leadershipLost: null, cancellationToken);
+            using FinishedWork work = new(wasCancelled: false, leadershipLost: null, cancellationToken);
             CatgaResult<Unit> stored = await store.AppendAsync(messages, work.Token).ConfigureAwait(false);
             return stored.IsSuccess ? result : stored.Error;
         }

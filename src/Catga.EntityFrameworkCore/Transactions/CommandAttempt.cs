@@ -8,28 +8,28 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Calls a handler once, and commits its changes together with its reply, or rolls them back.</summary>
-/// <param name="transaction">The transaction, which has not begun yet.</param>
+/// <param name="work">The unit of work, which has not begun yet.</param>
 /// <param name="parts">The services that all transactions share.</param>
 /// <param name="command">The command that the handler runs; null when it runs for another reason.</param>
 /// <param name="caller">The entities of the caller.</param>
 /// <param name="canRepeat">Whether the execution strategy repeats the attempt after a transient error.</param>
-internal sealed class HandlerAttempt<TResponse>(
-    HandlerTransaction transaction, TransactionParts parts, RunningCommand? command, CallerState caller, bool canRepeat)
+internal sealed class CommandAttempt<TResponse>(
+    UnitOfWork work, TransactionServices parts, RunningCommand? command, CallerState caller, bool canRepeat)
 {
-    private readonly DbContext _context = transaction.Context;
-    private readonly Type _request = transaction.Request;
+    private readonly DbContext _context = work.Context;
+    private readonly Type _request = work.Request;
     private ReplyKey? _key;
     private Exception? _failure;
 
     internal required bool IsRepeat { get; init; }
 
-    internal HandlerCommit Commit { get; } = new(transaction, parts, command, canRepeat);
+    internal CommitPipeline Commit { get; } = new(work, parts, command, canRepeat);
 
     /// <summary>The result of the handler. It counts only if the commit succeeds.</summary>
     internal CatgaResult<TResponse> Result { get; private set; }
 
     /// <summary>What is to run after the commit.</summary>
-    internal List<Func<Task>> Actions => transaction.Actions;
+    internal List<Func<Task>> Actions => work.Actions;
 
     /// <summary>Whether the id is new, so that nobody looks for an earlier reply before the handler runs.</summary>
     private bool IsFirst => command?.Recording is { IsFirst: true };
@@ -38,24 +38,22 @@ internal sealed class HandlerAttempt<TResponse>(
     private static bool HasNoResponse => typeof(TResponse) == typeof(Unit);
 
     /// <summary>Whether a transaction that has not begun can be left out.</summary>
-    private bool HasNothingToStore => transaction is { Beginning: not null, Messages.Count: 0 } && command is null
-        && parts.Commands.Leadership is null && !transaction.Others.HaveChanges;
+    private bool HasNothingToStore => work is { State: UnitOfWorkState.NotStarted, Messages.Count: 0 }
+        && command is null && parts.Commands.Leadership is null && !work.Others.HaveChanges;
 
     internal async Task<CatgaResult<TResponse>> RunAsync(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
-        bool isNested = parts.Current.Transaction is not null;
-        parts.Current.Enter(transaction);
+        parts.Current.Enter(work);
         _key = command?.Recording is { } recording && (Commit.EndRun is null || command.KeepsReply)
             ? ReplyKey.Of(recording)
             : null;
         CatgaResult<TResponse> result = default;
         try
         {
-            using OtherContexts others = transaction.Others;
+            using OtherContexts others = work.Others;
             others.Joined = caller.Keep;
-            transaction.Beginning = token => Commit.Boundary.BeginAsync(isNested, token);
-            await using (Commit.Boundary.ConfigureAwait(false))
+            await using (work.ConfigureAwait(false))
                 result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
@@ -77,7 +75,7 @@ internal sealed class HandlerAttempt<TResponse>(
         }
         finally
         {
-            transaction.End(isCommitted: result.FindError(_request) is null);
+            work.NotifyEnded(isCommitted: result.FindError(_request) is null);
         }
 
         if (result.FindError(_request) is not { } error)
@@ -100,7 +98,7 @@ internal sealed class HandlerAttempt<TResponse>(
         }
 
         // An older handler that also uses the transaction has always been repeated, and may be written for that.
-        if (transaction.WrittenOutside is { } other
+        if (work.WrittenOutside is { } other
             && (parts.Defaults.RefusesUnsafeRepeats || parts.Reach.BeginsLate(_request)))
         {
             throw new InvalidOperationException(
@@ -116,12 +114,12 @@ internal sealed class HandlerAttempt<TResponse>(
     {
         try
         {
-            if (transaction.IsOfCaller || (IsRepeat && !caller.IsEmpty) || !parts.Reach.BeginsLate(_request))
-                await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+            if (work.IsEnlisted || (IsRepeat && !caller.IsEmpty) || !parts.Reach.BeginsLate(_request))
+                await work.RequireAsync(cancellationToken).ConfigureAwait(false);
 
             // The attempt before can have failed because another transaction has changed a row of the caller.
             if (IsRepeat)
-                await transaction.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
+                await work.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
             Result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
             if (Result.FindError(_request) is not null || HasNothingToStore)
@@ -131,7 +129,7 @@ internal sealed class HandlerAttempt<TResponse>(
         }
         catch (Exception failure)
         {
-            transaction.Broken ??= _failure = failure;
+            work.Doom(_failure = failure);
             throw;
         }
     }
@@ -139,14 +137,14 @@ internal sealed class HandlerAttempt<TResponse>(
     private async Task<CatgaResult<TResponse>> FindOrHandleAsync(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
-        await KeyLock.TakeAsync(transaction, parts.Commands, _request, cancellationToken).ConfigureAwait(false);
+        await KeyLock.TakeAsync(work, parts.Commands, _request, cancellationToken).ConfigureAwait(false);
         if (_key is null)
             return await handler(cancellationToken).ConfigureAwait(false);
 
         if (!IsFirst)
         {
             // If an earlier attempt still runs on the former leader, this waits for the end of its transaction.
-            await transaction.RequireAsync(cancellationToken).ConfigureAwait(false);
+            await work.RequireAsync(cancellationToken).ConfigureAwait(false);
             ReplyRow begun =
                 HasNoResponse ? parts.Replies.Write(_key, CatgaResult.Success()) : parts.Replies.CreateRow(_key);
             if (await parts.Replies.BeginAsync(_context, begun, cancellationToken).ConfigureAwait(false) is { } earlier)
@@ -162,7 +160,7 @@ internal sealed class HandlerAttempt<TResponse>(
 
         command!.CheckSuccess?.Invoke();
         if (IsFirst || !HasNoResponse)
-            transaction.Replies.Add(_key, result, isNew: IsFirst);
+            work.Replies.Add(_key, result, isNew: IsFirst);
         return result;
     }
 
@@ -170,7 +168,7 @@ internal sealed class HandlerAttempt<TResponse>(
     private async Task<CatgaResult<TResponse>> StoreRefusalAsync(
         CatgaResult<TResponse> result, CatgaError error, CancellationToken cancellationToken)
     {
-        await transaction.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
+        await work.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
         if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
             || !FinalReplies.Contains(error))
         {

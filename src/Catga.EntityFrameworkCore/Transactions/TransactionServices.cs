@@ -8,7 +8,7 @@ using Catga.Starting;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>The services that every transaction needs. All scopes share them.</summary>
-internal sealed record TransactionParts(
+internal sealed record TransactionServices(
     CurrentTransaction Current,
     CommandScope Commands,
     ApplicationDatabase Database,
@@ -18,6 +18,7 @@ internal sealed record TransactionParts(
     CallerTransactions Callers,
     CommitActions Actions,
     HandlerReach Reach,
+    CancellationPolicy Cancellations,
     KeyFences Keys,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
@@ -27,7 +28,9 @@ internal sealed record TransactionParts(
 
     internal EntityFrameworkOptions Options => Contexts.Options;
 
+    internal WarningLog Warnings => Contexts.Warnings;
+
     /// <summary>Protects what follows the success of a handler from its cancellation.</summary>
-    internal FinishedWork Finish(bool isBrokenOff, CancellationToken cancellationToken) =>
-        new(isBrokenOff, Commands.Leadership?.Lost, cancellationToken);
+    internal FinishedWork Finish(bool wasCancelled, CancellationToken cancellationToken) =>
+        new(wasCancelled, Commands.Leadership?.Lost, cancellationToken);
 }

@@ -20,9 +20,9 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <param name="command">The command that the handler runs; null when it runs for another reason.</param>
 /// <param name="handler">Calls the handler.</param>
 /// <param name="state">The first argument of <paramref name="handler"/>.</param>
-internal sealed class HandlerRun<TState, TResponse>(
+internal sealed class CommandRetries<TState, TResponse>(
     DbContext context,
-    TransactionParts parts,
+    TransactionServices parts,
     IServiceProvider services,
     Type requestType,
     RunningCommand? command,
@@ -34,15 +34,15 @@ internal sealed class HandlerRun<TState, TResponse>(
     private readonly CallerState _caller = new(
         parts.Options.KeepsEntitiesOfCaller, requestType, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
 
-    private HandlerAttempt<TResponse>? _attempt;
+    private CommandAttempt<TResponse>? _attempt;
 
     public void Dispose() => _caller.Dispose();
 
     internal async Task<CatgaResult<TResponse>> RunAsync(CancellationToken cancellationToken)
     {
-        bool isOfCaller = CallerTransactions.ExistsIn(context);
-        command?.Reach(isOfCaller ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
-        if (isOfCaller)
+        bool isEnlisted = CallerTransactions.ExistsIn(context);
+        command?.Reach(isEnlisted ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
+        if (isEnlisted)
             parts.Contexts.WatchScope(requestType);
         else if (context.Database.CreateExecutionStrategy().RetriesOnFailure)
             _caller.Request = FindRequest();
@@ -52,8 +52,8 @@ internal sealed class HandlerRun<TState, TResponse>(
         try
         {
             // Only the caller can repeat its own transaction.
-            result = await (isOfCaller
-                ? AttemptAsync(isOfCaller, canRepeat: false, cancellationToken)
+            result = await (isEnlisted
+                ? AttemptAsync(isEnlisted, canRepeat: false, cancellationToken)
                 : ExecuteAsync(cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception failure)
@@ -68,7 +68,7 @@ internal sealed class HandlerRun<TState, TResponse>(
         if (result.FindError(requestType) is not null)
             return result;
 
-        if (!isOfCaller)
+        if (!isEnlisted)
             command?.Reach(CommandProgress.Answered);
         await parts.Actions.RunOrPassOnAsync(context, _attempt!.Actions).ConfigureAwait(false);
         return result;
@@ -89,17 +89,17 @@ internal sealed class HandlerRun<TState, TResponse>(
                 return await strategy.ExecuteAsync(
                     (Run: this, strategy.RetriesOnFailure),
                     static (_, state, cancellationToken) =>
-                        state.Run.AttemptAsync(isOfCaller: false, state.RetriesOnFailure, cancellationToken),
+                        state.Run.AttemptAsync(isEnlisted: false, state.RetriesOnFailure, cancellationToken),
                     static (_, state, cancellationToken) => state.Run.VerifyAsync(cancellationToken),
                     cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception failure) when (_attempt?.Commit.Proof is { } proof)
+            catch (Exception failure) when (_attempt?.Commit.Marker is { } marker)
             {
                 // The strategy verifies only the failures that it repeats, and it can fail to reach the database.
                 if (await IsCommittedAsync(cancellationToken).ConfigureAwait(false) is not { } isCommitted)
                 {
                     _caller.Restore();
-                    return _attempt.Commit.OutcomeUnknown(proof.Id, failure);
+                    return _attempt.Commit.OutcomeUnknown(marker.Id, failure);
                 }
 
                 if (isCommitted)
@@ -111,9 +111,9 @@ internal sealed class HandlerRun<TState, TResponse>(
     }
 
     private async Task<CatgaResult<TResponse>> AttemptAsync(
-        bool isOfCaller, bool canRepeat, CancellationToken cancellationToken)
+        bool isEnlisted, bool canRepeat, CancellationToken cancellationToken)
     {
-        if (isOfCaller && !Savepoint.IsPossible(context))
+        if (isEnlisted && !Savepoint.IsPossible(context))
         {
             throw new InvalidOperationException(
                 $"{requestType.Name} cannot run in the transaction of its caller, because this connection has no "
@@ -125,13 +125,15 @@ internal sealed class HandlerRun<TState, TResponse>(
         if (isRepeat)
             _caller.Restore(isRetry: true);
 
-        HandlerTransaction transaction = new(context, parts, services)
+        TransactionBoundary boundary = isEnlisted
+            ? new EnlistedBoundary(context)
+            : new OwnedBoundary(context, parts, isNested: parts.Current.Transaction is not null);
+        UnitOfWork work = new(boundary, parts, services, requestType)
         {
-            Request = requestType,
-            IsOfCaller = isOfCaller,
-            IsElsewhere = await parts.Served.IsElsewhereAsync(context, cancellationToken).ConfigureAwait(false),
+            UsesOtherDatabase =
+                await parts.Served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
-        _attempt = new(transaction, parts, command, _caller, canRepeat) { IsRepeat = isRepeat };
+        _attempt = new(work, parts, command, _caller, canRepeat) { IsRepeat = isRepeat };
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }
 
@@ -166,13 +168,13 @@ internal sealed class HandlerRun<TState, TResponse>(
     /// <summary>Finds out whether the last attempt was committed before its connection failed.</summary>
     private async Task<ExecutionResult<CatgaResult<TResponse>>> VerifyAsync(CancellationToken cancellationToken)
     {
-        if (_attempt?.Commit.Proof is not { } proof)
+        if (_attempt?.Commit.Marker is not { } marker)
             return new(successful: false, default);
 
         bool isCommitted = await parts.Database.RunAsync(
-            (other, token) => ReplyStatements.IsCommittedAsync(other, proof, token), cancellationToken)
+            (other, token) => ReplyStatements.IsCommittedAsync(other, marker, token), cancellationToken)
             .ConfigureAwait(false);
-        _attempt.Commit.Proof = null;
+        _attempt.Commit.Marker = null;
         return new(isCommitted, _attempt.Result);
     }
 }

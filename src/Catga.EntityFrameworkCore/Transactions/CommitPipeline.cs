@@ -1,0 +1,177 @@
+using System.Diagnostics;
+using Catga.Background;
+using Catga.Cluster;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.Execution;
+using Microsoft.EntityFrameworkCore;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Commits a unit of work after its handler has succeeded.</summary>
+internal sealed class CommitPipeline(
+    UnitOfWork work, TransactionServices parts, RunningCommand? command, bool canRepeat)
+{
+    /// <summary>
+    /// What takes part in the commit after the entities, in order. An error of one rolls everything back. Transactions
+    /// that change the same row have waited for each other by then, so their messages get the order of their commits.
+    /// </summary>
+    private static readonly Func<CommitPipeline, CancellationToken, ValueTask<CatgaError?>>[] Participants =
+    [
+        static (commit, token) => commit.StoreRepliesAndMessagesAsync(token),
+        static (commit, _) => commit.PassKeyFenceAsync(),
+        static (commit, _) => commit.PassLeaderFenceAsync(),
+        static (commit, _) => commit.EndRunAsync(),
+    ];
+
+    private readonly DbContext _context = work.Context;
+    private readonly long _start = Stopwatch.GetTimestamp();
+    private bool _isBatched;
+
+    /// <summary>The row that shows whether the commit has succeeded; null while it certainly has not.</summary>
+    internal ReplyRow? Marker { get; set; }
+
+    /// <summary>Ends the run, unless its row is in another database, or the application commits.</summary>
+    internal Func<ValueTask<bool>>? EndRun { get; } =
+        work.UsesOtherDatabase || work.IsEnlisted ? null : command?.EndRun;
+
+    /// <summary>Returns null if the transaction is committed.</summary>
+    internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
+    {
+        work.NoteSuccess(work.Request, cancellationToken);
+        using FinishedWork finished = parts.Finish(work.WasCancelled, cancellationToken);
+        try
+        {
+            // The last save would notice the cancellation, but Catga has saved the changes of nested commands before.
+            if (work is { WasCancelled: true, Nested.Exist: true })
+                cancellationToken.ThrowIfCancellationRequested();
+            await SaveEntitiesAsync(finished.Token).ConfigureAwait(false);
+            if (work.Others.Saves.Keys is { Exist: true } keys)
+                keys.NoteResponse(work.Request, response);
+            foreach (var participant in Participants)
+            {
+                if (await participant(this, finished.Token).ConfigureAwait(false) is { } refusal)
+                    return refusal;
+            }
+
+            return await CommitAsync().ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (finished.Token.IsCancellationRequested
+            && parts.Commands.Leadership?.Lost.IsCancellationRequested != true)
+        {
+            ContextLog.IsBrokenOff(parts.Warnings, work.Request.Name);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw;
+        }
+    }
+
+    internal CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
+        parts.Commands.Current?.CommandId ?? transactionId,
+        $"The database has not confirmed the commit: {failure.Message} {ExplainIdleEnd(failure)}".TrimEnd());
+
+    internal string? ExplainIdleEnd(Exception failure) => _context.Dialect()
+        .ExplainIdleEnd(failure, work.Request, Stopwatch.GetElapsedTime(_start) > parts.Database.IdleLimit);
+
+    private async Task SaveEntitiesAsync(CancellationToken cancellationToken)
+    {
+        await work.RequireAsync(cancellationToken).ConfigureAwait(false);
+        if (work.FailedRequest is { } failed)
+        {
+            throw new InvalidOperationException(
+                $"The changes of {work.Request.Name} cannot be saved, because {failed.Name} has failed in the "
+                + $"same transaction. Return the error of {failed.Name}, or send it in a service scope of its own. "
+                + "With Catga:Defaults = 2 and savepoints, only the failed request is undone.");
+        }
+
+        await work.Boundary.RequireOpenAsync(work.Request).ConfigureAwait(false);
+        _isBatched = !work.IsEnlisted && BatchedCommit.IsPossible(_context);
+        if (canRepeat || work.Replies.Count > 0 || work.IsEnlisted)
+            work.NoteWrite();
+
+        // A batch learns by itself of an error that the handler has caught.
+        if (!_isBatched)
+            await BatchedCommit.RequireNoErrorAsync(work, cancellationToken).ConfigureAwait(false);
+
+        // An error now ends the transaction, so nothing returns to a savepoint.
+        using SavepointScope savepoints = new(_context, isEnabled: false);
+        await work.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+
+        // The handlers of domain events have run during the save, and may have caught an error too.
+        await work.RequireAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // The inbox and the outbox are one participant, because their rows share one statement or batch.
+    private async ValueTask<CatgaError?> StoreRepliesAndMessagesAsync(CancellationToken cancellationToken)
+    {
+        using SavepointScope savepoints = new(_context, isEnabled: false);
+        OutboxRow[] messages = await work.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
+        work.Others.Saves.Keys.Check(work.Request, messages);
+        ReplyRow? marker = canRepeat ? parts.Replies.CreateMarker(work.Request.Name) : null;
+        (ReplyRow[] added, ReplyRow[] begun) = work.Replies.Take();
+        TableRow[] rows = [.. marker is null ? added : [marker, .. added], .. messages];
+        if (_isBatched)
+        {
+            work.UseBatch(new(work, rows, begun));
+        }
+        else
+        {
+            await work.Replies.CompleteAsync(begun, cancellationToken).ConfigureAwait(false);
+            if (messages.Length > 0)
+                await LimitIdleTimeAsync(cancellationToken).ConfigureAwait(false);
+            await _context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
+        }
+
+        work.Others.RequireNoChangesOutside();
+        Marker = marker;
+        return null;
+    }
+
+    // If an older relay can wait for this transaction, and no other process would end it, the database has to.
+    private async Task LimitIdleTimeAsync(CancellationToken cancellationToken)
+    {
+        if (work.IsEnlisted || !_context.Dialect().LocksScannedRows || parts.Options.EndsFrozenTransactions)
+            return;
+
+        string set =
+            await work.Boundary.Limit.PrepareAsync(parts.Options.RelayLease, cancellationToken).ConfigureAwait(false);
+        await _context.AskSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);
+    }
+
+    // The commit of a caller's own transaction checks the key itself.
+    private ValueTask<CatgaError?> PassKeyFenceAsync() =>
+        work.IsEnlisted && _context.Database.CurrentTransaction is not null
+            ? default
+            : parts.Keys.PassAsync(_context, work.Boundary.Limit);
+
+    private async ValueTask<CatgaError?> PassLeaderFenceAsync() =>
+        parts.Fence is { } fence
+        && !await fence.IsOpenAsync(_context, work.Boundary.Limit, CancellationToken.None).ConfigureAwait(false)
+            ? command?.Withdraw() ?? RunningCommand.LeaderChanged
+            : null;
+
+    private async ValueTask<CatgaError?> EndRunAsync() =>
+        EndRun is null || await EndRun().ConfigureAwait(false) ? null : command!.Withdraw();
+
+    private async Task<CatgaError?> CommitAsync()
+    {
+        try
+        {
+            await work.CommitAsync().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!canRepeat && work.Boundary is OwnedBoundary owned
+            && CommitFailure.IsOpen(failure, _context.Database.GetDbConnection()))
+        {
+            return OutcomeUnknown(owned.Id, failure);
+        }
+
+        if (work.Batch is { IsRefused: true })
+            return command!.Withdraw();
+
+        // A correct program can continue in both cases, so neither is rolled back.
+        if (work is { WasCancelled: true, Others.Saves.Count: > 0 })
+            ContextLog.CommitsBrokenOffWork(parts.Warnings, work.Request.Name);
+        if (work.EventFailure is { } caught)
+            ContextLog.IgnoresFailedEvent(parts.Warnings, caught, work.Request.Name);
+        return null;
+    }
+}

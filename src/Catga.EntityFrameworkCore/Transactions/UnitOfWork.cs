@@ -1,0 +1,278 @@
+using System.Data.Common;
+using System.Runtime.ExceptionServices;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
+using Catga.Outbox;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>
+/// Everything that one attempt of a command commits or rolls back together. Other classes report what happens, and only
+/// this class changes the state. Disposing it rolls back whatever is not committed.
+/// </summary>
+/// <param name="boundary">The transaction or savepoint in the database.</param>
+/// <param name="parts">The services that all transactions share.</param>
+/// <param name="services">The services of the handler's scope.</param>
+/// <param name="request">The type of the message.</param>
+internal sealed class UnitOfWork(
+    TransactionBoundary boundary, TransactionServices parts, IServiceProvider services, Type request)
+    : IEnqueueWatch, IAsyncDisposable
+{
+    private volatile UnitOfWorkState _state;
+    private Exception? _rollbackCause;
+    private Exception? _lastDatabaseError;
+    private Action<bool>? _onEnded;
+    private bool _hasWritten;
+    private bool _hasEvents;
+
+    internal UnitOfWorkState State => _state;
+
+    internal TransactionBoundary Boundary => boundary;
+
+    internal DbContext Context => boundary.Context;
+
+    internal OtherContexts Others =>
+        field ??= new(Context, services.GetRequiredService<ScopeContexts>(), parts.Contexts, Request);
+
+    /// <summary>Whether the context has other tables than those that the relay and the jobs read.</summary>
+    internal bool UsesOtherDatabase { get; init; }
+
+    /// <summary>Whether the application has begun the transaction, and so decides whether it is committed.</summary>
+    internal bool IsEnlisted => boundary is EnlistedBoundary;
+
+    /// <summary>The type of the innermost message whose failure is rolled back.</summary>
+    internal Type Request { get; private set; } = request;
+
+    internal TransactionMessages Messages { get; } = new();
+
+    internal TransactionReplies Replies { get; } = new(boundary.Context, parts);
+
+    internal NestedChanges Nested => field ??= new(this, parts);
+
+    /// <summary>What the handlers have given to <see cref="IAfterCommit"/>.</summary>
+    internal List<Func<Task>> Actions { get; } = [];
+
+    /// <summary>Whether a handler may have returned its success because of a cancellation.</summary>
+    internal bool WasCancelled { get; private set; }
+
+    /// <summary>A context outside the transaction through which the handler has changed rows.</summary>
+    internal Type? WrittenOutside { get; private set; }
+
+    /// <summary>How many domain events have caused each other, up to those that are being published.</summary>
+    internal int EventDepth { get; private set; }
+
+    /// <summary>What the handlers of domain events have thrown last. The events are gone after that.</summary>
+    internal Exception? EventFailure { get; private set; }
+
+    /// <summary>The first nested request that has failed without a checkpoint. It prevents the commit.</summary>
+    internal Type? FailedRequest { get; private set; }
+
+    /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
+    internal BatchedCommit? Batch { get; private set; }
+
+    public void Enqueued(Guid messageId) => Messages.Note(messageId);
+
+    /// <summary>Whether a context takes part in the transaction.</summary>
+    internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Others.Contains(other);
+
+    /// <summary>Whether the handler can succeed although the database has rolled its transaction back.</summary>
+    internal bool ToleratesRollback() => !_hasWritten && Messages.Count == 0 && !Context.ChangeTracker.HasChanges()
+        && parts.Contexts.ToleratesRollback(Request);
+
+    /// <summary>Begins the transaction if necessary, and makes sure that the next statement belongs to it.</summary>
+    internal async Task RequireAsync(CancellationToken cancellationToken)
+    {
+        (Exception? error, _lastDatabaseError) = (_lastDatabaseError, null);
+        if (_state == UnitOfWorkState.Active && boundary.HasBegun
+            && await boundary.HasEndedAsync(asksServer: error is not null).ConfigureAwait(false))
+        {
+            Doom(error ?? TransactionBoundary.DescribeEnd(Request, cause: null));
+        }
+
+        if (_rollbackCause is not null)
+            ExceptionDispatchInfo.Throw(_rollbackCause);
+        if (_state != UnitOfWorkState.NotStarted)
+            return;
+
+        _state = UnitOfWorkState.Active;
+        await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
+        Others.Begin();
+    }
+
+    /// <summary>Uses the transaction of the application as it is, without a savepoint.</summary>
+    internal void Attach() => _state = UnitOfWorkState.Active;
+
+    /// <summary>Rules out the commit. Returns the first cause, which may be an earlier one.</summary>
+    internal Exception Doom(Exception cause)
+    {
+        if (_state != UnitOfWorkState.Ended)
+            _state = UnitOfWorkState.Doomed;
+        return _rollbackCause ??= cause;
+    }
+
+    internal void UseBatch(BatchedCommit batch) => Batch = batch;
+
+    internal Task CommitAsync()
+    {
+        _state = UnitOfWorkState.Committing;
+        return boundary.CommitAsync();
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _state = UnitOfWorkState.Ended;
+        return boundary.EndAsync(_rollbackCause);
+    }
+
+    /// <summary>Adds a callback, which gets true if it is certain that the transaction was committed.</summary>
+    internal void OnEnded(Action<bool> callback) => _onEnded += callback;
+
+    internal void NotifyEnded(bool isCommitted)
+    {
+        if (IsEnlisted && _onEnded is { } wake)
+            parts.Callers.AfterEnd(Context, services, () => wake(false));
+        else
+            _onEnded?.Invoke(isCommitted);
+    }
+
+    internal void NoteSuccess(Type handled, CancellationToken cancellationToken) =>
+        WasCancelled |= parts.Cancellations.MayBeIncomplete(handled, cancellationToken);
+
+    internal void NoteFailure(Type nested) => FailedRequest ??= nested;
+
+    /// <summary>Notes an error of the database, which the handler may catch. The server may have rolled back.</summary>
+    internal void NoteError(Exception failure)
+    {
+        if (Context.Dialect().EndsTransactionSilently(failure))
+            Doom(failure);
+        else if (failure is DbException or { InnerException: DbException })
+            _lastDatabaseError = failure;
+    }
+
+    /// <summary>Notes that the transaction contains changes. Catga does not see those of Dapper.</summary>
+    internal void NoteWrite() => _hasWritten = true;
+
+    internal void NoteWriteOutside(Type context) => WrittenOutside = context;
+
+    internal void NoteCheckedId(string name) => parts.Contexts.CheckIsolation(Context, name);
+
+    /// <summary>Writes rows of Catga while the handler runs.</summary>
+    internal async Task<T> WriteAsync<T>(Func<DbContext, Task<T>> write, CancellationToken cancellationToken)
+    {
+        await RequireAsync(cancellationToken).ConfigureAwait(false);
+        NoteWrite();
+        try
+        {
+            return await write(Context).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            NoteError(failure);
+            throw;
+        }
+    }
+
+    /// <summary>Calls the handlers of domain events in the scope of the handler.</summary>
+    internal async Task PublishAsync(List<INotification> events, int depth, CancellationToken cancellationToken)
+    {
+        (int before, EventDepth, _hasEvents) = (EventDepth, depth, true);
+        try
+        {
+            await services.GetRequiredService<DomainEventPublisher>().PublishAsync(events, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            EventFailure = failure;
+            throw;
+        }
+        finally
+        {
+            EventDepth = before;
+        }
+    }
+
+    /// <summary>Makes a nested request the innermost one, and returns what its checkpoint must restore.</summary>
+    internal Position Enter(Type nested)
+    {
+        Position position = new(Request, Messages.Count, Replies.Count, Actions.Count, EventFailure);
+        Request = nested;
+        return position;
+    }
+
+    /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
+    internal void Leave(Position position, bool isUndone)
+    {
+        Request = position.Request;
+        if (!isUndone)
+            return;
+
+        Messages.DiscardAfter(position.Messages);
+        Replies.DiscardAfter(position.Replies);
+        Actions.RemoveRange(position.Actions, Actions.Count - position.Actions);
+        EventFailure = position.EventFailure;
+    }
+
+    internal CallerState CreateSnapshot(Type nested) =>
+        new(isKept: true, nested, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
+
+    /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
+    internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
+    {
+        if (Messages.Seal(parts.Defaults.DiscardsAtSavepoint ? () => parts.Replies.CreateMarker(Request.Name) : null)
+            is { } marker)
+        {
+            // The savepoint can be that of a running save, so the context itself cannot be used.
+            await new TableStatements(Context, typeof(ReplyRow)).Insert(ReplyStatements.ValuesOf(marker))
+                .RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Saves the changes of the handlers and their messages.</summary>
+    internal async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        await SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        OutboxRow[] messages = await Messages.TakeAsync(Context, cancellationToken).ConfigureAwait(false);
+        await Context.InsertAsync(messages, cancellationToken).ConfigureAwait(false);
+    }
+
+    // The outbox of the handler can be closed already, but an interceptor of the save can still enqueue messages.
+    internal async Task SaveChangesAsync(CancellationToken cancellationToken)
+    {
+        await RequireAsync(cancellationToken).ConfigureAwait(false);
+        Others.Saves.HasEvents = Messages.Count > 0 || _hasEvents;
+        OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
+        try
+        {
+            await Others.Saves.SaveAsync(Context, cancellationToken).ConfigureAwait(false);
+            if (Others.AreInside)
+                await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DbUpdateException) when (Context.Database.AutoSavepointsEnabled && _rollbackCause is null)
+        {
+            // The changes wait for the next save, but an interceptor has taken their events by now.
+            await AppendAsync(session, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+        finally
+        {
+            session.Close();
+        }
+
+        await AppendAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task AppendAsync(OutboxSession session, CancellationToken cancellationToken)
+    {
+        if (session.TakeMessages() is { Count: > 0 } messages)
+        {
+            _ = (await services.GetRequiredService<IOutboxStore>().AppendAsync(messages, cancellationToken)
+                .ConfigureAwait(false)).GetValueOrThrow();
+        }
+    }
+
+    internal readonly record struct Position(
+        Type Request, int Messages, int Replies, int Actions, Exception? EventFailure);
+}
