@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
+using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs;
@@ -62,11 +63,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<IStoreReader>(static provider => provider.GetRequiredService<StoreOfHandler>());
         services.TryAddSingleton<ReplicatedStore>();
         services.TryAddSingleton<IReplicatedStore>(static provider => provider.GetRequiredService<ReplicatedStore>());
-        services.TryAddSingleton<HandlerTransactions>();
-        services.TryAddSingleton<ITransactionRunner>(
-            static provider => provider.GetRequiredService<HandlerTransactions>());
-        services.TryAddSingleton<IRecordsAnswers>(
-            static provider => provider.GetRequiredService<HandlerTransactions>());
+        AddTransactions(services);
         AddKeyFences(services);
         services.TryAddSingleton<SenderCheck>();
         services.TryAddSingleton<StoreOutbox>();
@@ -89,6 +86,18 @@ public static class StoreRegistrationExtensions
             failureStatus: null,
             tags: null)));
         return services;
+    }
+
+    private static void AddTransactions(IServiceCollection services)
+    {
+        services.TryAddSingleton<HandlerTransactions>();
+        services.TryAddSingleton<ITransactionRunner>(
+            static provider => provider.GetRequiredService<HandlerTransactions>());
+        services.TryAddSingleton<IRecordsAnswers>(
+            static provider => provider.GetRequiredService<HandlerTransactions>());
+        services.TryAddSingleton<IAttemptRunner>(
+            static provider => provider.GetRequiredService<HandlerTransactions>());
+        AttemptBehavior.AddTo(RouteCatalog.Of(services));
     }
 
     private static void AddKeyFences(IServiceCollection services)

@@ -15,6 +15,9 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
     /// <summary>The command; null if it is never retried.</summary>
     internal object? Request { get; set; }
 
+    /// <summary>Whether the changes that a rollback keeps belong to the same command, not to its caller.</summary>
+    internal bool IsInner { get; init; }
+
     internal bool IsEmpty => _contexts.TrueForAll(each => each.IsEmpty);
 
     private DroppedEntities Dropped => scope.Dropped ??= new(rules);
@@ -43,7 +46,7 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
                 continue;
 
             EntityEntry[] restored = snapshot.Restore();
-            if (!isRetry && rules.NamesKeptChanges)
+            if (!isRetry && !IsInner && rules.NamesKeptChanges)
                 (scope.Kept ??= new(rules)).Watch(snapshot.Context, restored, requestType);
             foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
                 Dropped.Watch(entry, requestType, origin);
@@ -54,6 +57,9 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
             }
         }
     }
+
+    /// <summary>Gives the untracked entities in the command their former keys, values and events.</summary>
+    internal void RestoreRequest() => _contexts.ForEach(static each => each.RestoreCarried());
 
     public void Dispose() => _contexts.ForEach(static each => each.Dispose());
 }

@@ -142,4 +142,10 @@ internal static partial class ContextLog
             + "handlers of that event had changed by then. The event is not published again. Let the exception pass, "
             + "or catch it in the handler of the event")]
     internal static partial void IgnoresFailedEvent(ILogger logger, Exception failure, string request);
+
+    [LoggerMessage(EventId = 4839, Level = LogLevel.Warning,
+        Message = "The handler of {Request} failed, but a behavior returned a success, so the changes of the failed "
+            + "attempt are committed. Catga needs a savepoint to undo them. For a nested command, set Catga:Defaults "
+            + "to 2. On SQL Server, turn off MultipleActiveResultSets")]
+    internal static partial void CommitsFailedAttempt(ILogger logger, string request);
 }

@@ -51,9 +51,15 @@ internal sealed class ContextSnapshot : IDisposable
         Array.ForEach(loaded, static entity => entity.Reset());
         _tracker.Clear();
         _arrivals.Clear();
-        foreach (ObjectSnapshot entity in _carried.Values.Where(_ => isRetry))
-            entity.Restore();
+        if (isRetry)
+            RestoreCarried();
         return [.. arrivals.Select(each => (each.Entry, each.Origin))];
+    }
+
+    internal void RestoreCarried()
+    {
+        foreach (ObjectSnapshot entity in _carried.Values)
+            entity.Restore();
     }
 
     /// <summary>Gives the empty context the entities of the snapshot, and returns their entries.</summary>

@@ -110,8 +110,11 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<TransactionServices>();
         services.AddSingleton(TransactionSlots.LimitBackground);
         services.AddSingleton<IRecordsAnswers>(static provider => provider.GetRequiredService<TransactionServices>());
-        services.AddScoped<ITransactionRunner>(static provider => new TransactionRunner(
+        services.AddScoped(static provider => new TransactionRunner(
             provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionServices>(), provider));
+        services.AddScoped<ITransactionRunner>(static provider => provider.GetRequiredService<TransactionRunner>());
+        services.AddScoped<IAttemptRunner>(static provider => provider.GetRequiredService<TransactionRunner>());
+        AttemptBehavior.AddTo(RouteCatalog.Of(services));
         services.AddScoped<DomainEventPublisher>();
         services.AddSingleton<DomainEventInterceptor>();
         services.AddSingleton<ConnectionGuard>();

@@ -4,34 +4,48 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>A point to which a unit of work can return: its rows, entities, messages, replies and actions.</summary>
-internal sealed class Checkpoint(UnitOfWork work, Type request)
+/// <param name="work">The unit of work.</param>
+/// <param name="request">The type of the request.</param>
+/// <param name="isAttempt">
+/// True below the behaviors of a command, whose own end releases the savepoint. False for a nested command.
+/// </param>
+internal sealed class Checkpoint(UnitOfWork work, Type request, bool isAttempt)
 {
-    private readonly CallerState _entities = work.CreateSnapshot(request);
-    private UnitOfWork.Position _position;
     private Savepoint? _savepoint;
+
+    internal CallerState Entities { get; } = work.CreateSnapshot(request);
+
+    /// <summary>Called if the unit of work returns to this checkpoint.</summary>
+    internal Action? OnUndone { get; set; }
 
     /// <summary>Runs a handler, and returns to the checkpoint if it throws an exception or returns an error.</summary>
     internal async Task<CatgaResult<TResponse>> RunAsync<TResponse>(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
-        await work.RequireAsync(cancellationToken).ConfigureAwait(false);
+        if (!isAttempt)
+            await work.RequireAsync(cancellationToken).ConfigureAwait(false);
         foreach (DbContext context in work.Others.Members)
-            _entities.Keep(context);
-        work.Others.Joined += _entities.Keep;
-        _position = work.Enter(request);
-        Exception? failure = null;
+            Entities.Keep(context);
+        work.Others.Joined += Entities.Keep;
+        UnitOfWork.Position position = work.Enter(request);
+        (bool hasFailed, Exception? failure) = (false, null);
         try
         {
-            await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
-            _savepoint = await Savepoint.CreateAsync(work.Context, cancellationToken).ConfigureAwait(false);
+            // An attempt runs even if it is cancelled, and does not take a connection before its handler needs one.
+            await work.WhenStartedAsync(() => SetAsync(isAttempt ? CancellationToken.None : cancellationToken))
+                .ConfigureAwait(false);
+            hasFailed = true;
             CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
-            if (result.FindError(request) is null)
+            if (result.FindError(request) is not null)
+                return result;
+
+            if (!isAttempt)
             {
                 await work.RequireAsync(cancellationToken).ConfigureAwait(false);
-                await _savepoint.ReleaseAsync().ConfigureAwait(false);
-                _savepoint = null;
+                await _savepoint!.ReleaseAsync().ConfigureAwait(false);
             }
 
+            hasFailed = false;
             return result;
         }
         catch (Exception thrown)
@@ -41,26 +55,48 @@ internal sealed class Checkpoint(UnitOfWork work, Type request)
         }
         finally
         {
-            await EndAsync(failure).ConfigureAwait(false);
+            Entities.Dispose();
+            work.Others.Joined -= Entities.Keep;
+            bool isUndone = hasFailed && CanUndo();
+            work.Leave(position, isUndone);
+            if (isUndone)
+                await UndoAsync(failure).ConfigureAwait(false);
         }
     }
 
-    private async Task EndAsync(Exception? failure)
+    private async Task SetAsync(CancellationToken cancellationToken)
     {
-        _entities.Dispose();
-        work.Others.Joined -= _entities.Keep;
-        work.Leave(_position, isUndone: _savepoint is not null);
-        if (_savepoint is null)
+        if (!Savepoint.IsPossible(work.Context))
             return;
 
+        await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
+        _savepoint = await Savepoint.CreateAsync(work.Context, mayWait: isAttempt, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private bool CanUndo()
+    {
+        // A behavior can stop waiting for its handler, and the context then belongs to the caller again.
+        if (work.State is UnitOfWorkState.Committing or UnitOfWorkState.Ended)
+            return false;
+        if (_savepoint is not null || !work.Boundary.HasBegun)
+            return true;
+
+        work.NoteKeptAttempt(request);
+        return false;
+    }
+
+    private async Task UndoAsync(Exception? failure)
+    {
         try
         {
-            _entities.Restore(failure);
-            await _savepoint.RollBackAsync().ConfigureAwait(false);
+            OnUndone?.Invoke();
+            Entities.Restore(failure);
+            await (_savepoint?.RollBackAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         }
         catch (Exception refusal)
         {
-            // The whole transaction is gone. The sender can catch the first error, but cannot continue after it.
+            // The whole transaction is gone. The application can catch the first error, but cannot continue after it.
             work.Doom(failure ?? refusal);
         }
     }

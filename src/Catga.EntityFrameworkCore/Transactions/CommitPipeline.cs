@@ -167,7 +167,9 @@ internal sealed class CommitPipeline(
         if (work.Batch is { IsRefused: true })
             return command!.Withdraw();
 
-        // A correct program can continue in both cases, so neither is rolled back.
+        // A correct program can continue in these cases, so none is rolled back.
+        if (work.KeptAttempt is { } kept)
+            ContextLog.CommitsFailedAttempt(parts.Warnings, kept.Name);
         if (work is { WasCancelled: true, Others.Saves.Count: > 0 })
             ContextLog.CommitsBrokenOffWork(parts.Warnings, work.Request.Name);
         if (work.EventFailure is { } caught)

@@ -2,6 +2,7 @@ using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using Npgsql;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -16,11 +17,18 @@ internal sealed class Savepoint(DbContext context)
     internal static bool IsPossible(DbContext context) =>
         context.Database.CurrentTransaction?.SupportsSavepoints != false;
 
-    internal static async Task<Savepoint> CreateAsync(DbContext context, CancellationToken cancellationToken)
+    internal static Task<Savepoint> CreateAsync(DbContext context, CancellationToken cancellationToken) =>
+        CreateAsync(context, mayWait: false, cancellationToken);
+
+    /// <summary>Creates a savepoint. If it may wait, Npgsql sends it with the next statement.</summary>
+    internal static async Task<Savepoint> CreateAsync(
+        DbContext context, bool mayWait, CancellationToken cancellationToken)
     {
         Savepoint savepoint = new(context);
         string statement = savepoint._sql.GenerateCreateSavepointStatement(savepoint._name);
-        await context.AskSessionAsync(statement, cancellationToken).ConfigureAwait(false);
+        await (mayWait && context.Database.CurrentTransaction?.GetDbTransaction() is NpgsqlTransaction postgres
+            ? postgres.SaveAsync(savepoint._name, cancellationToken)
+            : context.AskSessionAsync(statement, cancellationToken)).ConfigureAwait(false);
         return savepoint;
     }
 

@@ -1,5 +1,7 @@
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
+using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -13,7 +15,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <param name="parts">The services that all scopes share.</param>
 /// <param name="services">The services of the scope.</param>
 internal sealed class TransactionRunner(DbContext context, TransactionServices parts, IServiceProvider services)
-    : ITransactionRunner
+    : ITransactionRunner, IAttemptRunner
 {
     private readonly Sender _scope = new(outer: null);
     private readonly AsyncLocal<Sender?> _sender = new();
@@ -57,6 +59,39 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         {
             own.SetResult();
         }
+    }
+
+    public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
+        Type requestType,
+        object request,
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        Action? onUndone,
+        CancellationToken cancellationToken)
+    {
+        // Nested commands without savepoints can run in parallel, so none of them can be undone alone.
+        UnitOfWork? work = FindOuter();
+        if (work is null || _joinedAround.Value > 0 || !context.IsRelational())
+        {
+            CatgaResult<TResponse> result = default;
+            try
+            {
+                return result = await handler(cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (!result.IsSuccess)
+                    work?.NoteKeptAttempt(requestType);
+            }
+        }
+
+        // Only a retry needs its request as it was. A caller that gets the failure sees what the handler has set.
+        Sender command = _sender.Value!;
+        command.Undone?.RestoreRequest();
+        command.Undone = null;
+        Checkpoint checkpoint = new(work, requestType, isAttempt: true);
+        checkpoint.Entities.Request = request;
+        checkpoint.OnUndone = onUndone + (() => command.Undone = checkpoint.Entities);
+        return await checkpoint.RunAsync(handler, cancellationToken).ConfigureAwait(false);
     }
 
     private UnitOfWork? FindOuter() =>
@@ -121,7 +156,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
         int replies = outer.Replies.Count;
-        CatgaResult<TResponse> result = await new Checkpoint(outer, requestType).RunAsync(
+        CatgaResult<TResponse> result = await new Checkpoint(outer, requestType, isAttempt: false).RunAsync(
             async token =>
             {
                 await KeyLock.TakeAsync(outer, parts.Commands, requestType, token).ConfigureAwait(false);
@@ -154,6 +189,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     {
         private readonly Lock _lock = new();
         private Task _sent = Task.CompletedTask;
+
+        /// <summary>The entities from before the last attempt of the handler, if it was undone.</summary>
+        internal CallerState? Undone { get; set; }
 
         /// <summary>Work that a handler has left running belongs to the sender of that handler.</summary>
         internal Sender Running => Task.IsCompleted ? outer!.Running : this;

@@ -24,6 +24,7 @@ internal sealed class UnitOfWork(
     private Exception? _rollbackCause;
     private Exception? _lastDatabaseError;
     private Action<bool>? _onEnded;
+    private Func<Task>? _onStarted;
     private bool _hasWritten;
     private bool _hasEvents;
 
@@ -69,6 +70,9 @@ internal sealed class UnitOfWork(
     /// <summary>The first nested request that has failed without a checkpoint. It prevents the commit.</summary>
     internal Type? FailedRequest { get; private set; }
 
+    /// <summary>A request whose handler has failed where no savepoint could undo the attempt.</summary>
+    internal Type? KeptAttempt { get; private set; }
+
     /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
     internal BatchedCommit? Batch { get; private set; }
 
@@ -99,6 +103,14 @@ internal sealed class UnitOfWork(
         _state = UnitOfWorkState.Active;
         await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
         Others.Begin();
+        await (_onStarted?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs an action now, or right after the transaction has begun. Only the last one waits.</summary>
+    internal Task WhenStartedAsync(Func<Task> action)
+    {
+        _onStarted = action;
+        return _state is UnitOfWorkState.Active ? action() : Task.CompletedTask;
     }
 
     /// <summary>Uses the transaction of the application as it is, without a savepoint.</summary>
@@ -141,6 +153,8 @@ internal sealed class UnitOfWork(
         WasCancelled |= parts.Cancellations.MayBeIncomplete(handled, cancellationToken);
 
     internal void NoteFailure(Type nested) => FailedRequest ??= nested;
+
+    internal void NoteKeptAttempt(Type handled) => KeptAttempt ??= handled;
 
     /// <summary>Notes an error of the database, which the handler may catch. The server may have rolled back.</summary>
     internal void NoteError(Exception failure)
@@ -197,7 +211,8 @@ internal sealed class UnitOfWork(
     /// <summary>Makes a nested request the innermost one, and returns what its checkpoint must restore.</summary>
     internal Position Enter(Type nested)
     {
-        Position position = new(Request, Messages.Count, Replies.Count, Actions.Count, EventFailure);
+        Position position =
+            new(Request, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest, KeptAttempt);
         Request = nested;
         return position;
     }
@@ -205,18 +220,18 @@ internal sealed class UnitOfWork(
     /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
     internal void Leave(Position position, bool isUndone)
     {
-        Request = position.Request;
+        (Request, _onStarted) = (position.Request, null);
         if (!isUndone)
             return;
 
         Messages.DiscardAfter(position.Messages);
         Replies.DiscardAfter(position.Replies);
         Actions.RemoveRange(position.Actions, Actions.Count - position.Actions);
-        EventFailure = position.EventFailure;
+        (EventFailure, FailedRequest, KeptAttempt) = (position.EventFailure, position.FailedRequest, position.Kept);
     }
 
     internal CallerState CreateSnapshot(Type nested) =>
-        new(isKept: true, nested, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
+        new(isKept: true, nested, services.GetRequiredService<ScopeContexts>(), parts.Contexts) { IsInner = true };
 
     /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
@@ -274,5 +289,5 @@ internal sealed class UnitOfWork(
     }
 
     internal readonly record struct Position(
-        Type Request, int Messages, int Replies, int Actions, Exception? EventFailure);
+        Type Request, int Messages, int Replies, int Actions, Exception? EventFailure, Type? FailedRequest, Type? Kept);
 }

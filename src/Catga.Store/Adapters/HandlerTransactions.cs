@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Inbox;
+using Catga.Outbox;
 using Catga.Starting;
 using Catga.Store.Inboxes;
 using Catga.Store.Machine;
@@ -23,7 +24,7 @@ internal sealed class HandlerTransactions(
     IStoreSerializer serializer,
     IOptions<StoreOptions> options,
     Pitfalls? pitfalls = null)
-    : ITransactionRunner, IRecordsAnswers
+    : ITransactionRunner, IAttemptRunner, IRecordsAnswers
 {
     public ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
         Type requestType,
@@ -40,6 +41,27 @@ internal sealed class HandlerTransactions(
         return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
             ? RunCommandAsync(command, handler, state, cancellationToken)
             : runner.RunAsync(requestType, (_, token) => handler(state, token), cancellationToken);
+    }
+
+    public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
+        Type requestType,
+        object request,
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        Action? onUndone,
+        CancellationToken cancellationToken)
+    {
+        Action? undo = current.Transaction?.CreateSavepoint() + onUndone;
+        try
+        {
+            CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
+            if (result.FindError(requestType) is null)
+                undo = null;
+            return result;
+        }
+        finally
+        {
+            undo?.Invoke();
+        }
     }
 
     private async ValueTask<CatgaResult<TResponse>> RunCommandAsync<TState, TResponse>(

@@ -112,13 +112,17 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
     {
         lock (_lock)
         {
-            (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes) =
-                (_entries, [.. _writes], _writtenBytes);
+            (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes, int messages) =
+                (_entries, [.. _writes], _writtenBytes, _messages.Count);
             return () =>
             {
                 lock (_lock)
                 {
+                    if (_isClosed)
+                        return;
+
                     (_entries, _writtenBytes) = (entries, bytes);
+                    _messages.RemoveRange(messages, _messages.Count - messages);
                     _writes.Clear();
                     Array.ForEach(writes, write => _writes.Add(write.Key, write.Value));
                 }

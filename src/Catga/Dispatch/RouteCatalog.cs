@@ -101,13 +101,14 @@ internal sealed class RouteCatalog(IServiceCollection services)
     /// Lists all behaviors of a request in the order in which they run. If none was added at run time, the result is
     /// the array of the route itself.
     /// </summary>
-    internal BehaviorPart[] BehaviorsOf(HandlerRoute route)
+    internal BehaviorPart[] BehaviorsOf(HandlerRoute route, RunTimeBehavior? except = null)
     {
         if (_runTimeBehaviors.Count == 0)
             return route.Behaviors;
 
         BehaviorPart[] all = BehaviorOrdering.Merge(
-            route.Behaviors, _runTimeBehaviors.Select(behavior => behavior.PartFor(route)).OfType<BehaviorPart>());
+            route.Behaviors,
+            _runTimeBehaviors.Where(each => each != except).Select(each => each.PartFor(route)).OfType<BehaviorPart>());
         return all.Length == route.Behaviors.Length ? route.Behaviors : all;
     }
 

@@ -14,8 +14,8 @@ namespace Catga.Outbox;
 /// handler fails later.
 /// </para>
 /// <para>
-/// A behavior that retries the handler must have an order below <see cref="BehaviorOrder.Outbox"/>. With a higher
-/// order, the messages of the failed attempts would also be stored.
+/// In a transaction, the messages of a failed attempt are discarded with its changes. Without a transaction, a behavior
+/// that retries the handler must have an order below <see cref="BehaviorOrder.Outbox"/>.
 /// </para>
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
@@ -31,7 +31,7 @@ public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOu
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        OutboxSession session = outbox.StartSession();
+        OutboxSession session = outbox.StartSession(typeof(TRequest));
         try
         {
             CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);

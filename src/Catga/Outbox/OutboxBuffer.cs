@@ -51,9 +51,9 @@ public sealed class OutboxBuffer : IOutbox
     public IReadOnlyList<EnqueuedMessage> TakeMessages() => Session?.TakeMessages() ?? [];
 
     /// <summary>Starts a session for the current asynchronous flow and the flows that it starts.</summary>
-    internal OutboxSession StartSession()
+    internal OutboxSession StartSession(Type? request = null)
     {
-        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession);
+        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession, request);
         _commands.Context = _commands.Context with { OutboxSession = session };
         return session;
     }

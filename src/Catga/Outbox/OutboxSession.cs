@@ -3,7 +3,8 @@ namespace Catga.Outbox;
 /// <summary>The messages that one run of a handler has enqueued.</summary>
 /// <param name="outbox">The outbox of the handler's scope.</param>
 /// <param name="outer">The session of the handler that has sent the request; null if there is none.</param>
-internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer)
+/// <param name="request">The type of the request; null for a session that a save has started.</param>
+internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, Type? request)
 {
     private readonly Lock _lock = new();
     private List<EnqueuedMessage> _messages = [];
@@ -33,6 +34,21 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer)
             }
 
             _messages.Add(message);
+        }
+    }
+
+    /// <summary>Returns an action that discards later messages; null if this session serves another request.</summary>
+    internal Action? CreateSavepoint(Type owner)
+    {
+        lock (_lock)
+        {
+            // TakeMessages replaces the list.
+            (List<EnqueuedMessage> list, int count) = (_messages, _messages.Count);
+            return owner != request ? null : () =>
+            {
+                lock (_lock)
+                    _messages = _messages == list ? list[..count] : [];
+            };
         }
     }
 
