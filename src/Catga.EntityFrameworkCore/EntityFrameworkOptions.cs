@@ -96,6 +96,13 @@ public sealed class EntityFrameworkOptions
     public bool? ReloadsConcurrencyTokens { get; set; }
 
     /// <summary>
+    /// Whether Catga saves the changes of a nested command before the next one begins, so that its queries find them.
+    /// With false, they wait for the sender's own save or for the commit.
+    /// </summary>
+    /// <value>Default: null, which means true, and a warning if a sender can notice such a save.</value>
+    public bool? SavesNestedCommands { get; set; }
+
+    /// <summary>
     /// Whether the scheduler changes runs and jobs, as <c>CancelAsync</c> does, in a transaction that the application
     /// has begun on its context. With false, a rollback does not undo such a change. New runs are not affected.
     /// </summary>

@@ -111,9 +111,10 @@ internal static partial class ContextLog
 
     [LoggerMessage(EventId = 4833, Level = LogLevel.Warning,
         Message = "The handler of {Sender} sends {Request}, whose queries miss the changes of an earlier command, "
-            + "because Catga cannot save them yet. Complete the entities of the sender before it sends commands, or "
-            + "call SaveChangesAsync in the handler of the earlier command")]
-    internal static partial void HidesChanges(ILogger logger, string sender, string request);
+            + "because Catga cannot save them yet. If the sender's entities are incomplete, complete them first. If "
+            + "the database refuses a row of the earlier command, the commit fails too. To catch that error in the "
+            + "sender, call SaveChangesAsync in the earlier handler")]
+    internal static partial void HidesChanges(ILogger logger, Exception? refusal, string sender, string request);
 
     [LoggerMessage(EventId = 4834, Level = LogLevel.Warning,
         Message = "{Context} uses the connection of {Owner} in a transaction, which may lack one of its types. Give "
@@ -148,4 +149,10 @@ internal static partial class ContextLog
             + "attempt are committed. Catga needs a savepoint to undo them. For a nested command, set Catga:Defaults "
             + "to 2. On SQL Server, turn off MultipleActiveResultSets")]
     internal static partial void CommitsFailedAttempt(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4840, Level = LogLevel.Warning,
+        Message = "Catga saves the changes of the commands that the handler of {Sender} sends before that handler "
+            + "ends, so {Effect}. To wait for its own save or the commit, set Catga:Database:SavesNestedCommands to "
+            + "false. Later commands then do not find these rows in queries. Either value turns this warning off")]
+    internal static partial void SavesNestedCommands(ILogger logger, string sender, string effect);
 }

@@ -13,6 +13,9 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
     /// <summary>Whether a save is calling the interceptors or the override of the application.</summary>
     internal bool IsRunning => _running > 0;
 
+    /// <summary>Whether Catga has begun the running save.</summary>
+    internal bool IsAutomatic { get; private set; }
+
     /// <summary>How many entities were saved so far.</summary>
     internal int Count { get; private set; }
 
@@ -65,7 +68,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
                 ContextLog.SavesAgain(rules.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
-        int before = _running++;
+        (int before, bool wasAutomatic, IsAutomatic) = (_running++, IsAutomatic, true);
         context.ChangeTracker.StateChanged += Keys.Note;
         try
         {
@@ -73,7 +76,7 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         }
         finally
         {
-            _running = before;
+            (_running, IsAutomatic) = (before, wasAutomatic);
             context.ChangeTracker.StateChanged -= Keys.Note;
         }
     }

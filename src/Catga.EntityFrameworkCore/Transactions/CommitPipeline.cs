@@ -83,6 +83,7 @@ internal sealed class CommitPipeline(
                 + "With Catga:Defaults = 2 and savepoints, only the failed request is undone.");
         }
 
+        work.Nested.CheckBeforeCommit();
         await work.Boundary.RequireOpenAsync(work.Request).ConfigureAwait(false);
         _isBatched = !work.IsEnlisted && BatchedCommit.IsPossible(_context);
         if (canRepeat || work.Replies.Count > 0 || work.IsEnlisted)

@@ -13,7 +13,13 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </remarks>
 internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices parts)
 {
+    private const int ManySaves = 100;
+
     private readonly List<EntityEntry> _left = [];
+    private (Type Sender, EntityEntry? Entry)? _saved;
+    private DbUpdateException? _refusal;
+    private int _saves;
+    private bool _hasUnfinished;
 
     /// <summary>Whether a command has left changes. Further ones then take turns, because of the save.</summary>
     internal bool Exist { get; private set; }
@@ -22,7 +28,7 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
     internal async Task<EntryValues[]> BeginAsync(Type request, CancellationToken cancellationToken)
     {
         if (AreLeft() && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
-            ContextLog.HidesChanges(parts.Warnings, transaction.Request.Name, request.Name);
+            ContextLog.HidesChanges(parts.Warnings, _refusal, transaction.Request.Name, request.Name);
         return [.. FindChanged().SelectMany(EntryValues.OfUnsaved)];
     }
 
@@ -40,6 +46,7 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
             return;
 
         _left.AddRange(changed);
+        _hasUnfinished = before.Length > 0;
         Exist = true;
         if (savesNow)
             await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
@@ -58,6 +65,32 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
            select entry,
     ];
 
+    /// <summary>Follows a save of the application that has found nothing to write.</summary>
+    internal void NoteEmptySave()
+    {
+        if (_saved is var (sender, _) && sender == transaction.Request && !transaction.Others.Saves.IsAutomatic)
+            Warn(sender, "its own SaveChanges then returns 0");
+    }
+
+    /// <summary>Warns if the sender has dropped entities that were saved already.</summary>
+    internal void CheckBeforeCommit()
+    {
+        if (_saved is (var sender, { } entry) && ScopeContexts.IsAlive(entry.Context)
+            && entry.State != EntityState.Detached && new TrackedEntries(entry.Context).FindNewest(entry) is null)
+        {
+            Warn(sender, "ChangeTracker.Clear() does not discard them");
+        }
+    }
+
+    /// <summary>Follows a rollback, which replaces all entries and can undo the last save.</summary>
+    internal void Forget() => _saved = null;
+
+    private void Warn(Type sender, string effect)
+    {
+        if (parts.Options.SavesNestedCommands is null)
+            ContextLog.SavesNestedCommands(parts.Warnings, sender.Name, effect);
+    }
+
     private IEnumerable<DbContext> FindChanged() => transaction.Others.Members.Where(UnsavedChanges.HasChanges);
 
     private bool AreLeft()
@@ -69,6 +102,8 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
 
     private async Task<bool> TrySaveAsync(bool hasOthers, CancellationToken cancellationToken)
     {
+        _refusal = null;
+
         // An interceptor that publishes events would do so again. And a rollback to a savepoint of the application
         // would take the earlier changes of the sender along.
         if ((transaction.Others.Saves.IsRunning && transaction.EventDepth == 0)
@@ -82,7 +117,12 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
             using SavepointScope savepoints = new(transaction.Context, isEnabled: true);
             using FinishedWork work = parts.Finish(wasCancelled: false, cancellationToken);
             await transaction.SaveChangesAsync(work.Token).ConfigureAwait(false);
+            _saved = (transaction.Request, _left.LastOrDefault());
             _left.Clear();
+            if (_hasUnfinished)
+                Warn(transaction.Request, "that save also writes its unfinished entities, and publishes their events");
+            if (++_saves == ManySaves)
+                Warn(transaction.Request, $"it needs {ManySaves} saves or more instead of one");
             return true;
         }
         catch (DbUpdateException failure)
@@ -90,6 +130,7 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
         {
             // The handler has not seen this error, so it has not given these changes up.
             transaction.Others.Saves.Forget();
+            _refusal = failure;
             return false;
         }
         catch (Exception failure)

@@ -47,6 +47,8 @@ internal sealed class StatementGuard(CurrentTransaction current, ApplicationData
             own.Messages.Savepoints--;
         }
 
+        if (result == 0)
+            Find(eventData)?.Nested.NoteEmptySave();
         return Note(eventData, result);
     }
 

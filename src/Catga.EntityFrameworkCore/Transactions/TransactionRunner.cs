@@ -2,6 +2,7 @@ using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
 using Catga.Outbox;
+using Catga.ResultTypes;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -23,6 +24,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     private int _joined;
 
     private bool HasSavepoints => parts.Defaults.NestsWithSavepoints && Savepoint.IsPossible(context);
+
+    private bool SavesNested => parts.Options.SavesNestedCommands != false;
 
     /// <summary>Whether no command without a savepoint runs beside this one and its senders.</summary>
     private bool IsAlone => Volatile.Read(ref _joined) == _joinedAround.Value;
@@ -111,7 +114,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         try
         {
             await outer.RequireAsync(cancellationToken).ConfigureAwait(false);
-            EntryValues[]? before = IsAlone && parts.Reach.UsesContext(requestType)
+
+            // A failure in a result type dooms the sender only if it has changed something.
+            bool compares = SavesNested || ResultType.For<TResponse>.Type is not null;
+            EntryValues[]? before = compares && IsAlone && parts.Reach.UsesContext(requestType)
                 ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
                 : null;
             await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
@@ -129,7 +135,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             // Such a command can have neighbours that have not begun yet, and would meet its save.
             hasFailed = false;
             outer.NoteSuccess(requestType, cancellationToken);
-            if (before is not null)
+            if (before is not null && SavesNested)
             {
                 await outer.Nested.EndAsync(requestType, result.Value, before, savesNow: false, cancellationToken)
                     .ConfigureAwait(false);
@@ -152,7 +158,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         TState state,
         CancellationToken cancellationToken)
     {
-        EntryValues[]? before = parts.Reach.UsesContext(requestType)
+        EntryValues[]? before = SavesNested && parts.Reach.UsesContext(requestType)
             ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
         int replies = outer.Replies.Count;

@@ -224,6 +224,7 @@ internal sealed class UnitOfWork(
         if (!isUndone)
             return;
 
+        Nested.Forget();
         Messages.DiscardAfter(position.Messages);
         Replies.DiscardAfter(position.Replies);
         Actions.RemoveRange(position.Actions, Actions.Count - position.Actions);
