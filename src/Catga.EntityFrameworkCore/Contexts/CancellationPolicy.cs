@@ -4,12 +4,21 @@ using Catga.Execution;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Decides whether a handler that succeeds after its cancellation may have done part of its work.</summary>
-/// <remarks>The outcomes of this scan are released, so do not extend it.</remarks>
-internal sealed class CancellationPolicy(RouteCatalog catalog, HandlerReach reach)
+/// <remarks>The outcomes of this scan are released, so do not extend it. Attributes override it.</remarks>
+internal sealed class CancellationPolicy(RouteCatalog catalog, HandlerReach reach, ContextRules rules)
 {
-    internal bool MayBeIncomplete(Type message, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested
-        && reach.HandlersOf(message).Any(handler => TokenUse.MayRead(handler, message) && MayStopEarly(handler));
+    internal bool MayBeIncomplete(Type message, CancellationToken cancellationToken)
+    {
+        Type[] readers = cancellationToken.IsCancellationRequested
+            ? [.. reach.HandlersOf(message).Where(handler => TokenUse.MayRead(handler, message))]
+            : [];
+        if (Array.Exists(readers, MayStopEarly))
+            return true;
+
+        if (readers.Length > 0)
+            ContextLog.AssumesFinished(rules.Warnings, message.Name);
+        return false;
+    }
 
     internal bool MayBeIncomplete(string recordedName, CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested && catalog.Routes.Any(route =>

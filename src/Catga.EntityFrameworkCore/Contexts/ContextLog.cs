@@ -95,7 +95,7 @@ internal static partial class ContextLog
         Message = "The handler of {Request} has succeeded after its cancellation, and is rolled back, so a repeat runs "
             + "it again. Either its save took too long, or it may have broken its work off, because it or one of its "
             + "services reads IsCancellationRequested or catches the cancellation. To have each success committed, "
-            + "call ThrowIfCancellationRequested, and let that exception pass")]
+            + "call ThrowIfCancellationRequested, and let that exception pass, or add [CommitOnCancellation]")]
     internal static partial void IsBrokenOff(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4831, Level = LogLevel.Warning,
@@ -135,7 +135,7 @@ internal static partial class ContextLog
         Message = "The handler of {Request} has succeeded after its cancellation, and what it has saved is committed. "
             + "That may be half of its work, because it or one of its services reads IsCancellationRequested or "
             + "catches the cancellation. To have such work rolled back, call ThrowIfCancellationRequested, and let "
-            + "that exception pass")]
+            + "that exception pass, or add [RollBackOnCancellation]")]
     internal static partial void CommitsBrokenOffWork(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4838, Level = LogLevel.Warning,
@@ -155,4 +155,10 @@ internal static partial class ContextLog
             + "ends, so {Effect}. To wait for its own save or the commit, set Catga:Database:SavesNestedCommands to "
             + "false. Later commands then do not find these rows in queries. Either value turns this warning off")]
     internal static partial void SavesNestedCommands(ILogger logger, string sender, string effect);
+
+    [LoggerMessage(EventId = 4841, Level = LogLevel.Warning,
+        Message = "The handler of {Request} returned a success after it was canceled, and Catga assumes that its work "
+            + "is complete. If it can stop early without an exception, add [RollBackOnCancellation]. Otherwise, add "
+            + "[CommitOnCancellation]")]
+    internal static partial void AssumesFinished(ILogger logger, string request);
 }

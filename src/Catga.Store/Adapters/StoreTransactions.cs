@@ -2,6 +2,7 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
+using Catga.Starting;
 using Catga.Store.Machine;
 using Catga.Store.State;
 using Catga.Store.Transactions;
@@ -18,7 +19,8 @@ internal sealed class StoreTransactions(
     IStoreSerializer serializer,
     CommandScope commands,
     RouteCatalog catalog,
-    IOptions<StoreOptions> options)
+    IOptions<StoreOptions> options,
+    Pitfalls? pitfalls = null)
 {
     internal ValueTask<CatgaResult<T>> RunAsync<T>(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
@@ -71,9 +73,21 @@ internal sealed class StoreTransactions(
 
     // A handler that may have returned because of its token is rolled back. After a later cancellation, the entry is
     // proposed already.
-    private bool HasFinished(Type? request, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested && request is not null && catalog.Find(request) is HandlerRoute route
-        && !catalog.HandlersOf(route).Any(handler => TokenUse.MayRead(handler.Type, request));
+    private bool HasFinished(Type? request, CancellationToken cancellationToken)
+    {
+        if (!cancellationToken.IsCancellationRequested || request is null
+            || catalog.Find(request) is not HandlerRoute route)
+        {
+            return false;
+        }
+
+        if (!catalog.HandlersOf(route).Any(handler => TokenUse.MayRead(handler.Type, request)))
+            return true;
+
+        pitfalls?.Warn($"The handler of {request.Name} returned a success after it was canceled, and is rolled back "
+            + "because it uses its token. Choose the outcome with [CommitOnCancellation] or [RollBackOnCancellation].");
+        return false;
+    }
 
     // This is a separate method because the value of StoreOfHandler ends with the method that sets it.
     private async ValueTask<CatgaResult<T>> RunWorkAsync<T>(

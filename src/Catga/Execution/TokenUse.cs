@@ -21,6 +21,9 @@ internal static class TokenUse
 
     internal static bool MayRead(Type handler, Type messageType)
     {
+        if (Attributes.Find<CommitOnCancellationAttribute>(handler) is not null)
+            return false;
+
         MethodInfo[] methods = Array.FindAll(handler.GetMethods(Members), method =>
             method.Name.EndsWith("HandleAsync", StringComparison.Ordinal)
             && method.GetParameters() is [var message, _] && message.ParameterType.IsAssignableFrom(messageType));

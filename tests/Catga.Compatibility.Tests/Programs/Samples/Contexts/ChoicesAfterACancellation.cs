@@ -1,0 +1,72 @@
+// A handler succeeds after its cancellation. An attribute chooses the outcome. Without one, Catga warns about its guess.
+// Uses: Cases
+// Uses: Ledger
+using Cases cases = new();
+WebApplication app = await Ledger.StartAsync(NewSqlite(), defaults: 2);
+Task CheckAsync(Func<CancellationTokenSource, ICommand> create, int rows, string? warning) => cases.RunAsync($"{create(new()).GetType()}", async () =>
+{
+    using CancellationTokenSource client = new();
+    await using Request request = new(app);
+    await request.Ledger.Notes.ExecuteDeleteAsync();
+    ICommand command = create(client);
+
+    Exception? failure = await Record.ExceptionAsync(async () => await request.Get<ISender>().SendAsync(command, client.Token));
+
+    Assert.Equal(rows == 0, failure is OperationCanceledException);
+    Assert.Equal(rows, await request.Ledger.Notes.CountAsync());
+    Assert.Equal(warning is null ? 0 : 1, Logged("Warning", $"handler of {command.GetType().Name} ", warning ?? ""));
+});
+
+await CheckAsync(client => new Guessed(client), rows: 5, "[RollBackOnCancellation]");
+await CheckAsync(client => new Undone(client), rows: 0, warning: null);
+await CheckAsync(client => new Kept(client), rows: 1, warning: null);
+
+static class Parser
+{
+    public static async Task ImportAsync(Ledger ledger, CancellationTokenSource client, CancellationToken cancellationToken)
+    {
+        for (int line = 1; line <= 10 && !cancellationToken.IsCancellationRequested; line++)
+        {
+            ledger.Add(new Note { Text = $"line {line}" });
+            await ledger.SaveChangesAsync(CancellationToken.None);
+            if (line == 5)
+                await client.CancelAsync();
+        }
+    }
+}
+
+record Guessed(CancellationTokenSource Client) : ICommand;
+
+record Undone(CancellationTokenSource Client) : ICommand;
+
+record Kept(CancellationTokenSource Client) : ICommand;
+
+class GuessedHandler(Ledger ledger) : IRequestHandler<Guessed>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Guessed command, CancellationToken cancellationToken)
+    {
+        await Parser.ImportAsync(ledger, command.Client, cancellationToken);
+        return Unit.Value;
+    }
+}
+
+[RollBackOnCancellation]
+class UndoneHandler(Ledger ledger) : IRequestHandler<Undone>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Undone command, CancellationToken cancellationToken)
+    {
+        await Parser.ImportAsync(ledger, command.Client, cancellationToken);
+        return Unit.Value;
+    }
+}
+
+[CommitOnCancellation]
+class KeptHandler(Ledger ledger) : IRequestHandler<Kept>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Kept command, CancellationToken cancellationToken)
+    {
+        await command.Client.CancelAsync();
+        ledger.Add(new Note { Text = $"The client has disconnected: {cancellationToken.IsCancellationRequested}" });
+        return Unit.Value;
+    }
+}
