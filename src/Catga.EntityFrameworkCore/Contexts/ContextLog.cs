@@ -161,4 +161,9 @@ internal static partial class ContextLog
             + "is complete. If it can stop early without an exception, add [RollBackOnCancellation]. Otherwise, add "
             + "[CommitOnCancellation]")]
     internal static partial void AssumesFinished(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4842, Level = LogLevel.Warning,
+        Message = "An IAfterCommit action left unsaved changes in {Context}. Catga does not save them, because the "
+            + "transaction has ended. Make these changes in the handler, or send a command")]
+    internal static partial void ActionLeftChanges(ILogger logger, string context);
 }

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Keeps Catga from repeating a save of the handler that has left its changes in the context.</summary>
 internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposable
 {
-    private readonly List<DbContext> _watched = [];
+    private readonly List<(DbContext, ChangeTracker)> _watched = [];
     private readonly Dictionary<DbContext, (EntryValues[] Entries, bool HasFailed)> _left = [];
     private int _running;
 
@@ -27,7 +27,8 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
 
     internal void Watch(DbContext context)
     {
-        _watched.Add(context);
+        _watched.Add((context, context.ChangeTracker));
+        context.ChangeTracker.Tracked += Keys.NoteAdded;
         context.SavingChanges += NoteBeginning;
         context.SavedChanges += NoteSuccess;
         context.SaveChangesFailed += NoteFailure;
@@ -83,8 +84,9 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
 
     public void Dispose()
     {
-        foreach (DbContext context in _watched)
+        foreach ((DbContext context, ChangeTracker tracker) in _watched)
         {
+            tracker.Tracked -= Keys.NoteAdded;
             context.SavingChanges -= NoteBeginning;
             context.SavedChanges -= NoteSuccess;
             context.SaveChangesFailed -= NoteFailure;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -16,6 +17,9 @@ internal sealed partial class GeneratedKeys(ContextRules rules)
 {
     private readonly Dictionary<Type, Type> _entityByKey = [];
     private readonly List<(Type Request, Type Key)> _empty = [];
+
+    // The newest entity of each key type that has had a temporary key.
+    private readonly ConcurrentDictionary<Type, EntityEntry> _added = [];
 
     internal bool Exist => _entityByKey.Count > 0;
 
@@ -37,14 +41,43 @@ internal sealed partial class GeneratedKeys(ContextRules rules)
         }
     }
 
+    internal void NoteAdded(object? sender, EntityTrackedEventArgs tracked)
+    {
+        if (tracked.Entry is { State: EntityState.Added } entry
+            && entry.Metadata.FindPrimaryKey()?.Properties is [var key]
+            && entry.AsUpdateEntry().HasTemporaryValue(key))
+        {
+            _added[key.ClrType] = entry;
+        }
+    }
+
+    /// <summary>Warns if a message has an empty ID while an entity still waits for its key.</summary>
+    /// <param name="request">The request whose handler has created the message.</param>
+    /// <param name="place">Describes the message.</param>
+    /// <param name="message">The message, or its JSON as a string or as bytes.</param>
+    internal void CheckMessage(Type request, string place, object message)
+    {
+        foreach ((Type key, EntityEntry entry) in _added)
+        {
+            if (entry.State == EntityState.Added && message switch
+            {
+                string json => EmptyId.IsMatch(json),
+                ReadOnlyMemory<byte> json => EmptyId.IsMatch(Encoding.UTF8.GetString(json.Span)),
+                _ => FindEmptyIds(message).Contains(key),
+            })
+            {
+                ContextLog.CopiesEmptyKey(rules.Warnings, request.Name, entry.Metadata.ClrType.Name, place);
+            }
+        }
+    }
+
     /// <summary>Notes the empty ids in a response, as its receiver gets it.</summary>
     internal void NoteResponse<TResponse>(Type request, TResponse response)
     {
         object? value = response is not null && ResultType.For<TResponse>.Type is { } kind
             ? kind.FindError(response) ?? kind.ValueOf(response)
             : response;
-        IEnumerable<object?> ids = value?.GetType().GetProperties().Where(IsId).Select(id => id.GetValue(value)) ?? [];
-        _empty.AddRange(ids.Append(value).Where(IsEmpty).Select(id => (request, id!.GetType())));
+        _empty.AddRange(FindEmptyIds(value).Select(key => (request, key)));
     }
 
     internal void Check(Type request, OutboxRow[] messages)
@@ -57,6 +90,10 @@ internal sealed partial class GeneratedKeys(ContextRules rules)
                 rules.Warnings, request.Name, _entityByKey.Values.First().Name, $"the event {empty.Name}");
         }
     }
+
+    private static IEnumerable<Type> FindEmptyIds(object? value) =>
+        (value?.GetType().GetProperties().Where(IsId).Select(id => id.GetValue(value)) ?? [])
+            .Append(value).Where(IsEmpty).Select(id => id!.GetType());
 
     // A getter of the application can throw, or load something.
     private static bool IsId(PropertyInfo member) =>

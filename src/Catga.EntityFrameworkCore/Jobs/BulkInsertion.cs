@@ -20,6 +20,8 @@ internal sealed class BulkInsertion(
     internal async Task<bool> TryAddAsync(JobChanges changes, CancellationToken cancellationToken)
     {
         UnitOfWork? transaction = current.Transaction;
+        foreach (JobRun run in changes.Runs)
+            transaction?.NoteCreated($"the command {run.Message}", run.Content);
         await served.RequireAsync(transaction?.UsesOtherDatabase, "its enqueued commands", cancellationToken)
             .ConfigureAwait(false);
         bool isAdded = await (transaction is null

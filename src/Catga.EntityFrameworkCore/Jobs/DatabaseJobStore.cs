@@ -202,6 +202,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     {
         ArgumentNullException.ThrowIfNull(changes);
         UnitOfWork? transaction = _current.Transaction;
+        foreach (JobRun run in changes.Runs)
+            transaction?.NoteCreated($"the command {run.Message}", run.Content);
         await PrepareAsync(cancellationToken).ConfigureAwait(false);
 
         try

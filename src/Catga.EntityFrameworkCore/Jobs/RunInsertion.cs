@@ -24,6 +24,7 @@ internal sealed class RunInsertion(
     /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
     internal async ValueTask<bool> TryAddAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
     {
+        current.Transaction?.NoteCreated($"the command {run.Message}", run.Content);
         bool isAdded = await StoreAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
         claims.NoteStored(run);
         if (checksOtherTable)
@@ -43,7 +44,8 @@ internal sealed class RunInsertion(
         }
 
         string what = run.Queue is null ? "its delayed commands" : "its enqueued commands";
-        await served.RequireAsync(current.Transaction?.UsesOtherDatabase, what, cancellationToken).ConfigureAwait(false);
+        await served.RequireAsync(current.Transaction?.UsesOtherDatabase, what, cancellationToken)
+            .ConfigureAwait(false);
         return await (current.Transaction is { } transaction
             ? transaction.WriteAsync(context => ChooseAsync(context, cancellationToken), cancellationToken)
             : database.RunAsync(ChooseAsync, cancellationToken)).ConfigureAwait(false);

@@ -197,7 +197,10 @@ internal sealed class DatabaseCheck(
         string[] keyed =
         [
             .. from service in catalog.Services
-               where service.IsKeyedService && service.ServiceType.IsAssignableTo(typeof(DbContext))
+               where service.IsKeyedService && service.ServiceType != typeof(object)
+               where (service.KeyedImplementationType ?? service.ServiceType).IsAssignableTo(typeof(DbContext))
+                   || database.ContextType.GetInterfaces().Except(typeof(DbContext).GetInterfaces())
+                       .Contains(service.ServiceType)
                select $"{service.ServiceType.Name} ({service.ServiceKey})",
         ];
         if (keyed.Length > 0)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Transactions;
+using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -22,7 +23,7 @@ internal sealed class AfterCommit(TransactionServices parts, IServiceProvider sc
 }
 
 /// <summary>Runs the actions of commands that have succeeded, once a transaction of the caller has too.</summary>
-internal sealed class CommitActions(ContextRules rules)
+internal sealed class CommitActions(ContextRules rules, CommandScope commands)
 {
     private readonly ConditionalWeakTable<IDbContextTransaction, List<Func<Task>>> _waiting = [];
 
@@ -34,30 +35,32 @@ internal sealed class CommitActions(ContextRules rules)
         if (context?.Database.CurrentTransaction is { } ofCaller)
             _waiting.GetOrAdd(ofCaller, []).AddRange(actions);
         else if (Transaction.Current is { } ambient)
-            ambient.TransactionCompleted += (_, ended) => RunIfCommitted(ended, actions);
+            ambient.TransactionCompleted += (_, ended) => RunIfCommitted(ended, context, actions);
         else
-            return RunAsync(actions);
+            return RunAsync(context, actions);
         return Task.CompletedTask;
     }
 
     /// <summary>Follows the commit of a caller.</summary>
     internal Task RunWaitingAsync(DbContext? context) =>
         context?.Database.CurrentTransaction is { } ofCaller && _waiting.Remove(ofCaller, out var actions)
-            ? Task.Run(() => RunAsync(actions))
+            ? Task.Run(() => RunAsync(context, actions))
             : Task.CompletedTask;
 
     // A TransactionScope ends synchronously, and the actions must not find its transaction.
-    private void RunIfCommitted(TransactionEventArgs ended, List<Func<Task>> actions)
+    private void RunIfCommitted(TransactionEventArgs ended, DbContext? context, List<Func<Task>> actions)
     {
         if (ended.Transaction?.TransactionInformation.Status != TransactionStatus.Committed)
             return;
 
         using TransactionScope outside = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
-        Task.Run(() => RunAsync(actions)).GetAwaiter().GetResult();
+        Task.Run(() => RunAsync(context, actions)).GetAwaiter().GetResult();
     }
 
-    private async Task RunAsync(List<Func<Task>> actions)
+    private async Task RunAsync(DbContext? context, List<Func<Task>> actions)
     {
+        commands.Context = commands.Context with { IsAfterCommit = true };
+        bool hadChanges = context is null || UnsavedChanges.HasChanges(context);
         foreach (Func<Task> action in actions)
         {
             try
@@ -70,5 +73,8 @@ internal sealed class CommitActions(ContextRules rules)
                 rules.ReportFailedAction(failure);
             }
         }
+
+        if (!hadChanges && UnsavedChanges.HasChanges(context!))
+            ContextLog.ActionLeftChanges(rules.Warnings, context!.GetType().Name);
     }
 }

@@ -45,7 +45,8 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             {
                 throw new InvalidOperationException(
                     $"The event {events[0].GetType().Name} cannot be published, because no transaction of Catga is "
-                    + "running. Save the entity in a handler with [Transactional], or remove its events first.");
+                    + "running. In code outside a handler, such as seeding, clear the events before you save, or send "
+                    + "a command that saves the entity. In a handler, use [Transactional].");
             }
 
             // The handlers of the events can save too. Their events are then published inside of this call, and count.

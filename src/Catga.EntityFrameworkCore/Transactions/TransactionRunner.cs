@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
@@ -36,6 +37,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         TState state,
         CancellationToken cancellationToken)
     {
+        if (FindOuter() is { } sending && state is ITuple { Length: 2 } items && items[0] is { } request)
+            sending.NoteCreated($"the command {requestType.Name}", request);
         if (FindOuter() is { Nested.Exist: false } shared && !HasSavepoints)
             return await JoinAsync(shared, requestType, handler, state, cancellationToken).ConfigureAwait(false);
 

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -76,7 +77,14 @@ internal sealed class UnitOfWork(
     /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
     internal BatchedCommit? Batch { get; private set; }
 
-    public void Enqueued(Guid messageId) => Messages.Note(messageId);
+    public void Enqueued(MessageEnvelope message)
+    {
+        Messages.Note(message.Id);
+        NoteCreated($"the event {message.Name}", message.Payload);
+    }
+
+    /// <summary>Notes an event, a job or a nested command, which can contain a key that is not generated yet.</summary>
+    internal void NoteCreated(string place, object message) => Others.Saves.Keys.CheckMessage(Request, place, message);
 
     /// <summary>Whether a context takes part in the transaction.</summary>
     internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Others.Contains(other);
@@ -191,6 +199,7 @@ internal sealed class UnitOfWork(
     /// <summary>Calls the handlers of domain events in the scope of the handler.</summary>
     internal async Task PublishAsync(List<INotification> events, int depth, CancellationToken cancellationToken)
     {
+        events.ForEach(each => NoteCreated($"the domain event {each.GetType().Name}", each));
         (int before, EventDepth, _hasEvents) = (EventDepth, depth, true);
         try
         {

@@ -28,6 +28,9 @@ internal sealed record HandlerContext
     /// <summary>Whether the outbox, a bus or the scheduler repeats the work after a failure.</summary>
     internal bool IsDelivery { get; init; }
 
+    /// <summary>Whether the work comes from an action of <see cref="IAfterCommit"/>.</summary>
+    internal bool IsAfterCommit { get; init; }
+
     /// <summary>The headers that travel on; null if there are none.</summary>
     internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 

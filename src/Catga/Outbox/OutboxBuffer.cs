@@ -1,5 +1,7 @@
 using Catga.Cluster;
 using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Outbox;
 
@@ -16,13 +18,14 @@ public sealed class OutboxBuffer : IOutbox
     private readonly MessageWriter _writer;
     private readonly CommandScope _commands;
     private readonly IServiceProvider? _scope;
+    private readonly Pitfalls? _pitfalls;
 
     /// <summary>Creates the outbox of a scope.</summary>
     /// <param name="writer">Creates the envelopes of the messages.</param>
     public OutboxBuffer(MessageWriter writer) => (_writer, _commands) = (writer, new());
 
     internal OutboxBuffer(MessageWriter writer, CommandScope commands, IServiceProvider scope) =>
-        (_writer, _commands, _scope) = (writer, commands, scope);
+        (_writer, _commands, _scope, _pitfalls) = (writer, commands, scope, scope.GetService<Pitfalls>());
 
     // Every running handler has its own session, even if handlers run in parallel or one sends a request to another. No
     // handler can store or discard the messages of another.
@@ -32,15 +35,26 @@ public sealed class OutboxBuffer : IOutbox
     public Guid Enqueue(INotification notification, string? key = null, TimeSpan delay = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        OutboxSession session = Session ?? throw new InvalidOperationException(
-            "No outbox stores this message. Put [UsesOutbox] on the handler or on its assembly, "
-            + "and call Enqueue only while the handler runs. An endpoint must send a command for that.");
+        OutboxSession session = Session ?? throw new InvalidOperationException(_commands.Context.IsAfterCommit
+            ? "An IAfterCommit action runs after the transaction, so it cannot use the outbox. Call Enqueue in the "
+                + "handler instead. Its messages are published only after the commit."
+            : "No outbox stores this message. Put [UsesOutbox] on the handler or on its assembly, "
+                + "and call Enqueue only while the handler runs. An endpoint must send a command for that.");
         MessageEnvelope envelope = _writer.Write(notification, key);
-        if (_scope is not null && !session.IsClosed)
+
+        // Add throws in this case, but nobody observes the exception of a task that outlives its handler.
+        if (session.IsClosed)
+        {
+            _pitfalls?.Warn($"A task called Enqueue with {notification.GetType().Name} after its handler had returned, "
+                + "so the message is lost. Await the task in the handler.");
+        }
+        else if (_scope is not null)
+        {
             envelope = envelope with { Headers = ContextHeaders.Collect(envelope.Headers, _scope) };
+        }
 
         session.Add(new EnqueuedMessage(envelope, delay) { HasNewId = true });
-        (_commands.Context.Transaction as IEnqueueWatch)?.Enqueued(envelope.Id);
+        (_commands.Context.Transaction as IEnqueueWatch)?.Enqueued(envelope);
         return envelope.Id;
     }
 
@@ -62,5 +76,5 @@ public sealed class OutboxBuffer : IOutbox
 /// <summary>A transaction that must know when each message was enqueued, because it has savepoints.</summary>
 internal interface IEnqueueWatch
 {
-    void Enqueued(Guid messageId);
+    void Enqueued(MessageEnvelope message);
 }

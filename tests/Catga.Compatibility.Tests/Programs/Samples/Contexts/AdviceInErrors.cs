@@ -1,0 +1,169 @@
+// Mistakes around a transaction are reported, and the advice in each message works.
+// Uses: Cases
+// Uses: Ledger
+using Cases cases = new();
+string database = await NewPostgresAsync();
+WebApplication app = await Ledger.StartAsync(database, defaults: 2, services => services
+    .AddKeyedScoped<IBooks, Ledger>("notes")
+    .AddDbContext<Archive>(options => options.UseNpgsql(database))
+    .Configure<EntityFrameworkOptions>(options => options.PublishDomainEvents<Order>(order => order.Events, order => order.Events.Clear())));
+Task CheckAsync(string name, Func<Request, Task> run, params string[] logged) => cases.RunAsync(name, async () =>
+{
+    await using Request request = new(app);
+    await run(request);
+    Assert.True(logged.Length == 0 || Logged(logged) == 1, string.Join('\n', Log.Where(line => !line.StartsWith("Info"))));
+});
+
+await CheckAsync("A keyed context behind an interface", _ => Task.CompletedTask, "Warning", "registered with a key", "IBooks (notes)");
+
+await CheckAsync("IDs that are copied after the save", request => WithOrderAsync(request, async order =>
+{
+    await request.Ledger.SaveChangesAsync();
+    request.Get<IOutbox>().Enqueue(new OrderTaken(order.Id));
+    await request.SendAsync(new Pack(order.Id));
+    Assert.Equal(0, Logged("empty id"));
+}));
+await CheckAsync(
+    "An ID in an event",
+    request => WithOrderAsync(request, async order => request.Get<IOutbox>().Enqueue(new OrderTaken(order.Id))),
+    "Warning", "added a Order", "the event OrderTaken has an empty id");
+await CheckAsync(
+    "An ID in a domain event",
+    request => WithOrderAsync(request, async order => order.Events.Add(new OrderTaken(order.Id))),
+    "Warning", "the domain event OrderTaken has an empty id");
+await CheckAsync(
+    "An ID in a nested command",
+    request => WithOrderAsync(request, order => request.SendAsync(new Pack(order.Id))),
+    "Warning", "the command Pack has an empty id");
+await CheckAsync(
+    "An ID in a job",
+    request => WithOrderAsync(request, async order => await request.Jobs.EnqueueAsync(new Ship(order.Id))),
+    "Warning", "the command Ship has an empty id");
+
+await CheckAsync(
+    "A task that outlives its handler",
+    async request =>
+    {
+        (TaskCompletionSource returned, Task late) = (new(), Task.CompletedTask);
+        await request.SendAsync(async () => late = returned.Task.ContinueWith(_ => request.Enqueue("late")));
+        returned.SetResult();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => late);
+    },
+    "Warning", "Enqueue with Noted after its handler had returned");
+await CheckAsync(
+    "Changes after the commit",
+    request => request.SendAsync(() => request.Get<IAfterCommit>().RunAsync(async () => request.Write("late")).AsTask()),
+    "Warning", "IAfterCommit action left unsaved changes in Ledger");
+await CheckAsync(
+    "A message after the commit",
+    request => request.SendAsync(() => request.Get<IAfterCommit>().RunAsync(async () => request.Enqueue("late")).AsTask()),
+    "Error", "Call Enqueue in the handler instead");
+
+await CheckAsync("Seeding", async request =>
+{
+    Order order = request.Ledger.Add(new Order { Events = { new OrderTaken(1) } }).Entity;
+    Assert.Contains("such as seeding, clear the events", (await Record.ExceptionAsync(() => request.Ledger.SaveChangesAsync()))?.Message);
+    order.Events.Clear();
+    Assert.Equal(1, await request.Ledger.SaveChangesAsync());
+});
+
+await CheckAsync("A behavior outside the transaction sees the error of the save", async request =>
+    Assert.Equal(CatgaErrorCodes.Conflict, (await request.Get<ISender>().SendAsync(new OpenAccount(1))).Error?.Code));
+await CheckAsync(
+    "A duplicate key in a nested command",
+    request => Assert.ThrowsAsync<DbUpdateException>(() => request.SendAsync(async () =>
+    {
+        await request.SendAsync(async () => request.Ledger.Add(new Account { Id = 1 }));
+        await request.SendAsync(() => Task.CompletedTask);
+    })),
+    "Warning", "To catch that error in the sender, call SaveChangesAsync in the earlier handler");
+await CheckAsync("The sender catches it after that advice", async request => Assert.True(await request.SendAsync(
+    () => Assert.ThrowsAsync<DbUpdateException>(() => request.SendAsync(() =>
+    {
+        request.Ledger.Add(new Account { Id = 1 });
+        return request.Ledger.SaveChangesAsync();
+    })))));
+
+await CheckAsync("A command while another context is read", async request =>
+{
+    Exception? failure = await Record.ExceptionAsync(async () =>
+    {
+        await foreach (int id in request.Get<ISender>().StreamAsync(new ReadAccounts()))
+            await request.SendAsync(async () => request.Write($"account {id}"));
+    });
+    Assert.True(failure?.Message.Contains("still reading a query of Archive"), $"{failure}");
+});
+
+static Task WithOrderAsync(Request request, Func<Order, Task> use) => request.SendAsync(async () =>
+{
+    await use(request.Ledger.Add(new Order()).Entity);
+    await request.Ledger.SaveChangesAsync();
+});
+
+interface IBooks;
+
+class Order
+{
+    public int Id { get; set; }
+
+    public List<INotification> Events { get; } = [];
+}
+
+partial class Ledger : IBooks
+{
+    partial void AddEntities(ModelBuilder model) => model.Entity<Order>().Ignore(order => order.Events);
+}
+
+class Archive(DbContextOptions<Archive> options) : DbContext(options)
+{
+    public DbSet<Account> Accounts => Set<Account>();
+}
+
+record OrderTaken(int OrderId) : INotification;
+
+record Pack(int OrderId) : ICommand;
+
+record Ship(int OrderId) : ICommand;
+
+record OpenAccount(int Number) : ICommand;
+
+record ReadAccounts : IStreamRequest<int>;
+
+class Warehouse : IRequestHandler<Pack>, IRequestHandler<Ship>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Pack command, CancellationToken cancellationToken) => Unit.Value;
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Ship command, CancellationToken cancellationToken) => Unit.Value;
+}
+
+class ReadAccountsHandler(Archive archive) : IStreamRequestHandler<ReadAccounts, int>
+{
+    public IAsyncEnumerable<int> HandleAsync(ReadAccounts request, CancellationToken cancellationToken) =>
+        archive.Accounts.Select(account => account.Id).AsAsyncEnumerable();
+}
+
+[PipelineBehavior(typeof(MapConflicts), Order = BehaviorOrder.Transaction - 1)]
+class OpenAccountHandler(Ledger ledger) : IRequestHandler<OpenAccount>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(OpenAccount command, CancellationToken cancellationToken)
+    {
+        ledger.Add(new Account { Id = command.Number });
+        return Unit.Value;
+    }
+}
+
+class MapConflicts : IPipelineBehavior<OpenAccount, Unit>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync<TNext>(OpenAccount request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<OpenAccount, Unit>
+    {
+        try
+        {
+            return await next.InvokeAsync(request, cancellationToken);
+        }
+        catch (DbUpdateException)
+        {
+            return CatgaError.Conflict("The account exists.");
+        }
+    }
+}
