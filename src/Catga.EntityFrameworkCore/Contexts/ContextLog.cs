@@ -166,4 +166,10 @@ internal static partial class ContextLog
         Message = "An IAfterCommit action left unsaved changes in {Context}. Catga does not save them, because the "
             + "transaction has ended. Make these changes in the handler, or send a command")]
     internal static partial void ActionLeftChanges(ILogger logger, string context);
+
+    [LoggerMessage(EventId = 4843, Level = LogLevel.Warning,
+        Message = "A statement of {Request} failed, because a query is still being read in the same transaction. All "
+            + "contexts of a transaction share one connection. Read the rows with ToListAsync first, or give the "
+            + "handler that reads them [NotTransactional] and send each command in a new service scope")]
+    internal static partial void ConnectionIsBusy(ILogger logger, string request);
 }

@@ -51,6 +51,8 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, bool isAttempt)
         catch (Exception thrown)
         {
             failure = thrown;
+            if (!hasFailed)
+                work.NoteError(thrown);
             throw;
         }
         finally

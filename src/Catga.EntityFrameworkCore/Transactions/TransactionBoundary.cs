@@ -30,14 +30,16 @@ internal abstract class TransactionBoundary(DbContext context)
         + "not repeat it. Let errors of the database pass, or use [NotTransactional].",
         cause);
 
+    internal static bool IsBusy(Exception failure) => Array.Exists(
+        BusyConnection, text => failure.GetBaseException().Message.Contains(text, StringComparison.Ordinal));
+
     internal async Task BeginAsync(Type request, CancellationToken cancellationToken)
     {
         try
         {
             await OpenAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (Array.Exists(
-            BusyConnection, text => failure.GetBaseException().Message.Contains(text, StringComparison.Ordinal)))
+        catch (Exception failure) when (IsBusy(failure))
         {
             throw new InvalidOperationException(
                 $"{request.Name} cannot begin its transaction, because its sender is still reading a query "

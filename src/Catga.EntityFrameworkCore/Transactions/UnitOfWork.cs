@@ -167,6 +167,8 @@ internal sealed class UnitOfWork(
     /// <summary>Notes an error of the database, which the handler may catch. The server may have rolled back.</summary>
     internal void NoteError(Exception failure)
     {
+        if (TransactionBoundary.IsBusy(failure))
+            ContextLog.ConnectionIsBusy(parts.Warnings, Request.Name);
         if (Context.Dialect().EndsTransactionSilently(failure))
             Doom(failure);
         else if (failure is DbException or { InnerException: DbException })

@@ -5,6 +5,8 @@ using Cases cases = new();
 string database = await NewPostgresAsync();
 WebApplication app = await Ledger.StartAsync(database, defaults: 2, services => services
     .AddKeyedScoped<IBooks, Ledger>("notes")
+    .ConfigureDbContext<Ledger>(options => options.UseNpgsql(server => // A strategy that retries buffers all queries.
+        server.ExecutionStrategy(parts => new NonRetryingExecutionStrategy(parts))))
     .AddDbContext<Archive>(options => options.UseNpgsql(database))
     .Configure<EntityFrameworkOptions>(options => options.PublishDomainEvents<Order>(order => order.Events, order => order.Events.Clear())));
 Task CheckAsync(string name, Func<Request, Task> run, params string[] logged) => cases.RunAsync(name, async () =>
@@ -84,15 +86,21 @@ await CheckAsync("The sender catches it after that advice", async request => Ass
         return request.Ledger.SaveChangesAsync();
     })))));
 
-await CheckAsync("A command while another context is read", async request =>
+await CheckAsync("Commands while an endpoint reads another context", async request =>
 {
-    Exception? failure = await Record.ExceptionAsync(async () =>
-    {
-        await foreach (int id in request.Get<ISender>().StreamAsync(new ReadAccounts()))
-            await request.SendAsync(async () => request.Write($"account {id}"));
-    });
-    Assert.True(failure?.Message.Contains("still reading a query of Archive"), $"{failure}");
+    await SendForEachAccountAsync(request);
+    Assert.Equal(5, await request.Ledger.Notes.CountAsync(note => note.Text == "account"));
 });
+await CheckAsync(
+    "Commands while a handler reads another context",
+    request => Assert.ThrowsAnyAsync<Exception>(() => request.SendAsync(() => SendForEachAccountAsync(request))),
+    "Warning", "a query is still being read in the same transaction");
+
+static async Task SendForEachAccountAsync(Request request)
+{
+    await foreach (int _ in request.Get<ISender>().StreamAsync(new ReadAccounts()))
+        await request.SendAsync(async () => request.Write("account"));
+}
 
 static Task WithOrderAsync(Request request, Func<Order, Task> use) => request.SendAsync(async () =>
 {
