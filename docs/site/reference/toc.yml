@@ -54,6 +54,8 @@
     href: ../docs/diagnostics/CATGA018.md
   - name: CATGA019
     href: ../docs/diagnostics/CATGA019.md
+  - name: CATGA020
+    href: ../docs/diagnostics/CATGA020.md
   - name: CATGA101
     href: ../docs/diagnostics/CATGA101.md
   - name: CATGA102

@@ -22,6 +22,7 @@ internal static class DiagnosticIds
     internal const string Schedule = "CATGA017";
     internal const string DoubtfulSchedule = "CATGA018";
     internal const string DynamicResult = "CATGA019";
+    internal const string UncheckedResultType = "CATGA020";
 
     /// <summary>
     /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.
