@@ -10,28 +10,42 @@ internal sealed class ResultTypeCheck(RouteCatalog catalog) : IStartCheck
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
-        ILookup<bool, string> commands = (
-            from route in catalog.Routes.OfType<HandlerRoute>()
-            where route is { IsCommand: true, IsInternal: false }
-            let response = route.HandlerService.GenericTypeArguments[1]
-            let kind = ResultType.Of(response)
-            where (kind is null ? LooksLikeOne(response) : !kind.IsDeclared) && Saves(route)
-            let isKnown = kind is { IsCertain: true }
-            where ResultType.FindChoice(route.MessageType) is not { } choice || (choice && !isKnown)
-            select (isKnown, route.MessageType.Name)).ToLookup(each => each.isKnown, each => each.Name);
-        if (commands[false].Any())
+        List<string> saved = [];
+        List<string> rolledBack = [];
+        foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>())
         {
-            report.Warn("Catga does not know how the responses of these commands fail, so it saves the changes and "
-                + $"events of their failures: {StartReport.List(commands[false])}. Let the type of the response, or "
-                + "each failing case of a OneOf, implement IResultType, or return a CatgaError. If all responses are "
-                + "to be saved, put [RecognizeResultType(false)] on the commands.");
+            if (route is not { IsCommand: true, IsInternal: false })
+                continue;
+
+            Type response = route.HandlerService.GenericTypeArguments[1];
+            var kind = ResultType.Of(response);
+            if ((kind is null ? !LooksLikeOne(response) : kind.IsDeclared) || !Saves(route))
+                continue;
+
+            string name = route.MessageType.Name;
+            bool? choice = ResultType.FindChoice(route.MessageType);
+            if (choice != false && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
+                saved.Add($"{name} ({string.Join(", ", unknown.Select(each => each.Name))})");
+            if (choice is null && kind is { HasFailures: true })
+                rolledBack.Add(name);
         }
 
-        if (commands[true].Any())
+        // The lists are complete, because each command needs its own decision.
+        if (saved.Count > 0)
         {
-            report.Warn("These commands return the result type of another library, whose failures save no changes and "
-                + $"no events: {StartReport.List(commands[true])}. Confirm that with [assembly: RecognizeResultType] "
-                + "in their project. Put [RecognizeResultType(false)] on those whose failures must be saved.");
+            report.Warn("Catga does not know how the types in parentheses report a failure, so these commands save "
+                + $"their changes and events whenever they return one of them: {string.Join(", ", saved)}. Implement "
+                + "IResultType on each type that can be a failure, or return a CatgaError. To save all responses of a "
+                + "command, put [RecognizeResultType(false)] on it.");
+        }
+
+        if (rolledBack.Count > 0)
+        {
+            report.Warn($"These commands return the result type of another library: {string.Join(", ", rolledBack)}. "
+                + "A failure that Catga recognizes rolls back their events and changes, even those that the handler "
+                + "has already saved. Put [RecognizeResultType(false)] on each command whose failures must be saved, "
+                + "such as a login that counts wrong passwords. Then add [assembly: RecognizeResultType] to their "
+                + "project to confirm the others.");
         }
 
         return default;

@@ -7,6 +7,10 @@ internal sealed class ErrorOrResult(Type type) : ResultType(type)
 {
     internal override bool HasOwnJson => true;
 
+    /// <summary>Returns the codes that the application has given to the errors of a failure.</summary>
+    internal static string[] CodesOf(object result) =>
+        Array.ConvertAll(ReadAll(result, "Errors"), error => $"{Read(error, "Code")}");
+
     internal override bool Lacks(object result, PropertyInfo member) =>
         Read(result, "IsError") is true ? member.Name is "Value" : member.Name is "Errors" or "FirstError";
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Catga.ResultTypes;
 
@@ -14,7 +15,13 @@ internal sealed class FluentResult(Type type) : ResultType(type)
 
     // These two lists are parts of the reasons.
     internal override bool Lacks(object result, PropertyInfo member) =>
-        member.Name is "Errors" or "Successes" || (member.Name is "Value" && Read(result, "IsFailed") is true);
+        member.Name is "Errors" or "Successes"
+        || (member.Name is "Value" && IsFailed(result) && !NeedsValue(result, member.PropertyType));
+
+    internal static bool IsFailed(object result) => Read(result, "IsFailed") is true;
+
+    /// <summary>Reads the value of a failure, where the getter of <c>Value</c> throws.</summary>
+    internal static object? GetValue(object result) => Read(result, "ValueOrDefault");
 
     /// <summary>Lists the reasons without their classes, because no JSON may name a type to create.</summary>
     internal static Reason[] GetReasons(object result)
@@ -53,6 +60,11 @@ internal sealed class FluentResult(Type type) : ResultType(type)
             MetadataOf(errors[0]).GetValueOrDefault(CodeKey)?.ToString() ?? CatgaErrorCodes.Refused,
             errors.Select(error => Read(error, "Message"))),
     };
+
+    // Ok(value).WithError(…) keeps its value. In version 3, only the setter of Value can restore it.
+    private static bool NeedsValue(object result, Type value) =>
+        FindProperty(result.GetType(), "ValueOrDefault") is { CanWrite: false }
+        && !RuntimeHelpers.Equals(GetValue(result), ResultContracts.DefaultOf(value));
 
     private static Dictionary<string, object> MetadataOf(object reason) =>
         Read(reason, "Metadata") as Dictionary<string, object> ?? [];

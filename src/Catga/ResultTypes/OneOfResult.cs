@@ -6,7 +6,11 @@ internal sealed class OneOfResult(Type type) : ResultType(type)
     /// <summary>The types of the cases, in their order.</summary>
     internal Type[] Cases { get; } = FindCases(type);
 
-    internal override bool IsCertain => IsDeclared || (Cases.Length > 0 && Cases.Count(IsUnknown) <= 1);
+    internal override bool HasFailures => Array.Exists(Cases, MayFail);
+
+    // A single case that cannot fail is the success. IOneOf itself can have any case.
+    internal override Type[] UnknownCases => Cases.Length == 0 ? [typeof(object)]
+        : Cases.Count(each => !MayFail(each)) > 1 ? Array.FindAll(Cases, IsUnknown) : [];
 
     internal override Type ValueType =>
         Array.FindAll(Cases, each => !MayFail(each)) is not [var only] ? typeof(object)

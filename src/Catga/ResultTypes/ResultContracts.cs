@@ -23,8 +23,13 @@ internal static class ResultContracts
 
         foreach (JsonPropertyInfo member in contract.Properties)
         {
-            if (member is { Get: { } get, AttributeProvider: PropertyInfo property })
-                OmitWhereLacking(member, get, result => kind.Lacks(result, property));
+            if (member is not { Get: { } get, AttributeProvider: PropertyInfo property })
+                continue;
+
+            Func<object, object?> read = kind is FluentResult && property.Name is "Value"
+                ? result => FluentResult.IsFailed(result) ? FluentResult.GetValue(result) : get(result)
+                : get;
+            OmitWhereLacking(member, read, result => kind.Lacks(result, property));
         }
 
         if (kind is FluentResult)
@@ -38,10 +43,12 @@ internal static class ResultContracts
         }
     }
 
+    internal static object? DefaultOf(Type type) => Array.CreateInstance(type, 1).GetValue(0);
+
     // The serializer calls the getter before it asks whether to write the member.
     private static void OmitWhereLacking(JsonPropertyInfo member, Func<object, object?> get, Predicate<object> lacks)
     {
-        object? empty = Array.CreateInstance(member.PropertyType, 1).GetValue(0);
+        object? empty = DefaultOf(member.PropertyType);
         Func<object, object?, bool>? isWanted = member.ShouldSerialize;
         member.Get = result => lacks(result) ? empty : get(result);
         member.ShouldSerialize = (result, value) => !lacks(result) && isWanted?.Invoke(result, value) != false;

@@ -17,8 +17,11 @@ internal class ResultType(Type type)
     /// <summary>Whether a success can be written as JSON without Catga, so that clients may know that form.</summary>
     internal virtual bool HasOwnJson => false;
 
-    /// <summary>Whether each value is known to be a success or a failure.</summary>
-    internal virtual bool IsCertain => true;
+    /// <summary>Whether any value of the type is recognized as a failure.</summary>
+    internal virtual bool HasFailures => true;
+
+    /// <summary>The cases that count as successes, although one of them may be meant as a failure.</summary>
+    internal virtual Type[] UnknownCases => [];
 
     /// <summary>The type of what <see cref="ValueOf"/> returns.</summary>
     internal virtual Type ValueType => FindProperty(type, "Value")?.PropertyType is not { } value
@@ -47,10 +50,13 @@ internal class ResultType(Type type)
     }
 
     /// <summary>Returns what <see cref="RecognizeResultTypeAttribute"/> says; null if there is none.</summary>
-    internal static bool? FindChoice(Type? request) => request is null
+    internal static bool? FindChoice(Type? request) => FindAttribute(request)?.IsRecognized;
+
+    /// <summary>Returns the attribute of a request, or else that of its assembly.</summary>
+    internal static RecognizeResultTypeAttribute? FindAttribute(Type? request) => request is null
         ? null
-        : (Attributes.Find<RecognizeResultTypeAttribute>(request)
-            ?? Attributes.Find<RecognizeResultTypeAttribute>(request.Assembly))?.IsRecognized;
+        : Attributes.Find<RecognizeResultTypeAttribute>(request)
+            ?? Attributes.Find<RecognizeResultTypeAttribute>(request.Assembly);
 
     /// <summary>Whether a type has the members of a result type, so that Catga may be missing its failures.</summary>
     internal static bool LooksLikeOne(Type type) =>
@@ -107,7 +113,7 @@ internal class ResultType(Type type)
         is "ErrorOr.Success" or "ErrorOr.Created" or "ErrorOr.Updated" or "ErrorOr.Deleted" or "OneOf.Types.Success";
 
     // GetProperty throws if a derived class hides a property of its base class.
-    private static PropertyInfo? FindProperty(Type owner, string name) =>
+    protected static PropertyInfo? FindProperty(Type owner, string name) =>
         Array.Find(owner.GetProperties(), member => member.Name == name);
 
     /// <summary>Looks at each type of responses once.</summary>
