@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Catga;
 
 /// <summary>Awaits a result for a caller that expects no failure, and needs a <see cref="Task"/>.</summary>
@@ -8,12 +10,25 @@ public static class CatgaResultExtensions
     /// <param name="sending">What <c>SendAsync</c> or a handler has returned.</param>
     /// <returns>The response.</returns>
     /// <exception cref="CatgaException">The request has failed.</exception>
-    public static async Task<T> GetValueOrThrowAsync<T>(this ValueTask<CatgaResult<T>> sending) =>
-        (await sending.ConfigureAwait(false)).GetValueOrThrow();
+    public static Task<T> GetValueOrThrowAsync<T>(this ValueTask<CatgaResult<T>> sending) => ReadAsync(sending);
 
     /// <summary>Waits for a request that has no response.</summary>
     /// <param name="sending">What <c>SendAsync</c> or a handler has returned.</param>
     /// <returns>A task that ends with the request.</returns>
     /// <exception cref="CatgaException">The request has failed.</exception>
-    public static Task ThrowIfFailedAsync(this ValueTask<CatgaResult<Unit>> sending) => sending.GetValueOrThrowAsync();
+    public static Task ThrowIfFailedAsync(this ValueTask<CatgaResult<Unit>> sending) => ReadAsync(sending);
+
+    // An application can have its own extension methods with the signatures above, which would be ambiguous (CS0121).
+    // The priority hides those two from the compiler, which then prefers the application's by-value parameter to "in".
+
+    /// <inheritdoc cref="GetValueOrThrowAsync{T}(ValueTask{CatgaResult{T}})"/>
+    [OverloadResolutionPriority(1)]
+    public static Task<T> GetValueOrThrowAsync<T>(this in ValueTask<CatgaResult<T>> sending) => ReadAsync(sending);
+
+    /// <inheritdoc cref="ThrowIfFailedAsync(ValueTask{CatgaResult{Unit}})"/>
+    [OverloadResolutionPriority(1)]
+    public static Task ThrowIfFailedAsync(this in ValueTask<CatgaResult<Unit>> sending) => ReadAsync(sending);
+
+    private static async Task<T> ReadAsync<T>(ValueTask<CatgaResult<T>> sending) =>
+        (await sending.ConfigureAwait(false)).GetValueOrThrow();
 }

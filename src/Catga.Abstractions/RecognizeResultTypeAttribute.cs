@@ -14,4 +14,8 @@ public sealed class RecognizeResultTypeAttribute(bool isRecognized = true) : Att
 {
     /// <summary>Whether a response can be a failure.</summary>
     public bool IsRecognized { get; } = isRecognized;
+
+    /// <summary>How an endpoint converts the response to HTTP. It has no effect on what is saved.</summary>
+    /// <value>Default: <see cref="ResultTypeHttpMode.Value"/>. Ignored if <see cref="IsRecognized"/> is false.</value>
+    public ResultTypeHttpMode Http { get; set; }
 }

@@ -1,6 +1,8 @@
 using System.Net.ServerSentEvents;
 using System.Reflection;
 using Catga.AspNetCore.Description;
+using Catga.Starting;
+using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
 namespace Catga.AspNetCore;
 
@@ -8,17 +10,13 @@ namespace Catga.AspNetCore;
 /// <param name="SendAsync">Sends a request, and converts the result.</param>
 /// <param name="Description">Describes a success for the OpenAPI document.</param>
 internal sealed record EndpointAnswer<TRequest>(
-    Func<ISender, TRequest, CancellationToken, ValueTask<IResult>> SendAsync, object Description)
-{
-    /// <summary>What the start should say about the answers; null for nothing.</summary>
-    internal string? Warning { get; init; }
-}
+    Func<ISender, TRequest, CancellationToken, ValueTask<IResult>> SendAsync, object Description);
 
 /// <summary>Creates the answers for requests and for stream requests.</summary>
 internal static class EndpointAnswer
 {
     /// <summary>Creates the answer from the interface of the handler, which names the type of the response.</summary>
-    internal static EndpointAnswer<TRequest> For<TRequest>(Type handlerService)
+    internal static EndpointAnswer<TRequest> For<TRequest>(Type handlerService, IServiceProvider services)
     {
         Type response = handlerService.GenericTypeArguments[1];
         string method = nameof(OfRequest);
@@ -31,29 +29,27 @@ internal static class EndpointAnswer
 
         return typeof(EndpointAnswer).GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!
             .MakeGenericMethod(typeof(TRequest), response)
-            .CreateDelegate<Func<EndpointAnswer<TRequest>>>()();
+            .CreateDelegate<Func<IServiceProvider, EndpointAnswer<TRequest>>>()(services);
     }
 
-    private static EndpointAnswer<TRequest> OfRequest<TRequest, TResponse>()
+    private static EndpointAnswer<TRequest> OfRequest<TRequest, TResponse>(IServiceProvider services)
         where TRequest : IRequest<TResponse>
     {
-        ResponseRules<TResponse> rules = new(typeof(TRequest));
+        ResponseRules<TResponse> rules = new(typeof(TRequest)) { Pitfalls = services.GetService<Pitfalls>() };
+        rules.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
         return new(
             async (sender, request, cancellationToken) => rules.Convert(
                 await sender.SendAsync<TRequest, TResponse>(request, cancellationToken).ConfigureAwait(false)),
-            EndpointDescription.OfResponse(rules.BodyType))
-        {
-            Warning = rules.Warning,
-        };
+            EndpointDescription.OfResponse(rules.BodyType));
     }
 
-    private static EndpointAnswer<TRequest> OfItems<TRequest, TItem>()
+    private static EndpointAnswer<TRequest> OfItems<TRequest, TItem>(IServiceProvider _)
         where TRequest : IStreamRequest<TItem> => new(
         static (sender, request, cancellationToken) =>
             new(TypedResults.ServerSentEvents(sender.StreamAsync(request, cancellationToken))),
         EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
 
-    private static EndpointAnswer<TRequest> OfEvents<TRequest, TItem>()
+    private static EndpointAnswer<TRequest> OfEvents<TRequest, TItem>(IServiceProvider _)
         where TRequest : IStreamRequest<SseItem<TItem>> => new(
         static (sender, request, cancellationToken) =>
             new(TypedResults.ServerSentEvents(sender.StreamAsync(request, cancellationToken))),

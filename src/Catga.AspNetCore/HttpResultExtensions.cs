@@ -18,6 +18,20 @@ public static partial class HttpResultExtensions
     /// <returns>The HTTP response.</returns>
     public static IResult ToHttpResult<T>(this CatgaResult<T> result) => ResponseRules<T>.Default.Convert(result);
 
+    /// <summary>
+    /// Returns the HTTP response that a mapped endpoint of the request would return. Use this overload to apply the
+    /// <see cref="RecognizeResultTypeAttribute"/> of the request.
+    /// </summary>
+    /// <typeparam name="T">The type of the response.</typeparam>
+    /// <param name="result">The result of the request.</param>
+    /// <param name="requestType">The type of the request.</param>
+    /// <returns>The HTTP response.</returns>
+    public static IResult ToHttpResult<T>(this CatgaResult<T> result, Type requestType)
+    {
+        ArgumentNullException.ThrowIfNull(requestType);
+        return new ResponseRules<T>(requestType).Convert(result);
+    }
+
     /// <summary>Returns the HTTP response that a function creates, or the error if the request failed.</summary>
     /// <typeparam name="T">The type of the response.</typeparam>
     /// <param name="result">The result of the request.</param>
@@ -32,12 +46,15 @@ public static partial class HttpResultExtensions
     /// </summary>
     /// <param name="error">The error. <see cref="CatgaHttpOptions"/> decides its status.</param>
     /// <returns>The HTTP response.</returns>
-    public static IResult ToHttpResult(this CatgaError error) => new ErrorResult(error);
+    public static IResult ToHttpResult(this CatgaError error) => new ErrorResult(error, ownCodes: null);
+
+    /// <summary>Returns ProblemDetails that also list the error codes of another library.</summary>
+    internal static IResult ToProblem(this CatgaError error, string[] ownCodes) => new ErrorResult(error, ownCodes);
 
     [GeneratedRegex(@"\w+(?![^\[]*\])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex PropertyName { get; }
 
-    private sealed class ErrorResult(CatgaError error) : IResult
+    private sealed class ErrorResult(CatgaError error, string[]? ownCodes) : IResult
     {
         public Task ExecuteAsync(HttpContext httpContext)
         {
@@ -49,6 +66,8 @@ public static partial class HttpResultExtensions
                 Detail = error.Message,
                 Extensions = { ["code"] = error.Code },
             };
+            if (ownCodes is not null)
+                problem.Extensions["errorCodes"] = ownCodes;
             if (error.Details is not null)
             {
                 JsonNamingPolicy? names = httpContext.RequestServices.GetRequiredService<IOptions<JsonOptions>>()

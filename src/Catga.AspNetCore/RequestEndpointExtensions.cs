@@ -94,7 +94,7 @@ public static class RequestEndpointExtensions
 
         RequestEndpoint<TRequest> endpoint = new(endpoints, method, RoutePatternFactory.Parse(pattern), prepare)
         {
-            Answer = EndpointAnswer.For<TRequest>(route.HandlerService),
+            Answer = EndpointAnswer.For<TRequest>(route.HandlerService, endpoints.ServiceProvider),
             TakesKey = route.IsCommand && method != HttpMethods.Get
                 && endpoints.ServiceProvider.GetService<CoreDefaults>() is { ReadsIdempotencyKey: true },
             Attributes = new(
@@ -102,8 +102,6 @@ public static class RequestEndpointExtensions
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
         Pitfalls? pitfalls = endpoints.ServiceProvider.GetService<Pitfalls>();
-        if (endpoint.Answer.Warning is { } warning)
-            pitfalls?.Warn(warning);
         if (method == HttpMethods.Get && catalog.Has(route, typeof(TransactionalBehavior<,>))
             && catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is null)
         {

@@ -1,10 +1,15 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Catga.ResultTypes;
+using Catga.Starting;
 
 namespace Catga.AspNetCore;
 
 /// <summary>Converts the results of a request to HTTP responses, also if its response is a result type.</summary>
 internal sealed class ResponseRules<TResponse>
 {
+    private readonly Type? _request;
+    private readonly RecognizeResultTypeAttribute? _choice;
     private readonly ResultType? _kind = ResultType.For<TResponse>.Type;
     private readonly bool _unwraps;
 
@@ -12,28 +17,90 @@ internal sealed class ResponseRules<TResponse>
     /// <param name="request">The type of the request; null if it is not known.</param>
     internal ResponseRules(Type? request)
     {
-        bool? choice = _kind is null ? false : ResultType.FindChoice(request);
-        _kind = choice == false ? null : _kind;
+        _request = request;
+        _choice = _kind is null ? null : ResultType.FindAttribute(request);
+        _kind = WantsWholeObject(_choice) ? null : _kind;
 
         // Clients may read the JSON that a library's own class has.
-        _unwraps = choice ?? _kind is not { HasOwnJson: true, IsDeclared: false };
-        if (_kind is not null && !_unwraps)
-        {
-            Warning = $"Mapped endpoints answer a failure of {typeof(TResponse).Namespace} with problem details, and a "
-                + "success with the whole object. To answer only its value, add [assembly: RecognizeResultType] to the "
-                + "project of the requests. With the argument false, failures get 200 and the whole object too.";
-        }
+        _unwraps = _kind is not null && (_choice is not null || _kind is not { HasOwnJson: true, IsDeclared: false });
     }
 
     internal static ResponseRules<TResponse> Default { get; } = new(request: null);
 
+    /// <summary>Logs the warnings of a mapped endpoint; null for other callers.</summary>
+    internal Pitfalls? Pitfalls { get; init; }
+
     internal Type BodyType => _unwraps ? _kind!.ValueType : typeof(TResponse);
 
-    internal string? Warning { get; }
+    private bool IsDetailed => _choice is { Http: ResultTypeHttpMode.Detailed };
 
-    internal IResult Convert(CatgaResult<TResponse> result) =>
-        (result.Error ?? _kind?.FindError(result.Value))?.ToHttpResult()
-        ?? (_unwraps && result.Value is { } whole ? Answer(_kind!.ValueOf(whole)) : Answer(result.Value));
+    internal static bool WantsWholeObject(RecognizeResultTypeAttribute? choice) =>
+        choice is { IsRecognized: false } or { Http: ResultTypeHttpMode.WholeObject };
+
+    /// <summary>Warns if the application has not chosen how a mapped endpoint answers its result type.</summary>
+    internal void WarnOfDefaults(JsonSerializerOptions json)
+    {
+        if (_kind is null || _choice is not null)
+            return;
+
+        if (HasConverter(json))
+        {
+            Pitfalls?.Warn($"The endpoint of {_request!.Name} does not use the JSON converter of its result type for "
+                + $"{(_unwraps ? "successes or failures" : "failures")}. To use it, put [RecognizeResultType(Http = "
+                + "ResultTypeHttpMode.WholeObject)] on the request or its assembly. To answer with the value or with "
+                + "problem details, use [RecognizeResultType].");
+        }
+        else if (!_unwraps)
+        {
+            Pitfalls?.Warn($"Mapped endpoints answer a failure of {typeof(TResponse).Namespace} with problem details, "
+                + "and a success with 200 and the whole object. To answer only its value, add [assembly: "
+                + "RecognizeResultType] to the project of the requests. Its option Http = ResultTypeHttpMode.Detailed "
+                + "also keeps success statuses and error codes, and WholeObject answers failures with 200 too.");
+        }
+    }
+
+    internal IResult Convert(CatgaResult<TResponse> result)
+    {
+        if (!result.TryGetValue(out TResponse? response, out CatgaError? error))
+            return error.ToHttpResult();
+        if (_kind is null || response is null)
+            return Answer(response);
+        if (_kind.FindError(response) is { } failure)
+            return AnswerFailure(response, failure);
+        if (!_unwraps)
+            return Answer(response);
+
+        object? value = _kind.ValueOf(response);
+        return (_kind is ArdalisResult ? FindOwnStatus(response, value) : null) ?? Answer(value);
+    }
 
     private static IResult Answer<T>(T value) => value is Unit ? TypedResults.NoContent() : TypedResults.Ok(value);
+
+    private static bool HasConverter(JsonSerializerOptions json) =>
+        Attributes.Find<JsonConverterAttribute>(typeof(TResponse)) is not null
+        || json.Converters.Any(converter => converter.CanConvert(typeof(TResponse)));
+
+    private IResult AnswerFailure(TResponse response, CatgaError failure) =>
+        _request is null ? new FailureOfUnknownRequest<TResponse>(response, failure)
+        : IsDetailed && _kind is ErrorOrResult ? failure.ToProblem(ErrorOrResult.CodesOf(response!))
+        : failure.ToHttpResult();
+
+    private IResult? FindOwnStatus(object response, object? value)
+    {
+        string status = $"{ResultType.Read(response, "Status")}";
+        if (status is not "Created" && (status is not "NoContent" || value is Unit))
+            return null;
+
+        if (!IsDetailed)
+        {
+            Pitfalls?.Warn($"{_request!.Name} has returned the status {status} of Ardalis.Result, which its endpoint "
+                + "ignores. To use it, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, "
+                + "return Result.Success.");
+            return null;
+        }
+
+        string? location = ResultType.Read(response, "Location") as string;
+        return status is "NoContent" ? TypedResults.NoContent()
+            : value is Unit ? TypedResults.Created(location) : TypedResults.Created(location, value);
+    }
 }
