@@ -32,6 +32,7 @@ await CountAsync(8, () => app.Jobs().EnqueueAsync(new WriteWithId(), Guid.NewGui
 await CountAsync(3, () => sender.SendAsync(new WriteOnce(Guid.NewGuid())).OkAsync());
 await CountAsync(3, () => sender.SendAsync(new WriteInTurn(Guid.NewGuid())).OkAsync());
 await CountAsync(2, () => sender.SendAsync(new Write()).OkAsync());
+await CountAsync(2, () => sender.SendAsync(new WriteBehindBehavior()).OkAsync());
 
 const int Commands = 800;
 await Parallel.ForAsync(0, Commands, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, _) =>
@@ -129,4 +130,19 @@ class WriteWithIdHandler(WriteHandler rows) : IRequestHandler<WriteWithId>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(WriteWithId request, CancellationToken cancellationToken) =>
         rows.HandleAsync(new Write(), cancellationToken);
+}
+
+record WriteBehindBehavior : ICommand;
+
+[PipelineBehavior(typeof(PassingOn))]
+class WriteBehindBehaviorHandler(WriteHandler rows) : IRequestHandler<WriteBehindBehavior>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(WriteBehindBehavior request, CancellationToken cancellationToken) =>
+        rows.HandleAsync(new Write(), cancellationToken);
+}
+
+class PassingOn : IPipelineBehavior<WriteBehindBehavior, Unit>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync<TNext>(WriteBehindBehavior request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<WriteBehindBehavior, Unit> => next.InvokeAsync(request, cancellationToken);
 }
