@@ -3,7 +3,10 @@ namespace Catga.Compatibility.Tests.Differential;
 /// <summary>Lists the intended differences from the previous release. Clear the list at each release.</summary>
 internal static class IntendedChanges
 {
-    internal static IReadOnlyList<IntendedChange> All { get; } = [];
+    internal static IReadOnlyList<IntendedChange> All { get; } =
+    [
+        new("A failed attempt below a behavior is undone", UndoneAttempts.PredictAsync),
+    ];
 }
 
 /// <summary>A change that predicts the new outcome exactly, so that it can't hide an unrelated difference.</summary>

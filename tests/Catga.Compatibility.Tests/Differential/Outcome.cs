@@ -17,6 +17,9 @@ public sealed record Outcome(
     ImmutableArray<Observation> Observations,
     int Saves)
 {
+    /// <summary>The handler attempts that failed, in the order in which they ended.</summary>
+    public ImmutableArray<FailedAttempt> FailedAttempts { get; init; } = [];
+
     internal bool Matches(Outcome other) => ToLines().SequenceEqual(other.ToLines(), StringComparer.Ordinal);
 
     internal string[] ToLines() =>

@@ -8,6 +8,10 @@ namespace Catga.Compatibility.Tests.Differential;
 /// <param name="Steps">The steps of the caller, which continues after a failure.</param>
 public sealed record Scenario(int Defaults, CallerTransaction Transaction, ImmutableArray<Step> Steps)
 {
+    /// <summary>The handler attempts that run no steps and fail immediately, by their paths.</summary>
+    public ImmutableDictionary<string, FailedAttempt> ImmediateFailures { get; init; } =
+        ImmutableDictionary<string, FailedAttempt>.Empty;
+
     /// <summary>The steps of the caller, the handlers, and the behaviors.</summary>
     internal IEnumerable<Step> AllSteps => Flatten(Steps);
 

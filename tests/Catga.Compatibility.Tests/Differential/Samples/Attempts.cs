@@ -9,12 +9,34 @@ static class Attempts
         journal.Attempt = $"{sender}{send.Number}.{++send.Attempts}/";
         try
         {
-            return await HandleAsync<T>(steps, send, cancellationToken);
+            CatgaResult<T> result = journal.Scenario.ImmediateFailures.TryGetValue(journal.Attempt, out var failure)
+                ? Repeat<T>(failure, journal)
+                : await HandleAsync<T>(steps, send, cancellationToken);
+            if (Results.IsFailure(result))
+                Record(result.IsSuccess ? Ending.ForeignError : Ending.Error, exception: null);
+            return result;
+        }
+        catch (Exception exception)
+        {
+            Record(Ending.Exception, exception);
+            throw;
         }
         finally
         {
             journal.Attempt = sender;
         }
+
+        void Record(Ending ending, Exception? exception) => journal.FailedAttempts.Add(new(
+            journal.Attempt, send.Command.Pipeline, IsNested: sender != "", ending, exception,
+            journal.Cancellation.IsCancellationRequested));
+    }
+
+    // A cancellation comes from outside the application, so undoing the attempt doesn't undo it.
+    private static CatgaResult<T> Repeat<T>(FailedAttempt failure, Journal journal)
+    {
+        if (failure.IsCanceled)
+            journal.Cancellation.Cancel();
+        return failure.Exception is { } exception ? throw exception : Results.Failure<T>(failure.Ending);
     }
 
     private static async Task<CatgaResult<T>> HandleAsync<T>(

@@ -54,7 +54,10 @@ class Interpreter : IInterpreter
             await ReadAsync(tables, """SELECT "Payload" FROM "CatgaOutbox" ORDER BY "Position" """, DescribeMessage),
             [.. await ReadJobsAsync(tables, "CatgaWork"), .. await ReadJobsAsync(tables, "CatgaJobRuns")],
             [.. journal.Observations],
-            saves);
+            saves)
+        {
+            FailedAttempts = [.. journal.FailedAttempts],
+        };
     }
 
     public ValueTask DisposeAsync() => _application?.DisposeAsync() ?? ValueTask.CompletedTask;

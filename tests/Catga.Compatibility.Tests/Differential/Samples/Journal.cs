@@ -5,6 +5,8 @@ class Journal
 
     public List<Observation> Observations { get; } = [];
 
+    public List<FailedAttempt> FailedAttempts { get; } = [];
+
     /// <summary>The sends that haven't returned, with the innermost one on top.</summary>
     public Stack<RunningSend> Sends { get; } = [];
 
