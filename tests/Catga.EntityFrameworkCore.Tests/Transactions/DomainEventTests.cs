@@ -86,7 +86,7 @@ public sealed class DomainEventTests(TestServers servers)
                 return await shop.SaveChangesAsync(Cancelled);
             }));
 
-        Assert.Contains("Save the entity in a handler with [Transactional]", error.Message);
+        Assert.Contains("clear the events before you save, or send a command", error.Message);
     }
 
     private static Task<CatgaResult<string>> Pack(ShopContext shop, string item, string? then = null)
