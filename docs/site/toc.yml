@@ -4,5 +4,5 @@
   href: guides/
 - name: Reference
   href: reference/
-- name: Older programs
+- name: Upgrade
   href: older/

@@ -38,7 +38,7 @@ public static class BehaviorOrder
     /// <summary>The outbox stores messages after the behaviors with a higher order have returned a success.</summary>
     public const int Outbox = -500;
 
-    /// <summary>The check for a cancellation follows the handler and your behaviors.</summary>
+    /// <summary>The check for a cancellation follows the handler and all behaviors with a higher order.</summary>
     public const int RollBackOnCancellation = -400;
 
     /// <summary>The order of a behavior that does not set one.</summary>

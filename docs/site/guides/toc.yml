@@ -1,52 +1,60 @@
 - name: All pages, by task
   href: ../docs/README.md
-- name: Commands and events
+- name: Build
   items:
-  - name: The mediator
+  - name: Mediator
     href: ../docs/guides/mediator.md
-  - name: Requests over HTTP
-    href: ../docs/guides/http.md
+  - name: Pipeline behaviors
+    href: ../docs/guides/behaviors.md
   - name: Validation, retries and timeouts
     href: ../docs/guides/validation-and-retries.md
-  - name: Entity Framework Core
+  - name: HTTP endpoints
+    href: ../docs/guides/http.md
+  - name: Transactions with Entity Framework Core
     href: ../docs/guides/entity-framework.md
   - name: Idempotency and exactly-once effects
     href: ../docs/guides/once.md
   - name: The transactional outbox
     href: ../docs/guides/outbox.md
-  - name: Events and their handlers
+  - name: Events and event handlers
     href: ../docs/guides/events.md
-  - name: Background work
+  - name: Queues and background commands
     href: ../docs/guides/background.md
+  - name: Recurring jobs and delayed commands
+    href: ../docs/guides/schedules.md
   - name: RabbitMQ
     href: ../docs/guides/rabbitmq.md
-  - name: Tenants, correlation ids and traces
+  - name: Tenants, correlation IDs and traces
     href: ../docs/guides/context.md
   - name: Testing
     href: ../docs/guides/testing.md
 - name: Cluster
   items:
-  - name: Running Catga on several nodes
+  - name: Leader election and command forwarding
     href: ../docs/guides/cluster.md
-  - name: Which engine?
+  - name: Singleton tasks, keyed tasks and distributed locks
+    href: ../docs/guides/cluster-tasks.md
+  - name: Leader election engines
     href: ../docs/guides/engines.md
+  - name: Add and remove cluster members
+    href: ../docs/guides/cluster-members.md
   - name: The replicated store
     href: ../docs/guides/store.md
-  - name: HTTP requests and messages in a cluster
+  - name: Route HTTP requests and messages in a cluster
     href: ../docs/guides/cluster-http.md
-  - name: Changing the members of a cluster
-    href: ../docs/guides/cluster-members.md
-  - name: Mediator in a cluster
+  - name: Use the Mediator library in a cluster
     href: ../docs/guides/cluster-mediator.md
-- name: Operations
+- name: Operate
   items:
-  - name: Troubleshooting
-    href: ../docs/troubleshooting.md
-  - name: Run the order system anywhere
-    href: ../deploy/README.md
-  - name: Operations
+  - name: Run Catga in production
     href: ../docs/guides/operations.md
-  - name: The dashboard
+  - name: Deploy the order system
+    href: ../deploy/README.md
+  - name: Backup and restore
+    href: ../docs/guides/backup.md
+  - name: Dashboard
     href: ../docs/guides/dashboard.md
   - name: Traces and metrics
     href: ../docs/guides/telemetry.md
+  - name: Troubleshooting
+    href: ../docs/troubleshooting.md

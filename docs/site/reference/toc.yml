@@ -6,12 +6,38 @@
   href: ../docs/error-codes.md
 - name: Performance
   href: ../docs/performance.md
-- name: Methods of the benchmarks
+- name: Benchmark methods
   href: ../benchmarks/README.md
 - name: Glossary
   href: ../docs/glossary.md
 - name: API
   href: ../api/toc.yml
+- name: Exact behavior
+  items:
+  - name: Mediator reference
+    href: ../docs/reference/mediator.md
+  - name: HTTP reference
+    href: ../docs/reference/http.md
+  - name: Result types
+    href: ../docs/reference/result-types.md
+  - name: Transaction reference
+    href: ../docs/reference/transactions.md
+  - name: Service reference
+    href: ../docs/reference/service.md
+  - name: Messages reference
+    href: ../docs/reference/messages.md
+  - name: Runs reference
+    href: ../docs/reference/runs.md
+  - name: RabbitMQ reference
+    href: ../docs/reference/rabbitmq.md
+  - name: Cluster reference
+    href: ../docs/reference/cluster.md
+  - name: Engine reference
+    href: ../docs/reference/engines.md
+  - name: Operations reference
+    href: ../docs/reference/operations.md
+  - name: Differences from MediatR
+    href: ../docs/reference/mediatr.md
 - name: Diagnostics
   items:
   - name: Overview
@@ -70,15 +96,15 @@
   items:
   - name: Architecture
     href: ../ARCHITECTURE.md
-  - name: Walks
+  - name: Code walkthroughs
     href: ../docs/walks.md
-  - name: How a cluster forms and survives
+  - name: Cluster design
     href: ../docs/design/cluster.md
-  - name: How a command travels
+  - name: Command execution
     href: ../docs/design/commands.md
-  - name: How the mediator finds a chain
+  - name: Mediator design
     href: ../docs/design/mediator.md
-  - name: Who owns the context
+  - name: Who owns the DbContext
     href: ../docs/design/ownership.md
   - name: Contributing
     href: ../CONTRIBUTING.md

@@ -6,7 +6,7 @@ namespace Catga.Store.Commands;
 
 /// <summary>
 /// The commands <c>backup</c>, <c>restore</c>, and <c>recover</c> from one remaining node. See
-/// docs/guides/operations.md.
+/// docs/guides/backup.md.
 /// </summary>
 internal static class RecoveryCommands
 {

@@ -6,7 +6,7 @@ using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Recovery;
 
-/// <summary>What an operator types when disks are lost, on real nodes, as docs/guides/operations.md prints it.</summary>
+/// <summary>What an operator types when disks are lost, on real nodes, as docs/guides/backup.md prints it.</summary>
 [Trait("Kind", "RealTime")]
 public sealed class RecoveringOrders : IDisposable
 {

@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>
 /// What a command with a transaction can rely on, whatever its origin and its store. Every difference here stands in
-/// the table of docs/guides/once.md.
+/// the table of docs/reference/messages.md.
 /// </summary>
 public abstract class CommandContract(int defaults)
 {

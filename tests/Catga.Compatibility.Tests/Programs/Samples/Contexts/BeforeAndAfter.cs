@@ -1,5 +1,5 @@
 // The same requests go to one application with AddCatga() alone, and with UseDatabase. Their answers and their changes
-// of rows are equal, except for the differences that docs/guides/entity-framework.md lists.
+// of rows are equal, except for the differences that docs/guides/existing-application.md lists.
 // Release: afc9352
 // Uses: Office
 using Catga.Service;
