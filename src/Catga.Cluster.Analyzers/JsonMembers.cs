@@ -59,7 +59,7 @@ internal static class JsonMembers
         FieldsOf(collection).FirstOrDefault() ?? (ISymbol?)PropertiesOf(collection).FirstOrDefault(IsAutomatic);
 
     /// <summary>True for a member that a sender can set, and that the JSON leaves out without being told to.</summary>
-    /// <remarks>An initializer or a public property with code of its own can give it its value on the leader.</remarks>
+    /// <remarks>An initializer or a public property with custom code can give it its value on the leader.</remarks>
     internal static bool IsHidden(ISymbol member) =>
         !member.IsStatic && member.DeclaredAccessibility is Accessibility.Internal or Accessibility.ProtectedOrInternal
         && member switch

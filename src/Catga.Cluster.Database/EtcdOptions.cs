@@ -1,26 +1,28 @@
 namespace Catga.Cluster.Database;
 
-/// <summary>Says how a node proves to etcd who it is, in the section <c>Cluster:Etcd</c>.</summary>
-/// <remarks>The files have the format PEM. They are read again every two minutes, so you can replace them.</remarks>
+/// <summary>Options for authenticating with etcd, from the <c>Cluster:Etcd</c> section.</summary>
+/// <remarks>The files must be in PEM format. Catga reloads them every two minutes, so you can replace them.</remarks>
 public sealed class EtcdOptions
 {
-    /// <summary>A user of etcd that may read and write the keys that begin with the name of the cluster.</summary>
-    /// <value>Default: none. It needs <see cref="Password"/>.</value>
+    /// <summary>An etcd user that can read and write the keys that start with the cluster name.</summary>
+    /// <value>Default: none. Requires <see cref="Password"/>.</value>
     public string? User { get; set; }
 
     /// <summary>The password of <see cref="User"/>.</summary>
     /// <value>Default: none.</value>
     public string? Password { get; set; }
 
-    /// <summary>The file with the certificates of the authorities that sign those of etcd.</summary>
-    /// <value>Default: none, so the authorities of the operating system count.</value>
+    /// <summary>The file that contains the certificate authority (CA) certificates used to validate etcd.</summary>
+    /// <value>Default: none, which uses the CAs that the operating system trusts.</value>
     public string? AuthorityFile { get; set; }
 
-    /// <summary>The file with the client certificate. Without a password, its common name is the user.</summary>
-    /// <value>Default: none. It needs <see cref="KeyFile"/>.</value>
+    /// <summary>
+    /// The client certificate file. If no password is set, the certificate's common name is the user name.
+    /// </summary>
+    /// <value>Default: none. Requires <see cref="KeyFile"/>.</value>
     public string? CertificateFile { get; set; }
 
-    /// <summary>The file with the private key of the client certificate.</summary>
+    /// <summary>The private key file for the client certificate.</summary>
     /// <value>Default: none.</value>
     public string? KeyFile { get; set; }
 }

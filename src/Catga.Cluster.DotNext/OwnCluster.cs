@@ -29,7 +29,7 @@ internal sealed class OwnCluster(
             ? new WriteAheadLog(new() { Location = folder }, IStateMachine.CreateNoOp(EntriesPerSnapshot))
             : new ConsensusOnlyState();
 
-    // DotNext offers its storages only as registrations, so this one comes out of a container of its own.
+    // DotNext offers its storages only as registrations, so this one comes from a separate container.
     public static IClusterConfigurationStorage<UriEndPoint> CreateMemberStorage(RaftClusterConfiguration settings)
     {
         IServiceCollection storage = new ServiceCollection();

@@ -9,10 +9,10 @@ namespace Catga.Cluster.Mediator;
 /// Runs messages with <see cref="LeaderOnlyAttribute"/> or <see cref="ForwardToLeaderAttribute"/> on the leader.
 /// <c>AddMediatorCluster</c> registers it.
 /// </summary>
-/// <remarks>Messages without these attributes are passed on directly.</remarks>
+/// <remarks>Messages without these attributes pass straight through.</remarks>
 /// <typeparam name="TMessage">The type of the message.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
-/// <param name="gate">Decides whether the message may run on this node.</param>
+/// <param name="gate">Decides whether the message can run on this node.</param>
 /// <param name="options">The JSON options for messages that are sent to the leader.</param>
 public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptions<MessageSerializerOptions> options)
     : global::Mediator.IPipelineBehavior<TMessage, TResponse>
@@ -29,7 +29,7 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
                 : null;
 
     /// <inheritdoc/>
-    /// <exception cref="CatgaException">The cluster refuses the message, or its outcome is unknown.</exception>
+    /// <exception cref="CatgaException">The cluster rejects the message, or its outcome is unknown.</exception>
     public ValueTask<TResponse> Handle(
         TMessage message,
         global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next,

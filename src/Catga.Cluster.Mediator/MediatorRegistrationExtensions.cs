@@ -8,16 +8,17 @@ namespace Catga.Cluster.Mediator;
 public static class MediatorRegistrationExtensions
 {
     /// <summary>
-    /// Registers the cluster, and makes <see cref="LeaderOnlyAttribute"/> and <see cref="ForwardToLeaderAttribute"/>
-    /// work on the messages of the Mediator package. Call it beside <c>AddMediator</c>, on all nodes.
+    /// Registers the cluster and enables <see cref="LeaderOnlyAttribute"/> and <see cref="ForwardToLeaderAttribute"/>
+    /// for messages of the Mediator package. Call this method on every node, in addition to <c>AddMediator</c>.
     /// </summary>
     /// <remarks>
-    /// It includes <c>AddCatgaCluster</c>. The attributes are on the messages, and not on their handlers. If a message
-    /// is refused, <c>Send</c> throws a <see cref="CatgaException"/> with one of the <see cref="ClusterErrorCodes"/>.
+    /// This method calls <c>AddCatgaCluster</c>. Apply the attributes to messages, not to their handlers. If the
+    /// cluster rejects a message, <c>Send</c> throws a <see cref="CatgaException"/> with one of the
+    /// <see cref="ClusterErrorCodes"/>.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the settings of the cluster after they were read.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Overrides the cluster settings after they are read from configuration.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddMediatorCluster(
         this IServiceCollection services, Action<RaftClusterConfiguration>? configure = null)
     {

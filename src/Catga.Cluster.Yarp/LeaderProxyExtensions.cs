@@ -2,25 +2,26 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace Catga.Cluster.Yarp;
 
-/// <summary>Passes HTTP requests on to the leader.</summary>
+/// <summary>Proxies HTTP requests to the leader.</summary>
 public static class LeaderProxyExtensions
 {
     /// <summary>
-    /// Passes the requests of a path on to the leader, and returns its responses. On the leader, the requests continue.
+    /// Proxies requests under a path to the leader and returns its responses. On the leader, requests continue through
+    /// the pipeline.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// Register YARP with <c>builder.Services.AddHttpForwarder()</c>. Call this method once for each path, before
+    /// Register YARP with <c>builder.Services.AddHttpForwarder()</c>. Call this method once per path, before
     /// authentication and before the middleware that handles the requests.
     /// </para>
     /// <para>
-    /// If no leader can be reached, nothing was done, and the answer is the status 503 with the header
-    /// <c>Retry-After</c>. With the status 502 or 504, the leader may have handled the request.
+    /// If no leader is reachable, the request is not processed, and the response is 503 with a <c>Retry-After</c>
+    /// header. If the response is 502 or 504, the leader may have handled the request.
     /// </para>
     /// </remarks>
-    /// <param name="app">The application.</param>
-    /// <param name="path">The path, such as <c>/orders</c>, which includes all paths below it.</param>
-    /// <returns>The same application.</returns>
+    /// <param name="app">The application builder.</param>
+    /// <param name="path">The path prefix, such as <c>/orders</c>. All paths below it are included.</param>
+    /// <returns>The same application builder.</returns>
     /// <exception cref="InvalidOperationException">YARP is not registered.</exception>
     public static IApplicationBuilder UseLeaderProxy(this IApplicationBuilder app, PathString path)
     {

@@ -1,18 +1,18 @@
 namespace Catga.Cluster;
 
 /// <summary>
-/// Decides when a silent member has failed. Register it as a singleton to replace the fixed time of
-/// <see cref="MembershipOptions.DemoteAfter"/>.
+/// Determines when an unresponsive member has failed. Register an implementation as a singleton to replace the fixed
+/// <see cref="MembershipOptions.DemoteAfter"/> timeout.
 /// </summary>
 /// <remarks>
-/// The leader takes the vote of a failed member away, so that the cluster tolerates the next failure. The member gets
-/// its vote back when it has returned and caught up.
+/// The leader revokes a failed member's vote, so that the cluster can tolerate another failure. The member regains its
+/// vote after it reconnects and catches up.
 /// </remarks>
 public interface IFailureDetector
 {
     /// <summary>Decides whether a member has failed. Only the leader calls this method, and only for voters.</summary>
-    /// <param name="member">The member, with which the leader is not connected.</param>
-    /// <param name="silence">How long the leader has not been connected with it.</param>
-    /// <returns>True to take its vote away.</returns>
+    /// <param name="member">The member that is disconnected from the leader.</param>
+    /// <param name="silence">How long the member has been disconnected.</param>
+    /// <returns>True to revoke the member's vote.</returns>
     bool HasFailed(ClusterMember member, TimeSpan silence);
 }

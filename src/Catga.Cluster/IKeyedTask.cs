@@ -1,23 +1,26 @@
 namespace Catga.Cluster;
 
 /// <summary>
-/// A background task that runs once for each key, spread over the nodes. Register it with <c>AddSingletonTasks</c>.
+/// A background task that runs once per key, distributed across the nodes. Register it with <c>AddSingletonTasks</c>.
 /// </summary>
-/// <remarks>Each start has its own scope of services, from which the task is created.</remarks>
+/// <remarks>Catga resolves the task from a new service scope each time it starts.</remarks>
 public interface IKeyedTask
 {
-    /// <summary>Does the work of one key until it is cancelled.</summary>
+    /// <summary>Performs the work for one key until canceled.</summary>
     /// <remarks>
-    /// If the method throws an exception or returns, it starts again after a backoff. Its transactions, and those of
-    /// the commands that it sends, are refused once the task of the key has started on another node.
+    /// If the method throws an exception or returns, Catga restarts it after a backoff. Once the task for this key has
+    /// started on another node, Catga rejects this instance's transactions, including those of the commands that it
+    /// sends.
     /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="fencingToken">
-    /// A number with which other systems can refuse a former holder of the key. A later holder has a greater one.
+    /// A token that other systems can use to reject a former holder of the key. Later holders have greater tokens.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancelled when the key is removed, moves to another node or is lost, and when this node stops.
+    /// Canceled when the key is removed, moved to another node or lost, or when this node stops.
     /// </param>
-    /// <returns>A task that ends soon after the cancellation. The key is not handed over before that.</returns>
+    /// <returns>
+    /// A task that completes soon after cancellation. The key is not handed over until the task completes.
+    /// </returns>
     Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken);
 }

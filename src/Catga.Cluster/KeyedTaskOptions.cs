@@ -1,9 +1,11 @@
 namespace Catga.Cluster;
 
-/// <summary>Settings of the tasks that run once for each key, from the section <c>Cluster:Tasks</c>.</summary>
+/// <summary>Options for keyed tasks, from the <c>Cluster:Tasks</c> section.</summary>
 public sealed class KeyedTaskOptions
 {
-    /// <summary>How many keys of one task run. Further ones are refused, and those that already run go on.</summary>
+    /// <summary>
+    /// The maximum number of keys per task. Additional keys are rejected, and running keys are not affected.
+    /// </summary>
     /// <value>1 to 50,000, and the same on all nodes. Default: 10,000.</value>
     public int MaxKeys { get; set; } = 10_000;
 
@@ -12,7 +14,8 @@ public sealed class KeyedTaskOptions
     public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The backoff before a task starts again after its first failure. It doubles up to 30 times this.
+    /// The backoff before a task restarts after its first failure. It doubles with each failure, up to 30 times this
+    /// value.
     /// </summary>
     /// <value>1 ms to 1 day. Default: 1 s.</value>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);

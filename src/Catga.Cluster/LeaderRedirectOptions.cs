@@ -5,16 +5,16 @@ public sealed class LeaderRedirectOptions
 {
     /// <summary>The address at which clients reach the leader, such as <c>https://node1.example.com</c>.</summary>
     /// <value>
-    /// Default: the metadata of the leader with the name <see cref="ClusterMember.PublicAddressKey"/>. If it has none,
-    /// the address that the other nodes use.
+    /// Default: the leader's <see cref="ClusterMember.PublicAddressKey"/> metadata value or, if that is not set, the
+    /// address that the other nodes use.
     /// </value>
     public Func<ClusterMember, string> PublicAddress { get; set; } = static leader =>
         leader.Metadata.GetValueOrDefault(ClusterMember.PublicAddressKey) ?? leader.Endpoint;
 
-    /// <summary>Answers a request that another node has to handle.</summary>
+    /// <summary>The delegate that responds to a request that another node must handle.</summary>
     /// <value>
-    /// Receives the request and its URL on the leader. Default: the status 307, with the URL in the header
-    /// <c>Location</c>.
+    /// The delegate receives the request and its URL on the leader. Default: responds with status code 307 and the URL
+    /// in the <c>Location</c> header.
     /// </value>
     public Func<HttpContext, Uri, Task> Answer { get; set; } = static (context, url) =>
     {

@@ -10,7 +10,7 @@ using Catga.Raft.Hosting.Security;
 namespace Catga.Cluster;
 
 /// <summary>
-/// Shows and changes the members of a cluster from a program that is not a node, such as a command for operators.
+/// Lists and changes cluster members from a program that is not a node, such as a command-line tool for operators.
 /// </summary>
 public sealed class MembershipClient : IDisposable
 {
@@ -24,9 +24,12 @@ public sealed class MembershipClient : IDisposable
     /// <summary>Creates a client. It connects when you call a method.</summary>
     /// <param name="node">The address of any node of the cluster, such as <c>http://node1:5000</c>.</param>
     /// <param name="secret">
-    /// The value of <c>Cluster:Secret</c>; null for the secret that the nodes of this user on this machine share.
+    /// The value of <c>Cluster:Secret</c>, or null to use the secret shared by the current user's nodes on this
+    /// machine.
     /// </param>
-    /// <param name="handler">Sends the requests, for example with a certificate. Default: a new handler.</param>
+    /// <param name="handler">
+    /// The HTTP handler that sends the requests, for example with a certificate. Default: a new handler.
+    /// </param>
     public MembershipClient(Uri node, string? secret = null, HttpMessageHandler? handler = null)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -38,16 +41,16 @@ public sealed class MembershipClient : IDisposable
             TimeProvider.System);
     }
 
-    /// <summary>Returns the members that the node knows.</summary>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The members; or the reason why the node did not answer.</returns>
+    /// <summary>Gets the members known to the node.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The members, or an error that explains why the node did not respond.</returns>
     public ValueTask<CatgaResult<IReadOnlyList<ClusterMember>>> GetMembersAsync(
         CancellationToken cancellationToken = default) =>
         SendAsync(new ListMembers(), cancellationToken);
 
-    /// <summary>Asks the node for its status, and waits for the answer for at most three seconds.</summary>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The status; or the reason why the node did not answer.</returns>
+    /// <summary>Gets the node's status. The request times out after three seconds.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The status, or an error that explains why the node did not respond.</returns>
     public ValueTask<CatgaResult<NodeStatus>> GetStatusAsync(CancellationToken cancellationToken = default) =>
         SendAsync(
             GetNodeStatus.Name,
@@ -58,16 +61,16 @@ public sealed class MembershipClient : IDisposable
 
     /// <summary>Adds a node. See <see cref="IClusterMembership.AddAsync"/>.</summary>
     /// <param name="endpoint">The address of the new node.</param>
-    /// <param name="cancellationToken">Ends the wait, but not necessarily the change.</param>
-    /// <returns>The members after the change; otherwise the reason.</returns>
+    /// <param name="cancellationToken">Cancels the wait, but not necessarily the change.</param>
+    /// <returns>The members after the change, or an error.</returns>
     public ValueTask<CatgaResult<IReadOnlyList<ClusterMember>>> AddAsync(
         string endpoint, CancellationToken cancellationToken = default) =>
         SendAsync(new ListMembers(MemberChange.Add, endpoint), cancellationToken);
 
     /// <summary>Removes a member. See <see cref="IClusterMembership.RemoveAsync"/>.</summary>
     /// <param name="nodeId">The name of the member.</param>
-    /// <param name="cancellationToken">Ends the wait, but not necessarily the change.</param>
-    /// <returns>The members after the change; otherwise the reason.</returns>
+    /// <param name="cancellationToken">Cancels the wait, but not necessarily the change.</param>
+    /// <returns>The members after the change, or an error.</returns>
     public ValueTask<CatgaResult<IReadOnlyList<ClusterMember>>> RemoveAsync(
         string nodeId, CancellationToken cancellationToken = default) =>
         SendAsync(new ListMembers(MemberChange.Remove, nodeId), cancellationToken);

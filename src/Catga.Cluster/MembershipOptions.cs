@@ -1,47 +1,45 @@
 namespace Catga.Cluster;
 
 /// <summary>
-/// Options for a leader that changes the members by itself, in the section <c>Cluster:Membership</c>. All nodes should
-/// have the same values, because any of them can become the leader.
+/// Options for automatic membership changes by the leader, from the <c>Cluster:Membership</c> section. Use the same
+/// values on all nodes, because any node can become the leader.
 /// </summary>
 public sealed class MembershipOptions
 {
-    /// <summary>
-    /// Whether the leader adds and removes members when the list <c>Cluster:Members</c> changes while it runs.
-    /// </summary>
+    /// <summary>Whether the leader adds and removes members when <c>Cluster:Members</c> changes at run time.</summary>
     /// <value>Default: false. The list is then used only when the cluster is formed.</value>
     public bool ReloadMembers { get; set; }
 
     /// <summary>
-    /// The complete DNS name of a service whose SRV records list the members, such as
+    /// The fully qualified DNS name of a service whose SRV records list the members, such as
     /// <c>_http._tcp.shop.default.svc.cluster.local</c>. The leader adds and removes members when the records change.
     /// </summary>
     /// <remarks>
-    /// DNS lists the nodes that run, and not those that belong to the cluster. So the leader never removes a member
-    /// that is also in <c>Cluster:Members</c>, however long it does not run.
+    /// DNS lists running nodes, not cluster members. The leader therefore never removes a member that is also in
+    /// <c>Cluster:Members</c>, no matter how long it is down.
     /// </remarks>
     /// <value>
-    /// Default: none. Each node must have the host and the port of its record in <c>Cluster:LocalNodeEndpoint</c>. To
-    /// ask other DNS servers than the machine does, register an <c>ILookupClient</c> of the package DnsClient.
+    /// Default: none. Each node's <c>Cluster:LocalNodeEndpoint</c> must use the host and port of its record. To query
+    /// DNS servers other than the machine's, register an <c>ILookupClient</c> from the DnsClient package.
     /// </value>
     public string? DnsService { get; set; }
 
-    /// <summary>How often the leader reads the list and looks for silent members.</summary>
-    /// <value>More than zero, at most one hour. Default: 5 s.</value>
+    /// <summary>How often the leader reads the member list and checks for unresponsive members.</summary>
+    /// <value>Greater than zero, up to one hour. Default: 5 s.</value>
     public TimeSpan CheckInterval { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a member that is no longer listed must be silent before the leader removes it.</summary>
+    /// <summary>How long an unlisted member must be unresponsive before the leader removes it.</summary>
     /// <value>Zero to 365 days. Default: 1 minute.</value>
     public TimeSpan RemoveAfter { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// How long a member must be silent before it loses its vote, so that the cluster tolerates the next failure. It
-    /// gets its vote back when it has returned and caught up.
+    /// How long a member must be unresponsive before it loses its vote, so that the cluster can tolerate another
+    /// failure. The member regains its vote after it reconnects and catches up.
     /// </summary>
-    /// <value>More than zero, at most 365 days. Default: none. Silent members then keep their votes.</value>
+    /// <value>Greater than zero, up to 365 days. Default: none, so unresponsive members keep their votes.</value>
     public TimeSpan? DemoteAfter { get; set; }
 
-    /// <summary>The number of voters that always remain, however many members are silent.</summary>
+    /// <summary>The minimum number of voters to keep, no matter how many members are unresponsive.</summary>
     /// <value>At least 1. Default: 3.</value>
     public int MinVoters { get; set; } = 3;
 }

@@ -3,14 +3,15 @@ using Catga.Settings;
 
 namespace Catga.Cluster;
 
-/// <summary>The settings of this node and its cluster, in the section <c>Cluster</c> of the configuration.</summary>
+/// <summary>The settings for this node and its cluster, from the <c>Cluster</c> configuration section.</summary>
 /// <remarks>
-/// Each setting can also be an environment variable, such as <c>Cluster__LocalNodeEndpoint</c> or
-/// <c>Cluster__Members__0</c>. If a setting is wrong, the host does not start, and the message names the setting.
+/// You can also provide each setting as an environment variable, such as <c>Cluster__LocalNodeEndpoint</c> or
+/// <c>Cluster__Members__0</c>. If a setting is invalid, the host does not start, and the error message identifies the
+/// setting.
 /// </remarks>
 public sealed class RaftClusterConfiguration
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The name of the configuration section.</summary>
     public const string SectionName = "Cluster";
 
     /// <summary>The address of a node that has no server. Nothing can listen on its port.</summary>
@@ -25,25 +26,25 @@ public sealed class RaftClusterConfiguration
     /// </value>
     public string LocalNodeEndpoint { get; set; } = "";
 
-    /// <summary>The addresses of the nodes that form the cluster. This node may be listed or left out.</summary>
+    /// <summary>The addresses of the nodes that form the cluster. Including this node is optional.</summary>
     /// <value>
-    /// Default: none, which makes a cluster of one node. The list is used when the cluster is formed. After that, the
-    /// cluster itself knows its members. If it has begun as one node, it adds new nodes that have the same list.
+    /// Default: none, which creates a single-node cluster. The list is used to form the cluster. After that, the
+    /// cluster tracks its own members. A cluster that began as a single node adds new nodes that have the same list.
     /// </value>
     public IReadOnlyList<string> Members { get; set; } = [];
 
     /// <summary>The name of this node. It must stay the same when the node restarts.</summary>
     /// <value>
-    /// At most 100 letters, digits, '.', '-', '_' or ':'. Default: host and port of the endpoint, or <c>localhost</c>
-    /// without an endpoint.
+    /// At most 100 letters, digits, '.', '-', '_' or ':'. Default: the host and port of the endpoint, or
+    /// <c>localhost</c> without an endpoint.
     /// </value>
     public string? NodeId { get; set; }
 
-    /// <summary>How long a follower waits for a sign of the leader before it starts an election.</summary>
+    /// <summary>How long a follower waits to hear from the leader before it starts an election.</summary>
     /// <value>
-    /// At least three times <see cref="HeartbeatInterval"/>, and at most a minute. Default: 150 ms, or three
-    /// heartbeats if that is more. If heartbeats have arrived late in the last 30 seconds, or if a node has just
-    /// started, it waits up to five times longer. If the nodes are in different data centres, use at least 300 ms.
+    /// At least three times <see cref="HeartbeatInterval"/>, and at most one minute. Default: 150 ms or three heartbeat
+    /// intervals, whichever is greater. A node waits up to five times as long if it has just started or if heartbeats
+    /// arrived late in the last 30 seconds. If the nodes are in different data centers, use at least 300 ms.
     /// </value>
     public TimeSpan ElectionTimeout
     {
@@ -52,20 +53,23 @@ public sealed class RaftClusterConfiguration
     }
 
     /// <summary>How often the leader sends a heartbeat.</summary>
-    /// <value>More than zero, at most a third of <see cref="ElectionTimeout"/>. Default: 50 ms, or that third.</value>
+    /// <value>
+    /// Greater than zero, up to one third of <see cref="ElectionTimeout"/>. Default: 50 ms or one third of that
+    /// timeout, whichever is less.
+    /// </value>
     public TimeSpan HeartbeatInterval
     {
         get => _times.HeartbeatInterval;
         set => _times = _times with { ChosenInterval = value };
     }
 
-    /// <summary>The folder for the log and the votes. The node creates a folder with its own name there.</summary>
+    /// <summary>The folder for the log and votes. The node creates a subfolder named after itself.</summary>
     /// <value>
     /// Default: null. The node then keeps everything in memory, and starts as a new member after a restart.
     /// </value>
     public string? PersistentStatePath { get; set; }
 
-    /// <summary>A password that all nodes share. It proves that a caller is a node.</summary>
+    /// <summary>A shared secret that the nodes use to authenticate each other.</summary>
     /// <value>
     /// At least 16 characters. If the node has a loopback address, the default is a secret that all nodes of the same
     /// user on this machine share. Otherwise there is no default, and you need a secret or mutual TLS.
@@ -73,15 +77,15 @@ public sealed class RaftClusterConfiguration
     public string? Secret { get; set; }
 
     /// <summary>
-    /// The networks from which other nodes and backup commands may reach this node, such as <c>10.0.0.0/8</c>. Requests
-    /// of your clients are not affected.
+    /// The networks from which other nodes and backup commands can access this node, such as <c>10.0.0.0/8</c>. Client
+    /// requests are not affected.
     /// </summary>
     /// <value>Default: none, which allows all networks.</value>
     public IReadOnlyList<string> AllowedNetworks { get; set; } = [];
 
     /// <summary>
-    /// This setting has no effect any more. Nodes that keep everything in memory always form a new cluster when too
-    /// many of them have restarted. If the data is on disks, an operator has to decide.
+    /// This setting no longer has any effect. Nodes that keep their state in memory always form a new cluster when too
+    /// many of them have restarted to form a quorum. If the state is on disk, an operator must decide.
     /// </summary>
     /// <value>Default: false.</value>
     public bool ReformWhenStateLost { get; set; }
@@ -98,44 +102,44 @@ public sealed class RaftClusterConfiguration
     public bool Standby { get; set; }
 
     /// <summary>
-    /// Whether this node receives the data and answers reads, but never votes or leads. It joins an existing cluster,
-    /// so the other nodes must not have it in their <see cref="Members"/>.
+    /// Whether this node receives the data and serves reads, but never votes or leads. An observer joins an existing
+    /// cluster, so the other nodes must not list it in <see cref="Members"/>.
     /// </summary>
     /// <value>Default: false.</value>
     public bool Observer { get; set; }
 
     /// <summary>
-    /// Names and values that describe this node, such as its zone. All nodes see them in
+    /// Name-value pairs that describe this node, such as its zone. All nodes can read them from
     /// <see cref="ClusterMember.Metadata"/>.
     /// </summary>
-    /// <value>Default: empty. All names and values together have at most 1,024 bytes in UTF-8.</value>
+    /// <value>Default: empty. The combined size of all names and values is limited to 1,024 bytes in UTF-8.</value>
     public IDictionary<string, string> Metadata { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>
-    /// Whether the list of members is read from <see cref="Members"/> at each start, even if it was also saved in a
-    /// file.
+    /// Whether the node reads the member list from <see cref="Members"/> at every startup, even if the list was also
+    /// saved to a file.
     /// </summary>
     /// <value>
-    /// Default: false. <c>UseInMemoryConfigurationStorage</c> sets it to true. It has no effect on the embedded Raft,
-    /// which keeps the members in its log.
+    /// Default: false. <c>UseInMemoryConfigurationStorage</c> sets it to true. It has no effect on embedded Raft, which
+    /// keeps the members in its log.
     /// </value>
     public bool KeepMembersInMemory { get; set; }
 
-    /// <summary>How long a leader waits for running commands before it hands leadership over.</summary>
+    /// <summary>How long the leader waits for running commands before it transfers leadership.</summary>
     /// <value>Zero to one hour. Default: 5 s.</value>
     public TimeSpan HandOverTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Whether the package answers at <c>/health</c>, <c>/health/live</c> and <c>/health/ready</c>, unless the
-    /// application maps these paths.
+    /// Whether Catga serves <c>/health</c>, <c>/health/live</c> and <c>/health/ready</c>, unless the application maps
+    /// these paths.
     /// </summary>
-    /// <value>Default: true. It has an effect only with <c>AddClusterHealthCheck</c>.</value>
+    /// <value>Default: true. Applies only if you call <c>AddClusterHealthCheck</c>.</value>
     public bool MapHealth { get; set; } = true;
 
-    /// <summary>Options for commands that are sent to the leader.</summary>
+    /// <summary>Options for commands that are forwarded to the leader.</summary>
     public ForwardingOptions Forwarding { get; } = new();
 
-    /// <summary>Options for a leader that changes the members by itself.</summary>
+    /// <summary>Options for automatic membership changes by the leader.</summary>
     public MembershipOptions Membership { get; } = new();
 
     /// <summary>Whether this node is a worker that only sends commands to the others.</summary>
@@ -153,9 +157,9 @@ public sealed class RaftClusterConfiguration
     /// <summary>Names in the section that are no settings of Catga.</summary>
     internal IReadOnlyList<string> UnknownSettings { get; private set; } = [];
 
-    /// <summary>Reads the section <c>Cluster</c>. Errors are reported when the host starts.</summary>
-    /// <param name="configuration">The whole configuration.</param>
-    /// <returns>The settings, with defaults for the missing ones.</returns>
+    /// <summary>Reads the <c>Cluster</c> section. Errors are reported at host startup.</summary>
+    /// <param name="configuration">The application's root configuration.</param>
+    /// <returns>The settings, with defaults for missing values.</returns>
     public static RaftClusterConfiguration FromConfiguration(IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);

@@ -9,12 +9,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Catga.Raft.Hosting;
 
 /// <summary>
-/// A certificate in PEM files. After the files have been replaced, new connections use the new certificate.
+/// A certificate loaded from PEM files. After you replace the files, new connections use the new certificate.
 /// </summary>
 /// <remarks>
-/// The files are read for each new connection, so it does not matter how they are replaced, for example by changing a
-/// symbolic link. If they cannot be read, or if the key does not belong to the certificate, the previous certificate
-/// stays in use, and the node logs a warning.
+/// The node reads the files for each new connection, so you can replace them in any way, such as by changing a symbolic
+/// link. If the files cannot be read or the key does not match the certificate, the node keeps the previous certificate
+/// and logs a warning.
 /// </remarks>
 public sealed class CertificateFile
 {
@@ -29,11 +29,11 @@ public sealed class CertificateFile
     private LogThrottle? _logThrottle;
 
     /// <summary>Reads the certificate.</summary>
-    /// <param name="path">The file with the certificate, followed by those of its intermediate authorities.</param>
-    /// <param name="keyPath">The file with the private key, without a password.</param>
+    /// <param name="path">The file that contains the certificate, followed by its intermediate certificates.</param>
+    /// <param name="keyPath">The private key file, which must not be password-protected.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="CryptographicException">
-    /// A file is not in the PEM format, or the key does not belong to the certificate.
+    /// A file is not in PEM format, or the key does not match the certificate.
     /// </exception>
     public CertificateFile(string path, string keyPath)
     {
@@ -43,14 +43,14 @@ public sealed class CertificateFile
         _loaded = LoadedCertificate.From(File.ReadAllText(path), File.ReadAllText(keyPath));
     }
 
-    /// <summary>The certificate that is in the files now, with its private key. Do not dispose it.</summary>
+    /// <summary>The certificate currently in the files, including its private key. Do not dispose it.</summary>
     public X509Certificate2 Current => Load().TargetCertificate;
 
     /// <summary>
-    /// Lets a server present this certificate, together with those of the intermediate authorities. If the server
-    /// refuses the certificate of a caller, the node logs a warning.
+    /// Configures a server to present this certificate and its intermediate certificates. If the server rejects a
+    /// client certificate, the node logs a warning.
     /// </summary>
-    /// <param name="https">The options of the server, for example in <c>ConfigureHttpsDefaults</c>.</param>
+    /// <param name="https">The server's HTTPS options, for example from <c>ConfigureHttpsDefaults</c>.</param>
     public void ApplyTo(HttpsConnectionAdapterOptions https)
     {
         ArgumentNullException.ThrowIfNull(https);

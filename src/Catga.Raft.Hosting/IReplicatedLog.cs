@@ -10,7 +10,7 @@ public interface IReplicatedLog
     /// <see cref="OperationCanceledException"/> and the command is not executed. Otherwise the result is
     /// <see cref="ProposalOutcome.Unknown"/>, and the command may still be applied.
     /// </param>
-    /// <returns>Whether the command was applied, was refused permanently, or has an unknown outcome.</returns>
+    /// <returns>Whether the command was applied, was rejected permanently, or has an unknown outcome.</returns>
     ValueTask<ProposalOutcome> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken);
 
     /// <summary>
@@ -18,11 +18,11 @@ public interface IReplicatedLog
     /// that are linearizable (dissertation §6.4). Works on every node.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>Null if the state can be read; otherwise the reason for the refusal.</returns>
+    /// <returns>Null if the state can be read; otherwise, the reason for the refusal.</returns>
     ValueTask<Refusal?> AwaitReadIndexAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>The outcome of a command. There are three: applied, refused and unknown.</summary>
+/// <summary>The outcome of a command: applied, refused or unknown.</summary>
 public abstract record ProposalOutcome
 {
     /// <summary>The command is committed, and this node has applied it.</summary>
@@ -43,7 +43,7 @@ public abstract record ProposalOutcome
     }
 }
 
-/// <summary>Explains why a request was refused. A refused request has no effect.</summary>
+/// <summary>Explains why a request was rejected. A rejected request has no effect.</summary>
 /// <param name="Reason">The reason.</param>
 /// <param name="Leader">The leader, if it is known. The information may be outdated.</param>
 /// <param name="Term">The term in which the node knew this leader. A higher term is newer information.</param>

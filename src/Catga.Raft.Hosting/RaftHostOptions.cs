@@ -3,20 +3,20 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Catga.Raft.Hosting;
 
-/// <summary>The options of a Raft node. They are checked when the node starts.</summary>
+/// <summary>Options for a Raft node. They are validated at startup.</summary>
 public sealed class RaftHostOptions
 {
     private ElectionTimes _times;
 
-    /// <summary>The name of the node. It must stay the same over restarts.</summary>
-    /// <value>Default: host and port of <see cref="LocalEndpoint"/>, in lower case.</value>
+    /// <summary>The name of the node. It must stay the same across restarts.</summary>
+    /// <value>Default: the host and port of <see cref="LocalEndpoint"/>, in lowercase.</value>
     public string? NodeId { get; set; }
 
     /// <summary>The URL at which the other nodes reach this node: http or https, absolute, without a path.</summary>
     /// <value>Required.</value>
     public Uri? LocalEndpoint { get; set; }
 
-    /// <summary>The URLs of the nodes that form a new cluster. This node can be in the list or not.</summary>
+    /// <summary>The URLs of the nodes that form a new cluster. Including this node is optional.</summary>
     /// <value>Default: empty. The node then forms a cluster alone.</value>
     public IList<Uri> Members { get; } = [];
 
@@ -32,20 +32,22 @@ public sealed class RaftHostOptions
     public bool IsStandby { get; set; }
 
     /// <summary>
-    /// True if the node receives the log and answers reads, but never votes or leads. It joins an existing cluster, as
-    /// with <see cref="JoinsExisting"/>, so it must not be in the <see cref="Members"/> of the other nodes.
+    /// True if the node receives the log and serves reads, but never votes or leads. An observer joins an existing
+    /// cluster, as with <see cref="JoinsExisting"/>, so the other nodes must not list it in <see cref="Members"/>.
     /// </summary>
     /// <value>Default: false.</value>
     public bool IsObserver { get; set; }
 
-    /// <summary>Names and values that describe this node, such as its zone. Every connected node sees them.</summary>
-    /// <value>Default: empty. All names and values together have at most 1,024 bytes in UTF-8.</value>
+    /// <summary>
+    /// Name-value pairs that describe this node, such as its zone. Every connected node can read them.
+    /// </summary>
+    /// <value>Default: empty. The combined size of all names and values is limited to 1,024 bytes in UTF-8.</value>
     public IDictionary<string, string> Metadata { get; } = new Dictionary<string, string>();
 
     /// <summary>How long a follower waits for a message from a leader before it starts an election.</summary>
     /// <value>
-    /// At least three heartbeat intervals. Default: 150 ms, or these three if that is more. If heartbeats arrived late
-    /// in the last 30 seconds, or if the node has just started, it waits longer, up to five times this value.
+    /// At least three heartbeat intervals. Default: 150 ms or three heartbeat intervals, whichever is greater. The node
+    /// waits up to five times as long if it has just started or if heartbeats arrived late in the last 30 seconds.
     /// </value>
     public TimeSpan ElectionTimeout
     {
@@ -54,14 +56,14 @@ public sealed class RaftHostOptions
     }
 
     /// <summary>How often a leader sends heartbeats.</summary>
-    /// <value>More than zero. Default: 50 ms, or a third of the election timeout if that is less.</value>
+    /// <value>Greater than zero. Default: 50 ms, or a third of the election timeout if that is less.</value>
     public TimeSpan HeartbeatInterval
     {
         get => _times.HeartbeatInterval;
         set => _times = _times with { ChosenInterval = value };
     }
 
-    /// <summary>The folder for the state. Each node uses a subfolder with its own name.</summary>
+    /// <summary>The folder for the state. Each node uses a subfolder named after itself.</summary>
     /// <value>Default: null. The state is then kept in memory, and the node loses it when it restarts.</value>
     public string? PersistentStatePath { get; set; }
 
@@ -77,8 +79,8 @@ public sealed class RaftHostOptions
     public PeerTlsOptions Tls { get; } = new();
 
     /// <summary>
-    /// This option has no effect any more. Nodes that keep their state in memory always form a new cluster when too
-    /// many of them have restarted to form a quorum. If the state is on disks, an operator decides.
+    /// This setting no longer has any effect. Nodes that keep their state in memory always form a new cluster when too
+    /// many of them have restarted to form a quorum. If the state is on disk, an operator must decide.
     /// </summary>
     /// <value>Default: false.</value>
     public bool ReformWhenStateLost { get; set; }
@@ -87,7 +89,7 @@ public sealed class RaftHostOptions
     /// <value>At least 1. Default: 100,000.</value>
     public int SnapshotEveryEntries { get; set; } = 100_000;
 
-    /// <summary>The size of the log since the last snapshot at which the next one is taken, in bytes.</summary>
+    /// <summary>The log size since the last snapshot, in bytes, that triggers the next snapshot.</summary>
     /// <value>At least 1 MiB. Default: 64 MiB.</value>
     public long SnapshotEveryBytes { get; set; } = 64L * 1024 * 1024;
 
@@ -99,14 +101,14 @@ public sealed class RaftHostOptions
     /// <value>From 1 byte to 512 MiB. Default: 1 MiB.</value>
     public int MaxCommandBytes { get; set; } = 1024 * 1024;
 
-    /// <summary>The maximum number of commands that wait to be applied. More are refused as busy.</summary>
+    /// <summary>
+    /// The maximum number of commands waiting to be applied. Additional commands are rejected as busy.
+    /// </summary>
     /// <value>At least 1. Default: 10,000.</value>
     public int MaxPendingProposals { get; set; } = 10_000;
 
-    /// <summary>Lets the leader answer reads while it holds its lease, without asking a quorum.</summary>
-    /// <value>
-    /// Default: false. Safe only if no clock in the cluster runs more than a tenth faster than another.
-    /// </value>
+    /// <summary>Whether the leader serves reads without contacting a quorum while it holds its lease.</summary>
+    /// <value>Default: false. Safe only if no clock in the cluster runs more than 10% faster than another.</value>
     public bool LeaseReads { get; set; }
 
     /// <summary>True if the node has no endpoint for other nodes.</summary>
@@ -126,15 +128,15 @@ public sealed class RaftHostOptions
 public sealed class PeerTlsOptions
 {
     /// <summary>
-    /// The certificate that this node presents to nodes that it connects to. It is renewed when its files are replaced.
-    /// To present it to callers too, use <see cref="Hosting.CertificateFile.ApplyTo"/>.
+    /// The client certificate that this node presents when it connects to other nodes. It is reloaded when its files
+    /// are replaced. To also use it as the server certificate, call <see cref="Hosting.CertificateFile.ApplyTo"/>.
     /// </summary>
     /// <value>Default: null. <see cref="ClientCertificate"/> is then presented.</value>
     public CertificateFile? CertificateFile { get; set; }
 
     /// <summary>
-    /// The certificate that this node presents to nodes that it connects to. You can set another one while the node
-    /// runs. New connections then use it.
+    /// The client certificate that this node presents when it connects to other nodes. If you replace it while the node
+    /// is running, new connections use the new certificate.
     /// </summary>
     /// <value>Default: null, no certificate. It is ignored if <see cref="CertificateFile"/> is set.</value>
     public X509Certificate2? ClientCertificate { get; set; }
@@ -144,9 +146,10 @@ public sealed class PeerTlsOptions
     public RemoteCertificateValidationCallback? ValidateServer { get; set; }
 
     /// <summary>
-    /// Validates the certificate of a node that connects to this node, after the server has accepted it. By default the
-    /// server accepts what the machine trusts. If this is set, nodes without a certificate are refused and no secret is
-    /// needed. The certificates on both sides must then distinguish members of the cluster from everybody else.
+    /// Validates the client certificate of a connecting node, after the server has accepted it. By default, the server
+    /// accepts certificates that the machine trusts. If you set this property, nodes without a certificate are rejected
+    /// and no secret is required. The certificates on both sides must then distinguish cluster members from all other
+    /// parties.
     /// </summary>
     /// <value>Default: null. Client certificates are ignored.</value>
     public Func<X509Certificate2, bool>? ValidateClient { get; set; }

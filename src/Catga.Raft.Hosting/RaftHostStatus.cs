@@ -3,7 +3,7 @@ using Catga.Raft.Hosting.Formation;
 
 namespace Catga.Raft.Hosting;
 
-/// <summary>The status of a node and its cluster at one moment.</summary>
+/// <summary>A snapshot of the status of a node and its cluster.</summary>
 public sealed record RaftHostStatus
 {
     /// <summary>The name of the node.</summary>
@@ -12,10 +12,10 @@ public sealed record RaftHostStatus
     /// <summary>The URL at which the other nodes reach this node.</summary>
     public required Uri Endpoint { get; init; }
 
-    /// <summary>Says whether the node belongs to a cluster.</summary>
+    /// <summary>Indicates whether the node belongs to a cluster.</summary>
     public required ClusterPhase Phase { get; init; }
 
-    /// <summary>The id of the cluster; null before the cluster is formed.</summary>
+    /// <summary>The ID of the cluster; null before the cluster is formed.</summary>
     public required ClusterId? Cluster { get; init; }
 
     /// <summary>The status of the Raft algorithm; null before the cluster is formed.</summary>
@@ -31,8 +31,8 @@ public sealed record RaftHostStatus
     public required IReadOnlyList<HostMember> Members { get; init; }
 
     /// <summary>
-    /// True if the disk has not answered for ten seconds. The node can then store nothing, and the other nodes continue
-    /// without it.
+    /// True if the disk has been unresponsive for 10 seconds. The node then cannot store anything, and the other nodes
+    /// continue without it.
     /// </summary>
     public bool IsDiskHanging { get; init; }
 
@@ -43,7 +43,7 @@ public sealed record RaftHostStatus
     internal string? LeftBehind { get; init; }
 }
 
-/// <summary>Says whether a node belongs to a cluster.</summary>
+/// <summary>Specifies whether a node belongs to a cluster.</summary>
 public enum ClusterPhase
 {
     /// <summary>There is no cluster yet. The node waits until it has connected to all configured members.</summary>
@@ -77,7 +77,7 @@ public sealed record HostMember
     /// <summary>True if the node votes.</summary>
     public required bool IsVoter { get; init; }
 
-    /// <summary>True if a connection to the node is open, and for this node itself.</summary>
+    /// <summary>True if a connection to the node is open, or if the member is this node.</summary>
     public required bool IsConnected { get; init; }
 
     /// <summary>True if the node votes but never leads. False if it has never connected to this node.</summary>
@@ -86,7 +86,7 @@ public sealed record HostMember
     /// <summary>True if the node never votes. False if it has never connected to this node.</summary>
     public bool IsObserver { get; init; }
 
-    /// <summary>What the node says about itself in <see cref="RaftHostOptions.Metadata"/>.</summary>
+    /// <summary>The metadata that the node has set in <see cref="RaftHostOptions.Metadata"/>.</summary>
     /// <value>Empty if the node has never connected to this node.</value>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 }

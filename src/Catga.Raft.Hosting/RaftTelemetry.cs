@@ -1,6 +1,6 @@
 namespace Catga.Raft.Hosting;
 
-/// <summary>The names of the metrics and tags of a node. They never change.</summary>
+/// <summary>The names of a node's metrics and tags. These names never change.</summary>
 /// <remarks>With OpenTelemetry, call <c>AddMeter(RaftTelemetry.MeterName)</c>.</remarks>
 public static class RaftTelemetry
 {
@@ -11,7 +11,7 @@ public static class RaftTelemetry
     public const string Elections = "catga.cluster.elections";
 
     /// <summary>
-    /// Counter: messages of the leader that arrived more than one heartbeat interval late. Tag: <see cref="Node"/>.
+    /// Counter: messages from the leader that arrived more than one heartbeat interval late. Tag: <see cref="Node"/>.
     /// </summary>
     public const string LateHeartbeats = "catga.cluster.heartbeats.late";
 
@@ -25,7 +25,7 @@ public static class RaftTelemetry
     /// <summary>Gauge: the size of the log since the last snapshot, in bytes. Tag: <see cref="Node"/>.</summary>
     public const string LogSize = "catga.cluster.log.size";
 
-    /// <summary>Counter: how often the log was written to the disk. One write can store many entries.</summary>
+    /// <summary>Counter: log writes to disk. One write can store many entries.</summary>
     public const string LogSyncs = "catga.cluster.log.syncs";
 
     /// <summary>Tag: the name of the node that reports the value.</summary>

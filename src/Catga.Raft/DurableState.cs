@@ -14,7 +14,8 @@ public sealed record DurableState(SnapshotPoint Snapshot)
     public MemberId? VotedFor { get; init; }
 
     /// <summary>
-    /// The longest promise that this node may have given. After a start, it gives no vote for that long.
+    /// The longest time for which this node may have promised not to vote for another node. After startup, the node
+    /// grants no votes for this long.
     /// </summary>
     /// <value>Default: zero, for a node that has never followed a leader.</value>
     public TimeSpan LongestPromise { get; init; }

@@ -4,7 +4,7 @@ using Catga.Raft.Messages;
 
 namespace Catga.Raft;
 
-/// <summary>Something that the node wants its environment to do.</summary>
+/// <summary>An action that the node asks its host to perform.</summary>
 /// <remarks>
 /// The effects must be performed in the order of the list, within one step and across steps. Writes can run in the
 /// background and be combined, but a <see cref="Send"/> must wait until everything listed before it is durable. Only a
@@ -13,7 +13,7 @@ namespace Catga.Raft;
 /// </remarks>
 public abstract record RaftEffect
 {
-    /// <summary>Store term and vote. The answer is <see cref="RaftInput.VotePersisted"/>.</summary>
+    /// <summary>Stores the term and vote. The host responds with <see cref="RaftInput.VotePersisted"/>.</summary>
     /// <param name="Term">The current term.</param>
     /// <param name="VotedFor">The candidate that the node votes for in this term; null if it has not voted.</param>
     public sealed record PersistVote(Term Term, MemberId? VotedFor) : RaftEffect
@@ -25,7 +25,9 @@ public abstract record RaftEffect
         public TimeSpan LongestPromise { get; init; }
     }
 
-    /// <summary>Append entries to the stored log. The answer is <see cref="RaftInput.EntriesPersisted"/>.</summary>
+    /// <summary>
+    /// Appends entries to the stored log. The host responds with <see cref="RaftInput.EntriesPersisted"/>.
+    /// </summary>
     /// <param name="Entries">At least one entry, without gaps.</param>
     public sealed record PersistEntries(IReadOnlyList<LogEntry> Entries) : RaftEffect
     {
@@ -33,7 +35,7 @@ public abstract record RaftEffect
         public LogIndex Committed { get; init; }
     }
 
-    /// <summary>Remove the end of the stored log, which conflicts with that of a newer leader (Raft §5.3).</summary>
+    /// <summary>Removes the end of the stored log, which conflicts with a newer leader's log (Raft §5.3).</summary>
     /// <param name="From">The first entry to remove.</param>
     public sealed record TruncateSuffix(LogIndex From) : RaftEffect;
 
@@ -41,36 +43,36 @@ public abstract record RaftEffect
     /// <param name="UpTo">The last entry that can be removed.</param>
     public sealed record DropPrefix(LogIndex UpTo) : RaftEffect;
 
-    /// <summary>Send a message to a member. It must not reach another incarnation of the same node.</summary>
+    /// <summary>Sends a message to a member. The message must not reach another incarnation of the same node.</summary>
     /// <param name="To">The receiver.</param>
     /// <param name="Message">The message.</param>
     public sealed record Send(MemberId To, RaftMessage Message) : RaftEffect;
 
-    /// <summary>Start the timer. It replaces the previous timer.</summary>
-    /// <param name="At">When the timer elapses, on the clock of the inputs.</param>
+    /// <summary>Starts the timer, replacing the previous timer.</summary>
+    /// <param name="At">When the timer elapses, on the same clock as the inputs.</param>
     public sealed record ArmTimer(TimeSpan At) : RaftEffect;
 
-    /// <summary>Apply committed entries to the state, in order and once each.</summary>
-    /// <param name="Entries">At least one entry, without a gap to the ones before.</param>
+    /// <summary>Applies committed entries to the state, in order and exactly once.</summary>
+    /// <param name="Entries">At least one entry, contiguous with the previously applied entries.</param>
     public sealed record Apply(IReadOnlyList<LogEntry> Entries) : RaftEffect;
 
     /// <summary>
-    /// A proposal or a membership change has been given an index in the log. It is done when an entry of the same term
-    /// is applied at that index.
+    /// A proposal or membership change has been assigned a log index. It is complete when an entry of the same term is
+    /// applied at that index.
     /// </summary>
-    /// <param name="Id">The id of the request.</param>
+    /// <param name="Id">The ID of the request.</param>
     /// <param name="Index">The index of the entry.</param>
     /// <param name="Term">The term. If an entry of another term is applied there, the request is lost.</param>
     public sealed record Accepted(long Id, LogIndex Index, Term Term) : RaftEffect;
 
-    /// <summary>A request was refused. It has no effect.</summary>
-    /// <param name="Id">The id of the request.</param>
+    /// <summary>A request was rejected. It has no effect.</summary>
+    /// <param name="Id">The ID of the request.</param>
     /// <param name="Reason">The reason.</param>
     /// <param name="Leader">The current leader, if it is known.</param>
     public sealed record Refused(long Id, RefusalReason Reason, MemberId? Leader) : RaftEffect;
 
-    /// <summary>A read can be answered from the state as it is after the effects listed before.</summary>
-    /// <param name="ReadId">The id of the read.</param>
+    /// <summary>A read can be served from the state that results from the preceding effects.</summary>
+    /// <param name="ReadId">The ID of the read.</param>
     public sealed record ReadReady(long ReadId) : RaftEffect;
 
     /// <summary>
@@ -81,16 +83,18 @@ public abstract record RaftEffect
     /// <param name="Term">The new term. It can be used as a fencing token.</param>
     public sealed record BecameLeader(Term Term) : RaftEffect;
 
-    /// <summary>The node is no longer an active leader. Listed before another node can become one.</summary>
+    /// <summary>
+    /// The node is no longer an active leader. This effect is emitted before another node can become one.
+    /// </summary>
     /// <param name="Term">The term in which the node was the leader.</param>
     public sealed record LostLeadership(Term Term) : RaftEffect;
 
     /// <summary>A leadership transfer has ended on this node.</summary>
-    /// <param name="Id">The id of the request.</param>
+    /// <param name="Id">The ID of the request.</param>
     /// <param name="HandedOver">True if the target was asked to take over and this node has stepped down.</param>
     public sealed record TransferEnded(long Id, bool HandedOver) : RaftEffect;
 
-    /// <summary>The node has heard of another leader, or knows of none any more.</summary>
+    /// <summary>The node has learned of a new leader, or no longer knows of any leader.</summary>
     /// <param name="Term">The current term.</param>
     /// <param name="Leader">The leader, as far as the node knows.</param>
     public sealed record LeaderChanged(Term Term, MemberId? Leader) : RaftEffect;
@@ -100,29 +104,31 @@ public abstract record RaftEffect
     /// <param name="Last">The last entry on the disk.</param>
     public sealed record FoundOutdated(LogPosition Acknowledged, LogPosition Last) : RaftEffect;
 
-    /// <summary>Read old entries, for a follower. The answer is <see cref="RaftInput.EntriesRead"/>.</summary>
+    /// <summary>Reads old entries for a follower. The host responds with <see cref="RaftInput.EntriesRead"/>.</summary>
     /// <param name="For">The follower.</param>
     /// <param name="From">The first entry to read.</param>
     /// <param name="MaxEntries">The maximum number of entries.</param>
-    /// <param name="MaxBytes">The maximum size of all entries together. One entry is always read.</param>
+    /// <param name="MaxBytes">The maximum total size of the entries. At least one entry is always read.</param>
     public sealed record ReadEntries(MemberId For, LogIndex From, int MaxEntries, int MaxBytes) : RaftEffect;
 
-    /// <summary>Read a part of the newest snapshot. The answer is <see cref="RaftInput.SnapshotRead"/>.</summary>
+    /// <summary>
+    /// Reads a chunk of the newest snapshot. The host responds with <see cref="RaftInput.SnapshotRead"/>.
+    /// </summary>
     /// <param name="For">The follower.</param>
     /// <param name="SnapshotIndex">The snapshot that the follower is receiving.</param>
     /// <param name="Offset">The offset to read from, in bytes.</param>
     /// <param name="MaxBytes">The maximum number of bytes.</param>
     public sealed record ReadSnapshot(MemberId For, LogIndex SnapshotIndex, long Offset, int MaxBytes) : RaftEffect;
 
-    /// <summary>Store a part of a snapshot from the leader. Offset zero starts a new snapshot.</summary>
+    /// <summary>Stores a chunk of a snapshot from the leader. Offset zero starts a new snapshot.</summary>
     /// <param name="Point">The last entry that the snapshot covers, and the members at that time.</param>
-    /// <param name="Offset">The offset of this part, in bytes.</param>
-    /// <param name="Content">The bytes of this part.</param>
+    /// <param name="Offset">The offset of this chunk, in bytes.</param>
+    /// <param name="Content">The bytes of this chunk.</param>
     public sealed record WriteSnapshot(SnapshotPoint Point, long Offset, ReadOnlyMemory<byte> Content) : RaftEffect;
 
     /// <summary>
-    /// Install the received snapshot: make it durable, let the log start after it, and restore the state from it. A
-    /// crash must not leave only some of this done.
+    /// Installs the received snapshot: makes it durable, starts the log after it, and restores the state from it. These
+    /// steps must be atomic, even if the node crashes.
     /// </summary>
     /// <param name="Point">The last entry that the snapshot covers, and the members at that time.</param>
     public sealed record InstallSnapshot(SnapshotPoint Point) : RaftEffect;

@@ -11,7 +11,7 @@ public sealed record RaftSettings
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromMilliseconds(150);
 
     /// <summary>How often a leader sends heartbeats.</summary>
-    /// <value>More than zero. Default: 30 ms.</value>
+    /// <value>Greater than zero. Default: 30 ms.</value>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(30);
 
     /// <summary>The seed for random timeouts.</summary>
@@ -19,9 +19,9 @@ public sealed record RaftSettings
     public ulong Seed { get; init; }
 
     /// <summary>
-    /// The highest number by which the term can rise when a node starts an election, if it has started with a log and
-    /// nothing has been committed since. The actual number is random. The disk may be an older copy, and then terms
-    /// above its own may already have had leaders.
+    /// The maximum amount by which a node increases the term for an election, if the node started with an existing log
+    /// and nothing has been committed since. The actual amount is random. The disk may be an older copy, in which case
+    /// higher terms may already have had leaders.
     /// </summary>
     /// <value>At least 1. Default: 1.</value>
     public int MaxTermStepAfterStart { get; init; } = 1;
@@ -31,16 +31,16 @@ public sealed record RaftSettings
     public bool IsStandby { get; init; }
 
     /// <summary>
-    /// True if the process is slow when it has just started, for example because its code is compiled. For 30 seconds,
-    /// the node then promises a leader to vote for no other node as long as on a busy machine.
+    /// True if the process is slow right after startup, for example because its code is being compiled. For 30 seconds,
+    /// the node's promise not to vote for another node then lasts as long as it would on a busy machine.
     /// </summary>
     /// <value>Default: false.</value>
     public bool IsSlowAfterStart { get; init; }
 
-    /// <summary>Lets the leader answer reads under its lease, without a quorum (dissertation §6.4.1).</summary>
-    /// <value>
-    /// Default: false. Safe only if no clock in the cluster runs more than a tenth faster than another.
-    /// </value>
+    /// <summary>
+    /// Whether the leader serves reads under its lease, without contacting a quorum (dissertation §6.4.1).
+    /// </summary>
+    /// <value>Default: false. Safe only if no clock in the cluster runs more than 10% faster than another.</value>
     public bool LeaseReads { get; init; }
 
     /// <summary>The maximum number of entries in one message.</summary>
@@ -51,7 +51,7 @@ public sealed record RaftSettings
     /// <value>At least 1. Default: 64 KiB, so that heartbeats do not wait long behind large messages.</value>
     public int MaxBytesPerAppend { get; init; } = 64 * 1024;
 
-    /// <summary>The maximum number of unanswered messages with entries to one follower.</summary>
+    /// <summary>The maximum number of unacknowledged messages with entries per follower.</summary>
     /// <value>At least 1. Default: 16.</value>
     public int MaxInFlightAppends { get; init; } = 16;
 
@@ -59,24 +59,24 @@ public sealed record RaftSettings
     /// <value>At least 1. Default: 1 MiB.</value>
     public int MaxCommandBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>The maximum size of the entries in memory. Beyond it, a leader refuses proposals.</summary>
+    /// <summary>The maximum size of the entries in memory. Above this limit, the leader rejects proposals.</summary>
     /// <value>At least twice the largest command. Default: 64 MiB.</value>
     public int MaxLogBytesInMemory { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The number of entries kept before a snapshot, for followers that are a little behind.</summary>
+    /// <summary>The number of entries kept before a snapshot, for followers that are slightly behind.</summary>
     /// <value>At least 0. Default: 10,000.</value>
     public int EntriesKeptBehindSnapshot { get; init; } = 10_000;
 
-    /// <summary>The size of one part of a snapshot, in bytes.</summary>
+    /// <summary>The size of one chunk of a snapshot, in bytes.</summary>
     /// <value>At least 1. Default: 64 KiB.</value>
     public int SnapshotChunkBytes { get; init; } = 64 * 1024;
 
-    /// <summary>The maximum number of reads that wait for the confirmation of a quorum.</summary>
+    /// <summary>The maximum number of reads waiting for quorum confirmation.</summary>
     /// <value>At least 1. Default: 10,000.</value>
     public int MaxPendingReads { get; init; } = 10_000;
 
-    /// <summary>Checks that all settings are in their ranges.</summary>
-    /// <exception cref="ArgumentException">A setting is out of its range. The message names it.</exception>
+    /// <summary>Validates that all settings are in range.</summary>
+    /// <exception cref="ArgumentException">A setting is out of range. The message identifies the setting.</exception>
     public void Validate()
     {
         Require(HeartbeatInterval > TimeSpan.Zero, nameof(HeartbeatInterval), "more than zero");

@@ -3,7 +3,7 @@ using Catga.Raft.Membership;
 
 namespace Catga.Raft;
 
-/// <summary>The status of a node at one moment. All properties belong to the same moment.</summary>
+/// <summary>A consistent snapshot of a node's status.</summary>
 public sealed record RaftStatus
 {
     /// <summary>The node and its incarnation.</summary>
@@ -15,9 +15,7 @@ public sealed record RaftStatus
     /// <summary>The current term.</summary>
     public required Term Term { get; init; }
 
-    /// <summary>
-    /// The leader of the term, if known. A leader names itself once it is active.
-    /// </summary>
+    /// <summary>The leader of the term, if known. A leader reports itself once it is active.</summary>
     public required MemberId? Leader { get; init; }
 
     /// <summary>
@@ -45,7 +43,7 @@ public enum RaftRole
     /// <summary>Follows the leader and votes in elections.</summary>
     Follower,
 
-    /// <summary>Asks whether it could win an election, before it raises the term (dissertation §9.6).</summary>
+    /// <summary>Checks whether it could win an election before it increments the term (dissertation §9.6).</summary>
     PreCandidate,
 
     /// <summary>Asks for votes (Raft §5.2).</summary>

@@ -1,6 +1,6 @@
 namespace Catga.Raft;
 
-/// <summary>Why a node has refused a request. A refused request has no effect.</summary>
+/// <summary>Specifies why a node rejected a request. A rejected request has no effect.</summary>
 public enum RefusalReason
 {
     /// <summary>The node is not the leader.</summary>
@@ -15,7 +15,9 @@ public enum RefusalReason
     /// <summary>The leader is handing over leadership.</summary>
     HandingOver,
 
-    /// <summary>Another change is not finished, or no entry of this term is committed (dissertation §4.1).</summary>
+    /// <summary>
+    /// Another change is in progress, or no entry of this term has been committed yet (dissertation §4.1).
+    /// </summary>
     TooEarly,
 
     /// <summary>The learner has not caught up (dissertation §4.2.1).</summary>
@@ -27,14 +29,17 @@ public enum RefusalReason
     /// <summary>Too many nodes have lost their state to form a quorum. An operator must decide what to do.</summary>
     StateLost,
 
-    /// <summary>The node does not belong to a cluster yet, or not any more. Only a host gives this reason.</summary>
+    /// <summary>
+    /// The node does not yet belong, or no longer belongs, to a cluster. Only a host returns this reason.
+    /// </summary>
     NoCluster,
 
-    /// <summary>The node has stopped or failed. Only a host gives this reason.</summary>
+    /// <summary>The node has stopped or failed. Only a host returns this reason.</summary>
     Stopped,
 
     /// <summary>
-    /// Too few of the voters that would remain answer the leader. Without a majority, the cluster would have no leader.
+    /// Too few of the remaining voters are responding to the leader. Without a majority, the cluster would have no
+    /// leader.
     /// </summary>
     WouldLoseQuorum,
 }

@@ -8,13 +8,13 @@ namespace Catga.Store;
 public static class BackupEndpointExtensions
 {
     /// <summary>
-    /// Returns backups at <c>/.catga/backup</c> to callers that know the secret of the cluster.
-    /// <c>StoreRecovery.DownloadBackupAsync</c> downloads one.
+    /// Serves backups at <c>/.catga/backup</c> to callers that know the cluster secret. To download a backup, use
+    /// <c>StoreRecovery.DownloadBackupAsync</c>.
     /// </summary>
     /// <remarks>
-    /// The backup is not encrypted, so use https between machines. Nodes without a secret return no backups.
+    /// The backup is not encrypted, so use HTTPS between machines. Nodes without a secret do not serve backups.
     /// </remarks>
-    /// <param name="endpoints">The endpoints of the application.</param>
+    /// <param name="endpoints">The endpoint route builder.</param>
     /// <returns>A builder to add conventions.</returns>
     public static IEndpointConventionBuilder MapStoreBackup(this IEndpointRouteBuilder endpoints)
     {

@@ -3,14 +3,14 @@ using Catga.Dispatch;
 namespace Catga.Store;
 
 /// <summary>
-/// The replicated store, for code that is not a handler, such as hosted services, endpoints and tools.
+/// Provides access to the replicated store outside handlers, such as in hosted services, endpoints and tools.
 /// </summary>
 [NeedsCall(typeof(IReplicatedStore), "AddReplicatedStore()")]
 public interface IReplicatedStore
 {
     /// <summary>Gets the current state of the store for reading.</summary>
     /// <param name="consistency">How recent the state must be.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>
     /// The state, or an error if no quorum confirms that it is recent: <c>catga.no_leader</c>, <c>catga.state_lost</c>
     /// or <see cref="CatgaErrorCodes.Unavailable"/>.
@@ -18,17 +18,15 @@ public interface IReplicatedStore
     ValueTask<CatgaResult<IStoreReader>> ReadAsync(
         ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Runs a transaction on the leader. After a conflict with another transaction, it runs again.
-    /// </summary>
+    /// <summary>Runs a transaction on the leader, and retries it if it conflicts with another transaction.</summary>
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="work">
-    /// Reads and writes entries. It can be called several times, so it should change nothing outside the transaction.
-    /// If it returns an error or throws an exception, the transaction is undone.
+    /// The delegate that reads and writes entries. It can be called several times, so it should have no side effects
+    /// outside the transaction. If it returns an error or throws an exception, the transaction is rolled back.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancelled when the caller stops waiting. Before the transaction is in the log, this leads to an
-    /// <see cref="OperationCanceledException"/>, and nothing is written. Later, the result is
+    /// Cancels the wait. If the transaction is not in the log yet, the call throws an
+    /// <see cref="OperationCanceledException"/> and writes nothing. Otherwise, the result is
     /// <c>catga.outcome_unknown</c>.
     /// </param>
     /// <returns>
@@ -42,29 +40,29 @@ public interface IReplicatedStore
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Watches the entries whose keys start with a prefix. The stream first contains the existing entries, and then
-    /// every change, in the order in which this node applies the changes.
+    /// Watches the entries whose keys start with a prefix. The stream yields the existing entries first, and then every
+    /// change in the order in which this node applies it.
     /// </summary>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="prefix">The prefix; empty to watch all entries.</param>
-    /// <param name="cancellationToken">Cancelled to stop watching.</param>
+    /// <param name="cancellationToken">Stops the watch.</param>
     /// <returns>A stream that does not end.</returns>
-    /// <exception cref="WatchLostException">Some changes are missing. The stream throws this exception.</exception>
+    /// <exception cref="WatchLostException">Thrown by the stream if it has missed changes.</exception>
     IAsyncEnumerable<StoreChange<T>> WatchAsync<T>(string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Writes a backup of the complete state. This works on every node, and the store can be used in the meantime.
-    /// <c>StoreRecovery.Restore</c> creates a new cluster from a backup.
+    /// Writes a backup of the entire state. You can call this method on any node, and the store remains available
+    /// during the backup. To create a new cluster from a backup, use <c>StoreRecovery.Restore</c>.
     /// </summary>
-    /// <param name="destination">The stream to write to. Another thread writes to it, without awaiting.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting for a recent state.</param>
+    /// <param name="destination">The destination stream. Catga writes to it synchronously on another thread.</param>
+    /// <param name="cancellationToken">Cancels the wait for an up-to-date state.</param>
     /// <returns>
     /// The log index of the last entry in the backup, or an error if no quorum confirms that the state is recent.
     /// </returns>
     ValueTask<CatgaResult<long>> BackUpAsync(Stream destination, CancellationToken cancellationToken = default);
 }
 
-/// <summary>A change of an entry.</summary>
+/// <summary>A change to an entry.</summary>
 /// <typeparam name="T">The type of the value.</typeparam>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The new value; the default value if the entry was deleted.</param>
@@ -73,8 +71,8 @@ public interface IReplicatedStore
 public sealed record StoreChange<T>(string Key, T? Value, bool IsDeleted, long Version);
 
 /// <summary>
-/// Some changes are missing from a stream of <see cref="IReplicatedStore.WatchAsync"/>, because the reader was too slow
-/// or because this node has loaded a snapshot. Call the method again to get the current entries.
+/// Thrown when a <see cref="IReplicatedStore.WatchAsync"/> stream has missed changes, because the reader was too slow
+/// or this node loaded a snapshot. Call the method again to get the current entries.
 /// </summary>
 public sealed class WatchLostException()
     : Exception("Some changes of the store are missing. Call WatchAsync again to get the current entries.");

@@ -3,11 +3,10 @@ using Catga.Dispatch;
 
 namespace Catga.Store;
 
-/// <summary>Reads from one state of the store. Later changes have no effect on it.</summary>
+/// <summary>Reads from a snapshot of the store. Later changes do not affect the snapshot.</summary>
 /// <remarks>
-/// The handler of a query takes it in its constructor and needs one of the attributes
-/// <see cref="LinearizableReadAttribute"/>, <see cref="LeaseReadAttribute"/> and <see cref="LocalReadAttribute"/>. Keys
-/// are sorted by their UTF-8 bytes.
+/// Inject this interface into a query handler that has <see cref="LinearizableReadAttribute"/>,
+/// <see cref="LeaseReadAttribute"/> or <see cref="LocalReadAttribute"/>. Keys are sorted by their UTF-8 bytes.
 /// </remarks>
 [NeedsCall(typeof(IStoreReader), "AddReplicatedStore()")]
 public interface IStoreReader
@@ -17,7 +16,7 @@ public interface IStoreReader
     /// <param name="key">The key.</param>
     /// <param name="value">The value, if the entry exists.</param>
     /// <returns>Whether the entry exists.</returns>
-    /// <exception cref="InvalidOperationException">The handler has no attribute for reading.</exception>
+    /// <exception cref="InvalidOperationException">The handler has no read consistency attribute.</exception>
     bool TryGet<T>(string key, [MaybeNullWhen(false)] out T value);
 
     /// <summary>Reads the entries whose keys start with a prefix, in the order of their keys.</summary>
@@ -25,10 +24,11 @@ public interface IStoreReader
     /// <param name="prefix">The prefix; empty to read all entries.</param>
     /// <param name="max">The maximum number of entries; at least 1. Default: 1,000.</param>
     /// <param name="after">
-    /// Only later keys are read. To get the next page, pass the last key of the previous page. Default: null.
+    /// The key after which the scan starts. To get the next page, pass the last key of the previous page. Default:
+    /// null.
     /// </param>
     /// <returns>The entries.</returns>
-    /// <exception cref="InvalidOperationException">The handler has no attribute for reading.</exception>
+    /// <exception cref="InvalidOperationException">The handler has no read consistency attribute.</exception>
     /// <exception cref="StoreException">
     /// The transaction has scanned more than <see cref="StoreOptions.MaxScannedEntries"/>.
     /// </exception>
@@ -38,7 +38,7 @@ public interface IStoreReader
     /// <typeparam name="T">The type of the value.</typeparam>
     /// <param name="key">The key.</param>
     /// <returns>The value; the default value if the entry does not exist.</returns>
-    /// <exception cref="InvalidOperationException">The handler has no attribute for reading.</exception>
+    /// <exception cref="InvalidOperationException">The handler has no read consistency attribute.</exception>
     T? Get<T>(string key) => TryGet(key, out T? value) ? value : default;
 }
 

@@ -3,13 +3,13 @@ using Catga.Dispatch;
 namespace Catga.Store;
 
 /// <summary>
-/// Reads and writes entries in a transaction. The handler of a command takes it in its constructor and needs the
-/// attribute <see cref="TransactionalAttribute"/>.
+/// Reads and writes entries in a transaction. Inject this interface into a command handler that has
+/// <see cref="TransactionalAttribute"/>.
 /// </summary>
 /// <remarks>
-/// Transactions are serializable. A transaction reads the state at its start and its own changes. If another
-/// transaction has changed something that it has read, the handler runs again with the new state. The messages that the
-/// handler adds to the outbox and the reply that the inbox records belong to the same transaction.
+/// Transactions are serializable. A transaction sees the state as of its start, plus its own changes. If another
+/// transaction changes data that this one has read, the handler runs again with the new state. The handler's outbox
+/// messages and the reply that the inbox records are part of the same transaction.
 /// </remarks>
 [NeedsCall(typeof(IStoreTransaction), "AddReplicatedStore()")]
 public interface IStoreTransaction : IStoreReader
@@ -29,8 +29,8 @@ public interface IStoreTransaction : IStoreReader
 }
 
 /// <summary>
-/// The store has refused a call that does not return a <see cref="CatgaResult{T}"/>. In a handler with
-/// <c>[Transactional]</c>, you do not need to catch it: the caller of the handler gets the error.
+/// Thrown when the store rejects a call that does not return a <see cref="CatgaResult{T}"/>. You do not need to catch
+/// it in a <c>[Transactional]</c> handler: the handler's caller receives the error.
 /// </summary>
 /// <param name="error">The reason.</param>
 public sealed class StoreException(CatgaError error) : Exception(error?.ToString())

@@ -3,7 +3,7 @@ using Catga.Dispatch;
 
 namespace Catga.Store;
 
-/// <summary>Gives a handler one state of the store to read from.</summary>
+/// <summary>Provides a handler with a snapshot of the store to read from.</summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 public abstract class ReadBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
@@ -35,7 +35,7 @@ public abstract class ReadBehavior<TRequest, TResponse> : IPipelineBehavior<TReq
     }
 }
 
-/// <summary><see cref="LinearizableReadAttribute"/> adds this behavior to a chain.</summary>
+/// <summary>The behavior that <see cref="LinearizableReadAttribute"/> adds to a chain.</summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="store">The store.</param>
@@ -43,8 +43,8 @@ public abstract class ReadBehavior<TRequest, TResponse> : IPipelineBehavior<TReq
 public sealed class LinearizableReadBehavior<TRequest, TResponse>(IReplicatedStore store)
     : ReadBehavior<TRequest, TResponse>(store, ReadConsistency.Linearizable)
 {
-    /// <summary>Is called if the application has no store.</summary>
-    /// <exception cref="InvalidOperationException">Always: the message names the missing call.</exception>
+    /// <summary>The constructor that is used if no store is registered.</summary>
+    /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public LinearizableReadBehavior()
         : this(null!)
@@ -52,7 +52,7 @@ public sealed class LinearizableReadBehavior<TRequest, TResponse>(IReplicatedSto
     }
 }
 
-/// <summary><see cref="LeaseReadAttribute"/> adds this behavior to a chain.</summary>
+/// <summary>The behavior that <see cref="LeaseReadAttribute"/> adds to a chain.</summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="store">The store.</param>
@@ -60,8 +60,8 @@ public sealed class LinearizableReadBehavior<TRequest, TResponse>(IReplicatedSto
 public sealed class LeaseReadBehavior<TRequest, TResponse>(IReplicatedStore store)
     : ReadBehavior<TRequest, TResponse>(store, ReadConsistency.Lease)
 {
-    /// <summary>Is called if the application has no store.</summary>
-    /// <exception cref="InvalidOperationException">Always: the message names the missing call.</exception>
+    /// <summary>The constructor that is used if no store is registered.</summary>
+    /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public LeaseReadBehavior()
         : this(null!)
@@ -69,7 +69,7 @@ public sealed class LeaseReadBehavior<TRequest, TResponse>(IReplicatedStore stor
     }
 }
 
-/// <summary><see cref="LocalReadAttribute"/> adds this behavior to a chain.</summary>
+/// <summary>The behavior that <see cref="LocalReadAttribute"/> adds to a chain.</summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="store">The store.</param>
@@ -77,8 +77,8 @@ public sealed class LeaseReadBehavior<TRequest, TResponse>(IReplicatedStore stor
 public sealed class LocalReadBehavior<TRequest, TResponse>(IReplicatedStore store)
     : ReadBehavior<TRequest, TResponse>(store, ReadConsistency.Local)
 {
-    /// <summary>Is called if the application has no store.</summary>
-    /// <exception cref="InvalidOperationException">Always: the message names the missing call.</exception>
+    /// <summary>The constructor that is used if no store is registered.</summary>
+    /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public LocalReadBehavior()
         : this(null!)

@@ -1,6 +1,6 @@
 namespace Catga.Store;
 
-/// <summary>How recent the data must be that a caller reads.</summary>
+/// <summary>Specifies how up to date the data returned by a read must be.</summary>
 public enum ReadConsistency
 {
     /// <summary>
@@ -9,13 +9,13 @@ public enum ReadConsistency
     Linearizable = 0,
 
     /// <summary>
-    /// The same as <see cref="Linearizable"/>, but the leader does not ask the other nodes while its lease is valid.
-    /// This is safe if no clock of the cluster runs more than a tenth faster than another one.
+    /// The same as <see cref="Linearizable"/>, but the leader does not contact the other nodes while its lease is
+    /// valid. This is safe if no clock in the cluster runs more than 10% faster than another.
     /// </summary>
     Lease = 1,
 
     /// <summary>
-    /// The data that this node has at the moment, which can be old. Works even if the other nodes cannot be reached.
+    /// The data currently on this node, which may be stale. Works even if the other nodes are unreachable.
     /// </summary>
     Local = 2,
 }

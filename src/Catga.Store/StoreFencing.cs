@@ -10,15 +10,15 @@ public static class StoreFencing
     public const string KeyPrefix = "catga/fences/";
 
     /// <summary>
-    /// Checks that no newer token was used for a resource, and remembers the token. Call it in every transaction that
-    /// changes the resource.
+    /// Verifies that no newer token has been used for a resource, and records the token. Call this method in every
+    /// transaction that changes the resource.
     /// </summary>
     /// <param name="transaction">The transaction that changes the resource.</param>
     /// <param name="resource">The name of the resource. You can choose any name.</param>
     /// <param name="token">The fencing token of the lock or of the leader.</param>
     /// <returns>
-    /// A success, or an error with the code <see cref="CatgaErrorCodes.Fenced"/>. Return the error from the handler, so
-    /// that the transaction is undone.
+    /// A successful result, or an error with the code <see cref="CatgaErrorCodes.Fenced"/>. Return the error from the
+    /// handler to roll back the transaction.
     /// </returns>
     public static CatgaResult<Unit> CheckFence(
         this IStoreTransaction transaction, string resource, FencingToken token)

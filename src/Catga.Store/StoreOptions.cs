@@ -2,7 +2,7 @@ using Catga.Raft.Hosting;
 
 namespace Catga.Store;
 
-/// <summary>The limits of the replicated store. The values of the leader apply, so use the same on all nodes.</summary>
+/// <summary>Limits for the replicated store. The leader's values apply, so use the same values on all nodes.</summary>
 public sealed class StoreOptions
 {
     /// <summary>The maximum size of a key, in UTF-8 bytes.</summary>
@@ -20,33 +20,33 @@ public sealed class StoreOptions
     /// <value>At least 1, at most <c>RaftHostOptions.MaxCommandBytes</c>. Default: 1,000,000.</value>
     public int MaxTransactionBytes { get; set; } = 1_000_000;
 
-    /// <summary>
-    /// How many entries a transaction can scan. The store reads them again when the transaction commits.
-    /// </summary>
+    /// <summary>The maximum number of entries that a transaction can scan. The store rereads them at commit.</summary>
     /// <value>At least 1. Default: 10,000.</value>
     public int MaxScannedEntries { get; set; } = 10_000;
 
     /// <summary>
-    /// How much memory the store can use, in bytes. This includes the messages and the recorded replies. The last tenth
-    /// is reserved for transactions that add no entries, so that you can delete entries when the store is full.
+    /// The maximum memory that the store can use, in bytes, including messages and recorded replies. The last 10% is
+    /// reserved for transactions that add no entries, so that you can delete entries when the store is full.
     /// </summary>
     /// <value>At least 1 MiB. Default: 536,870,912 (512 MiB).</value>
     public long MaxStoreBytes { get; set; } = 512L * 1024 * 1024;
 
-    /// <summary>How often a transaction is tried when it conflicts with others.</summary>
+    /// <summary>The maximum number of attempts for a transaction that conflicts with others.</summary>
     /// <value>1 to 100. Default: 8.</value>
     public int MaxAttempts { get; set; } = 8;
 
-    /// <summary>How many messages can wait in the outbox.</summary>
+    /// <summary>The maximum number of pending messages in the outbox.</summary>
     /// <value>At least 1. Default: 100,000.</value>
     public int OutboxCapacity { get; set; } = 100_000;
 
-    /// <summary>How many dead letters are stored. When there are more, the oldest is removed.</summary>
+    /// <summary>The maximum number of stored dead letters. When the limit is exceeded, the oldest is removed.</summary>
     /// <value>At least 1. Default: 1,000.</value>
     public int DeadLetterCapacity { get; set; } = 1_000;
 
-    /// <summary>How long the inbox stores a reply. A repeat that arrives later is handled as a new message.</summary>
-    /// <value>More than zero. Default: 1 day.</value>
+    /// <summary>
+    /// How long the inbox retains a reply. A duplicate that arrives later is handled as a new message.
+    /// </summary>
+    /// <value>Greater than zero. Default: 1 day.</value>
     public TimeSpan ReplyWindow { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>The maximum size of a recorded reply, in bytes.</summary>

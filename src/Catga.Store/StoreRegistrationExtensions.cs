@@ -20,14 +20,14 @@ public static class StoreRegistrationExtensions
 {
     /// <summary>
     /// Registers the replicated store: <see cref="IReplicatedStore"/>, <see cref="IStoreTransaction"/> and
-    /// <see cref="IStoreReader"/> for handlers, an outbox, an inbox, and the transactions of <c>[Transactional]</c>.
+    /// <see cref="IStoreReader"/> for handlers, an outbox, an inbox, and transactions for <c>[Transactional]</c>.
     /// </summary>
     /// <remarks>
-    /// You also need <c>AddCatgaCluster</c>, before or after this call, and <c>AddOutboxProcessor</c> to publish the
-    /// messages of the outbox. To use another format than JSON, register an <see cref="IStoreSerializer"/> before.
+    /// Also call <c>AddCatgaCluster</c>, before or after this method, and <c>AddOutboxProcessor</c> to publish outbox
+    /// messages. To use a format other than JSON, register an <see cref="IStoreSerializer"/> first.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="InvalidOperationException">
     /// The application has registered another store for <c>[Transactional]</c>.
     /// </exception>

@@ -3,7 +3,7 @@ using Catga.Background;
 
 namespace Catga.Cluster.Database.Databases;
 
-/// <summary>Runs the statements of one connection on a thread of its own, so that they need no thread pool.</summary>
+/// <summary>Runs the statements of one connection on a dedicated thread, so that they need no thread pool.</summary>
 /// <param name="longest">How long anybody waits for a statement. The database cancels it soon after that.</param>
 internal sealed class BlockingStatements(TimeSpan longest) : IDisposable
 {

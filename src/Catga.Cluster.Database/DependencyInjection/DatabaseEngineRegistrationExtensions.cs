@@ -14,7 +14,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.Database;
 
-/// <summary>Lets the application's database elect the leader instead of the embedded Raft.</summary>
+/// <summary>Registers the database or etcd for leader election, instead of embedded Raft.</summary>
 public static class DatabaseEngineRegistrationExtensions
 {
     private const string EtcdClientName = "CatgaEtcd";
@@ -24,15 +24,15 @@ public static class DatabaseEngineRegistrationExtensions
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Lets the database of <c>AddCatgaEntityFramework</c> elect the leader. The nodes find each other there, so they
-    /// need no list of members.
+    /// Uses the database registered with <c>AddCatgaEntityFramework</c> for leader election. Nodes discover each other
+    /// through the database, so they need no member list.
     /// </summary>
     /// <remarks>
-    /// Call it before or after <c>AddCatgaCluster</c>, and call <c>AddCatgaLeases</c> in the model of the context.
+    /// Call this method before or after <c>AddCatgaCluster</c>, and call <c>AddCatgaLeases</c> on the context's model.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddDatabaseEngine(
         this IServiceCollection services, Action<DatabaseEngineOptions>? configure = null)
     {
@@ -48,18 +48,18 @@ public static class DatabaseEngineRegistrationExtensions
         return services;
     }
 
-    /// <summary>Lets etcd elect the leader, for applications without a common database.</summary>
+    /// <summary>Uses etcd for leader election, for applications without a shared database.</summary>
     /// <remarks>
-    /// Call it before or after <c>AddCatgaCluster</c>. <see cref="EtcdOptions"/> has the user and the
-    /// certificates. The HTTP client with the name <c>CatgaEtcd</c> sends the requests.
+    /// Call this method before or after <c>AddCatgaCluster</c>. Set the user and certificates in
+    /// <see cref="EtcdOptions"/>. Catga sends requests with the HTTP client named <c>CatgaEtcd</c>.
     /// </remarks>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="address">
-    /// The address of etcd, such as <c>http://etcd:2379</c>, or those of its members with commas between them.
+    /// The etcd address, such as <c>http://etcd:2379</c>, or a comma-separated list of etcd member addresses.
     /// </param>
-    /// <param name="cluster">The name of the cluster. Applications that share etcd need different ones.</param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="cluster">The cluster name. Applications that share etcd need different names.</param>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddEtcdEngine(
         this IServiceCollection services, string address, string cluster = "catga",
         Action<DatabaseEngineOptions>? configure = null)

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Catga.Cluster.Database.Etcd;
 
-/// <summary>Checks the options of etcd at the start, and gives their certificates to each new handler.</summary>
+/// <summary>Validates the etcd options at startup, and passes their certificates to each new handler.</summary>
 /// <param name="members">The addresses of etcd.</param>
 internal sealed class EtcdCertificates(IReadOnlyList<Uri> members) : IValidateOptions<EtcdOptions>
 {

@@ -4,7 +4,7 @@ using Catga.Cluster.Database.Leases;
 
 namespace Catga.Cluster.Database.Etcd;
 
-/// <summary>Keeps the leases in etcd, each under a key of its own.</summary>
+/// <summary>Keeps the leases in etcd, each under a separate key.</summary>
 /// <param name="etcd">Sends the requests.</param>
 /// <param name="cluster">The name of the cluster, with which the keys begin.</param>
 /// <param name="logger">The log.</param>

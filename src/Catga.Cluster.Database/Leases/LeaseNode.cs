@@ -86,7 +86,7 @@ internal sealed class LeaseNode
     }
 
     /// <summary>Proves with the store, and not with the clock, that this node leads.</summary>
-    /// <param name="needsVersion">Whether the caller needs a version of its own. Others can share a proof.</param>
+    /// <param name="needsVersion">Whether the caller needs a separate version. Others can share a proof.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The leadership with the version of its lease; null when this node does not lead.</returns>
     public Task<(EngineLeadership Leadership, long Version)?> ProveAsync(

@@ -10,19 +10,19 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DotNext;
 
-/// <summary>Lets DotNext elect the leader instead of the embedded Raft.</summary>
+/// <summary>Registers DotNext for leader election, instead of embedded Raft.</summary>
 public static class DotNextRegistrationExtensions
 {
     /// <summary>
-    /// Creates a DotNext cluster with the settings of the section <c>Cluster</c>, and lets it elect the leader.
+    /// Creates a DotNext cluster from the <c>Cluster</c> configuration section and uses it for leader election.
     /// </summary>
     /// <remarks>
-    /// Call it before or after <c>AddCatgaCluster</c>. Locks need a log on disk, so set
-    /// <c>Cluster:PersistentStatePath</c> to use them. <c>Cluster:NodeId</c> has no effect, because DotNext uses the
-    /// address of a node as its name.
+    /// Call this method before or after <c>AddCatgaCluster</c>. Locks require a log on disk, so set
+    /// <c>Cluster:PersistentStatePath</c> to use them. <c>Cluster:NodeId</c> has no effect, because DotNext uses a
+    /// node's address as its name.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddDotNextEngine(this IServiceCollection services)
     {
         services.AddEngine();
@@ -39,13 +39,13 @@ public static class DotNextRegistrationExtensions
         return services;
     }
 
-    /// <summary>Lets the DotNext cluster that the application already runs elect the leader.</summary>
+    /// <summary>Uses the application's existing DotNext cluster for leader election.</summary>
     /// <remarks>
-    /// Call it before or after <c>AddCatgaCluster</c>. Catga uses the address and the election timeout of DotNext. Of
-    /// the section <c>Cluster</c>, only the secret is necessary.
+    /// Call this method before or after <c>AddCatgaCluster</c>. Catga uses DotNext's address and election timeout. Only
+    /// the secret is required in the <c>Cluster</c> section.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection UseDotNextCluster(this IServiceCollection services)
     {
         services.AddEngine();

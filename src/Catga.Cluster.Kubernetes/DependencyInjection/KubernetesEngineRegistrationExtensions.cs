@@ -5,27 +5,27 @@ using k8s;
 
 namespace Catga.Cluster.Kubernetes;
 
-/// <summary>Lets Kubernetes elect the leader instead of the embedded Raft.</summary>
+/// <summary>Registers Kubernetes for leader election, instead of embedded Raft.</summary>
 public static class KubernetesEngineRegistrationExtensions
 {
     /// <summary>
-    /// Lets Kubernetes elect the leader, with <c>Lease</c> objects in the namespace of the pod. The nodes find each
-    /// other there, so they need no list of members.
+    /// Uses Kubernetes <c>Lease</c> objects in the pod's namespace for leader election. Nodes discover each other
+    /// through these objects, so they need no member list.
     /// </summary>
     /// <remarks>
-    /// Call it before or after <c>AddCatgaCluster</c>, and before <c>UseDatabase</c>. The service account of the pod
-    /// must be allowed to list, create, update and delete leases. To use another account or namespace, register a
-    /// <see cref="KubernetesClientConfiguration"/>. The engine never reads a kubeconfig file by itself.
+    /// Call this method before or after <c>AddCatgaCluster</c>, and before <c>UseDatabase</c>. The pod's service
+    /// account needs permission to list, create, update and delete leases. To use another account or namespace,
+    /// register a <see cref="KubernetesClientConfiguration"/>. The engine never reads a kubeconfig file automatically.
     /// </remarks>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="cluster">
-    /// The name of the leader's lease, such as the name of the Deployment. Applications in one namespace need different
-    /// ones. It has 1 to 63 lowercase letters, digits and hyphens.
+    /// The name of the leader's lease, such as the Deployment name: 1 to 63 lowercase letters, digits and hyphens.
+    /// Applications in the same namespace need different names.
     /// </param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="ArgumentException">Kubernetes would refuse the name.</exception>
-    /// <exception cref="InvalidOperationException">The application has chosen another engine.</exception>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The name is not valid in Kubernetes.</exception>
+    /// <exception cref="InvalidOperationException">Another engine is already registered.</exception>
     public static IServiceCollection AddKubernetesEngine(
         this IServiceCollection services, string cluster, Action<DatabaseEngineOptions>? configure = null)
     {

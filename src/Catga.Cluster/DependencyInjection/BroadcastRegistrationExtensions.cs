@@ -10,22 +10,21 @@ namespace Catga.Cluster.DependencyInjection;
 public static class BroadcastRegistrationExtensions
 {
     /// <summary>
-    /// Delivers messages of the outbox to the notification handlers of every node, and not only to those of the leader.
-    /// Call it on all nodes, beside <c>AddCatgaCluster</c>.
+    /// Delivers outbox messages to the notification handlers on every node, not only on the leader. Call this method on
+    /// every node, in addition to <c>AddCatgaCluster</c>.
     /// </summary>
     /// <remarks>
-    /// Each member that is connected with the leader gets a message at least once. If a handler fails, the message is
-    /// sent again to that node. A node that is not connected does not get the message later. After a change of leader,
-    /// a node may get a message again.
+    /// Each member that is connected to the leader receives a message at least once. If a handler fails, the leader
+    /// resends the message to that node. A disconnected node does not receive the message later. After a leader change,
+    /// a node may receive a message again.
     /// <para>
-    /// The inbox of the replicated store belongs to the whole cluster, so a handler with an inbox takes effect on one
-    /// node only. Handlers that must run on each node, for example to clear a cache, have to tolerate repeated
-    /// messages.
+    /// The whole cluster shares the replicated store's inbox, so a handler that uses the inbox takes effect on only one
+    /// node. Handlers that must run on every node, for example to clear a cache, must tolerate duplicates.
     /// </para>
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="InvalidOperationException">Another message bus is registered.</exception>
     public static IServiceCollection AddMessageBroadcast(
         this IServiceCollection services, Action<BroadcastOptions>? configure = null)

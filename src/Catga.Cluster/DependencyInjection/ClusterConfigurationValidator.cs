@@ -8,7 +8,7 @@ using Catga.Raft.Hosting.Format;
 namespace Catga.Cluster.DependencyInjection;
 
 /// <summary>
-/// Checks the settings of the cluster. Each error names the setting, its value, and the allowed values.
+/// Checks the settings of the cluster. Each error reports the setting, its value, and the allowed values.
 /// </summary>
 internal sealed partial class ClusterConfigurationValidator : IValidateOptions<RaftClusterConfiguration>
 {

@@ -12,21 +12,21 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
 
-/// <summary>Registers the cluster, and the tasks and behaviors of its leader.</summary>
+/// <summary>Registers the cluster, and the tasks and behaviors that depend on its leader.</summary>
 public static class ClusterRegistrationExtensions
 {
     /// <summary>
-    /// Reads the list of members from the settings at each start, by setting
+    /// Reads the member list from the settings at every startup, by setting
     /// <see cref="RaftClusterConfiguration.KeepMembersInMemory"/>.
     /// </summary>
     /// <remarks>
-    /// DotNext has a method with the same name. If a file imports both namespaces, the compiler chooses that of
-    /// DotNext, because it prefers methods without type parameters.
+    /// DotNext has a method with the same name. If a file imports both namespaces, the compiler chooses DotNext's
+    /// method, because it prefers non-generic methods.
     /// </remarks>
-    /// <typeparam name="TServices">The type of the services, which the compiler infers.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes other settings too.</param>
-    /// <returns>The same services.</returns>
+    /// <typeparam name="TServices">The service collection type, which the compiler infers.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures additional settings.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection UseInMemoryConfigurationStorage<TServices>(
         this TServices services, Action<RaftClusterConfiguration>? configure = null)
         where TServices : IServiceCollection =>
@@ -37,10 +37,10 @@ public static class ClusterRegistrationExtensions
         });
 
     /// <summary>Sets the address of this node and the members of the cluster.</summary>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="localNodeEndpoint">The address of this node, such as <c>http://node0:5000</c>.</param>
-    /// <param name="members">The addresses of the nodes. This node may be listed or left out.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="members">The node addresses. Including this node is optional.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection JoinCluster(
         this IServiceCollection services, string localNodeEndpoint, IEnumerable<string> members)
     {
@@ -54,21 +54,21 @@ public static class ClusterRegistrationExtensions
         return services;
     }
 
-    /// <summary>Calls <see cref="AddCatgaCluster"/>, and chooses the recommended defaults.</summary>
+    /// <summary>Calls <see cref="AddCatgaCluster"/> and applies the recommended defaults.</summary>
     /// <inheritdoc cref="AddCatgaCluster"/>
     public static IServiceCollection WithCluster(
         this IServiceCollection services, Action<RaftClusterConfiguration>? configure = null) =>
         services.WithRecommendedDefaults().AddCatgaCluster(configure);
 
-    /// <summary>Registers the cluster and the endpoints that the nodes use among themselves.</summary>
+    /// <summary>Registers the cluster and the endpoints for node-to-node communication.</summary>
     /// <remarks>
-    /// The settings come from the section <c>Cluster</c> of the configuration. <c>JoinCluster</c> and
-    /// <paramref name="configure"/> can change them. If a setting is wrong, the host does not start. The embedded Raft
+    /// Catga reads the settings from the <c>Cluster</c> configuration section. <c>JoinCluster</c> and
+    /// <paramref name="configure"/> can override them. If a setting is invalid, the host does not start. Embedded Raft
     /// elects the leader, unless you register another engine before or after this call.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the settings after they were read.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Overrides the settings after they are read from configuration.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddCatgaCluster(
         this IServiceCollection services, Action<RaftClusterConfiguration>? configure = null)
     {
@@ -100,51 +100,51 @@ public static class ClusterRegistrationExtensions
     }
 
     /// <summary>
-    /// Handles a request on the leader, and refuses it on other nodes, like <see cref="LeaderOnlyAttribute"/>.
+    /// Handles a request on the leader, and rejects it on other nodes, like <see cref="LeaderOnlyAttribute"/>.
     /// </summary>
-    /// <typeparam name="TRequest">The request.</typeparam>
-    /// <typeparam name="TResponse">The response.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <typeparam name="TRequest">The request type.</typeparam>
+    /// <typeparam name="TResponse">The response type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddLeaderOnlyBehavior<TRequest, TResponse>(this IServiceCollection services)
         where TRequest : IRequest<TResponse> =>
         services.AddPipelineBehavior<TRequest, TResponse, LeaderOnlyBehavior<TRequest, TResponse>>(
             BehaviorOrder.LeaderOnly);
 
-    /// <summary>Sends a request from any node to the leader, like <see cref="ForwardToLeaderAttribute"/>.</summary>
-    /// <typeparam name="TRequest">The request.</typeparam>
-    /// <typeparam name="TResponse">The response.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <summary>Forwards a request from any node to the leader, like <see cref="ForwardToLeaderAttribute"/>.</summary>
+    /// <typeparam name="TRequest">The request type.</typeparam>
+    /// <typeparam name="TResponse">The response type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddForwardToLeaderBehavior<TRequest, TResponse>(this IServiceCollection services)
         where TRequest : IRequest<TResponse> =>
         services.AddPipelineBehavior<TRequest, TResponse, ForwardToLeaderBehavior<TRequest, TResponse>>(
             BehaviorOrder.Forward);
 
     /// <summary>
-    /// Lets an exception of a handler on the leader reach the caller on another node as itself, for example to answer
-    /// with the same HTTP status everywhere. Call it on all nodes.
+    /// Preserves the type of an exception that a handler throws on the leader when the caller is on another node, for
+    /// example so that every node returns the same HTTP status code. Call this method on every node.
     /// </summary>
     /// <remarks>
-    /// Without it, the caller gets the error <see cref="CatgaErrorCodes.HandlerFailed"/>. Derived exceptions arrive as
-    /// a <typeparamref name="TException"/>.
+    /// Without this call, the caller receives the <see cref="CatgaErrorCodes.HandlerFailed"/> error. Derived exceptions
+    /// arrive as <typeparamref name="TException"/>.
     /// </remarks>
     /// <typeparam name="TException">The type of the exception.</typeparam>
-    /// <typeparam name="TData">The type of the data that travels, as JSON.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="toData">Returns what the caller needs to know about the exception.</param>
+    /// <typeparam name="TData">The type of the data that is sent to the caller as JSON.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="toData">Extracts the data that the caller needs from the exception.</param>
     /// <param name="toException">Creates the exception on the caller's node.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddForwardedException<TException, TData>(
         this IServiceCollection services, Func<TException, TData> toData, Func<TData, TException> toException)
         where TException : Exception =>
         services.AddSingleton<ForwardedExceptionType>(
             new ForwardedExceptionType<TException, TData>(toData, toException));
 
-    /// <summary>Registers a task that runs on the leader only.</summary>
-    /// <typeparam name="TTask">The task.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <summary>Registers a task that runs only on the leader.</summary>
+    /// <typeparam name="TTask">The task type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddSingletonTask<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TTask>(
         this IServiceCollection services)
@@ -156,11 +156,11 @@ public static class ClusterRegistrationExtensions
     }
 
     /// <summary>
-    /// Registers a task of the leader that publishes the messages of the outbox. If there is no message bus, it also
-    /// registers the one that calls the notification handlers of this process.
+    /// Registers a singleton task that publishes outbox messages on the leader. If no message bus is registered, this
+    /// method also registers the bus that calls the notification handlers in this process.
     /// </summary>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddOutboxProcessor(this IServiceCollection services)
     {
         services.AddInProcessMessageBus();

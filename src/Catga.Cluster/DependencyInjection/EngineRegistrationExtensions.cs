@@ -22,10 +22,12 @@ public static class EngineRegistrationExtensions
         nameof(RaftHostOptions.MaxPendingProposals), nameof(RaftHostOptions.LeaseReads),
     ];
 
-    /// <summary>Replaces the embedded Raft with another engine, before or after <c>AddCatgaCluster</c>.</summary>
-    /// <typeparam name="TEngine">The class of the engine.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <summary>
+    /// Replaces embedded Raft with another engine. Call this method before or after <c>AddCatgaCluster</c>.
+    /// </summary>
+    /// <typeparam name="TEngine">The engine type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddClusterEngine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TEngine>(
         this IServiceCollection services)
@@ -81,7 +83,7 @@ public static class EngineRegistrationExtensions
         new SettingsSection("Cluster:Raft", typeof(RaftHostOptions)) { Only = LogSettings }
             .AddTo<RaftHostOptions>(services);
 
-        // Tests register a node of their own.
+        // Tests register their own node.
         if (!services.Any(service => service.ServiceType == typeof(IRaftHost)))
             services.AddNode();
         services.AddSingleton(new EmbeddedNode([.. services.Except(before)]));

@@ -3,19 +3,20 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
 
-/// <summary>Registers the health check of the cluster.</summary>
+/// <summary>Registers the cluster health check.</summary>
 public static class HealthRegistrationExtensions
 {
     /// <summary>
-    /// Adds the health check <c>cluster</c>, and answers at <c>/health</c> unless the application does.
+    /// Adds the <c>cluster</c> health check, and serves <c>/health</c> unless the application maps that path.
     /// </summary>
     /// <remarks>
-    /// <c>/health</c> runs all checks, <c>/health/ready</c> only this one, and <c>/health/live</c> none. If the
-    /// application maps one of these paths, its own endpoint answers. The status is 503 if a check is unhealthy. A node
-    /// is ready when it knows the leader, counts as a member, and has received the data. While it starts, the answer
-    /// waits for that, for at most 10 seconds. A follower that cannot forward commands is degraded, and stays ready.
+    /// <c>/health</c> runs all checks, <c>/health/ready</c> runs only this check, and <c>/health/live</c> runs none. If
+    /// the application maps one of these paths, its endpoint takes precedence. The status code is 503 if a check is
+    /// unhealthy. A node is ready when it knows the leader, is a member and has received the data. During startup, the
+    /// endpoint waits up to 10 seconds for the node to become ready. A follower that cannot forward commands is
+    /// degraded but remains ready.
     /// </remarks>
-    /// <param name="builder">The health checks.</param>
+    /// <param name="builder">The health checks builder.</param>
     /// <returns>The same builder.</returns>
     public static IHealthChecksBuilder AddClusterHealthCheck(this IHealthChecksBuilder builder)
     {

@@ -8,27 +8,28 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.DependencyInjection;
 
-/// <summary>Registers tasks that run once for each key, spread over the nodes.</summary>
+/// <summary>Registers keyed tasks, which run once per key and are distributed across the nodes.</summary>
 public static class KeyedTaskRegistrationExtensions
 {
     private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
     private const int LongestName = 100;
 
-    /// <summary>Runs a task once for each key of a fixed list, spread over the nodes that have this call.</summary>
-    /// <remarks>The application also needs a cluster, before or after this call.</remarks>
+    /// <summary>Runs a task once per key in a fixed list, distributed across the nodes that call this method.</summary>
+    /// <remarks>You must also register a cluster, before or after this call.</remarks>
     /// <typeparam name="TTask">
-    /// The task. It is registered as a scoped service, unless it is registered already.
+    /// The task type. Catga registers it as a scoped service, unless it is already registered.
     /// </typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="keys">
-    /// The keys, with 1 to 200 characters each. The log and the health check name any other key, and the rest run.
+    /// The keys, each 1 to 200 characters long. The log and the health check report invalid keys, and the valid keys
+    /// still run.
     /// </param>
     /// <param name="name">
-    /// The name by which the nodes know the task: 1 to 100 characters without a slash. Default: the name of the class.
-    /// If you rename the class, pass its former name, or each key runs twice during the deployment.
+    /// The name that identifies the task across nodes: 1 to 100 characters, without slashes. Default: the class name.
+    /// If you rename the class, pass its former name; otherwise, each key runs twice during the deployment.
     /// </param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="ArgumentException">The name is not valid, or another task has it.</exception>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The name is invalid or is used by another task.</exception>
     public static IServiceCollection AddSingletonTasks<[DynamicallyAccessedMembers(Constructors)] TTask>(
         this IServiceCollection services, IEnumerable<string> keys, string? name = null)
         where TTask : class, IKeyedTask
@@ -39,20 +40,20 @@ public static class KeyedTaskRegistrationExtensions
     }
 
     /// <summary>
-    /// Runs a task once for each key that a service lists, spread over the nodes that have this call.
+    /// Runs a task once per key that a service provides, distributed across the nodes that call this method.
     /// </summary>
-    /// <remarks>The application also needs a cluster, before or after this call.</remarks>
+    /// <remarks>You must also register a cluster, before or after this call.</remarks>
     /// <typeparam name="TTask">
-    /// The task. It is registered as a scoped service, unless it is registered already.
+    /// The task type. Catga registers it as a scoped service, unless it is already registered.
     /// </typeparam>
-    /// <typeparam name="TSource">Lists the keys. It is registered in the same way.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <typeparam name="TSource">The type that provides the keys. Catga registers it in the same way.</typeparam>
+    /// <param name="services">The service collection.</param>
     /// <param name="name">
-    /// The name by which the nodes know the task: 1 to 100 characters without a slash. Default: the name of the class.
-    /// If you rename the class, pass its former name, or each key runs twice during the deployment.
+    /// The name that identifies the task across nodes: 1 to 100 characters, without slashes. Default: the class name.
+    /// If you rename the class, pass its former name; otherwise, each key runs twice during the deployment.
     /// </param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="ArgumentException">The name is not valid, or another task has it.</exception>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The name is invalid or is used by another task.</exception>
     public static IServiceCollection AddSingletonTasks<
         [DynamicallyAccessedMembers(Constructors)] TTask, [DynamicallyAccessedMembers(Constructors)] TSource>(
         this IServiceCollection services, string? name = null)

@@ -2,20 +2,21 @@ using Catga.Cluster.Redirection;
 
 namespace Catga.Cluster.DependencyInjection;
 
-/// <summary>Sends HTTP clients to the leader.</summary>
+/// <summary>Redirects HTTP clients to the leader.</summary>
 public static class LeaderRedirectExtensions
 {
     /// <summary>
-    /// Sends the clients of a path to the leader, with the status 307. On the leader, the requests continue.
+    /// Redirects requests under a path to the leader with status code 307. On the leader, requests continue through the
+    /// pipeline.
     /// </summary>
     /// <remarks>
-    /// The path and the query stay the same. If no leader is known, the answer is the status 503 with the header
-    /// <c>Retry-After</c>. Call the method once for each path, before the middleware that handles the requests.
+    /// The redirect preserves the path and query string. If no leader is known, the response is 503 with a
+    /// <c>Retry-After</c> header. Call this method once per path, before the middleware that handles the requests.
     /// </remarks>
-    /// <param name="app">The application.</param>
-    /// <param name="path">The path, such as <c>/orders</c>, which includes all paths below it.</param>
-    /// <param name="configure">Changes the options, for example the addresses that clients use.</param>
-    /// <returns>The same application.</returns>
+    /// <param name="app">The application builder.</param>
+    /// <param name="path">The path prefix, such as <c>/orders</c>. All paths below it are included.</param>
+    /// <param name="configure">Configures the options, such as the addresses that clients use.</param>
+    /// <returns>The same application builder.</returns>
     public static IApplicationBuilder UseLeaderRedirect(
         this IApplicationBuilder app, PathString path, Action<LeaderRedirectOptions>? configure = null)
     {

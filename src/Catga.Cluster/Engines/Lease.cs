@@ -18,7 +18,7 @@ internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, Cance
     private bool _isOver;
     private ITimer? _expiry;
 
-    /// <summary>The leadership; null once the lease has run out, and for ever after that.</summary>
+    /// <summary>The leadership; null once the lease has expired, and forever after that.</summary>
     public EngineLeadership? Leadership => Holds(null) ? new EngineLeadership(term, _lost.Token) : null;
 
     /// <summary>How much time is left; never less than zero.</summary>

@@ -44,7 +44,7 @@ internal sealed class ClusterHealthCheck(
             // The result says what is missing.
         }
 
-        // The node stays in service, because its data can have been left on purpose.
+        // The node stays in service, because its data may have been left on purpose.
         HealthCheckResult result = Judge(coordinator.Status);
         return result.Status == HealthStatus.Healthy && engine.Status.LeftBehind is { } leftBehind
             ? HealthCheckResult.Degraded(leftBehind, data: result.Data)

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Health;
 
 /// <summary>
 /// Answers at the health paths that the application has not mapped itself. No authentication is needed, so
-/// outside of Development, the checks of the application show only their status.
+/// outside Development, the application's checks show only their status.
 /// </summary>
 internal sealed class HealthStartupFilter(
     HealthCheckService health, IServiceProvider services, IOptions<RaftClusterConfiguration> cluster) : IStartupFilter
@@ -140,7 +140,7 @@ internal sealed class HealthStartupFilter(
         return new JsonObject { ["status"] = report.Status.ToString(), ["results"] = results };
     }
 
-    // The name says nothing: an application can have a check "rabbitmq" of its own.
+    // The name says nothing: an application can have its own "rabbitmq" check.
     private static bool IsOfCatga(string name, IServiceProvider scope) =>
         scope.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations
             .FirstOrDefault(check => check.Name == name)?.Factory(scope).GetType().Assembly.GetName().Name

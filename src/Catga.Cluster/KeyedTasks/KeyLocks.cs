@@ -73,7 +73,7 @@ internal sealed class KeyLocks(
                 reply is { IsHeld: true } ? Hold(one with { Token = reply.Token }, askedAt) : null),
         ];
 
-        // Without an answer, the leader can have granted a lock that nobody uses.
+        // Without an answer, the leader may have granted a lock that nobody uses.
         BatchedLock[] uncertain = [.. asked.Where((_, index) => replies[index] is null)];
         await SendAsync(LockAction.Release, uncertain, cancellationToken).ConfigureAwait(false);
         return granted;

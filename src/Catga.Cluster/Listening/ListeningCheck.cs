@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 
 namespace Catga.Cluster.Listening;
 
-/// <summary>Stops the start if other nodes cannot reach this one, or if strangers could use it.</summary>
+/// <summary>Fails startup if other nodes cannot reach this one, or if strangers could use it.</summary>
 /// <remarks>A service that one call has set up can also be a worker, which no other node needs to reach.</remarks>
 internal sealed class ListeningCheck(
     IOptions<RaftClusterConfiguration> cluster,

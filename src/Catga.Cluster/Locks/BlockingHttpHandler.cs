@@ -7,7 +7,7 @@ using Catga.Raft.Hosting.Transport;
 
 namespace Catga.Cluster.Locks;
 
-/// <summary>Sends each request over a connection of its own, and blocks until it has the whole response.</summary>
+/// <summary>Sends each request over a separate connection, and blocks until it has the whole response.</summary>
 /// <remarks>
 /// Even the synchronous methods of <see cref="SocketsHttpHandler"/> open connections on the thread pool. With HTTP/1.0,
 /// the response has no chunks, and ends with the connection.

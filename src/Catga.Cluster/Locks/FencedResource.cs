@@ -2,10 +2,10 @@ namespace Catga.Cluster.Locks;
 
 /// <summary>
 /// Protects a resource in this process from callers whose lock has expired. It remembers the newest fencing token and
-/// refuses older ones.
+/// rejects older ones.
 /// </summary>
 /// <remarks>
-/// For data in a database, store the token beside the data, and compare it in the same transaction. For data in the
+/// For data in a database, store the token with the data and compare it in the same transaction. For data in the
 /// replicated store, use <c>CheckFence</c>.
 /// </remarks>
 /// <param name="name">The name of the resource, for error messages.</param>
@@ -14,10 +14,12 @@ public sealed class FencedResource(string name)
     private readonly Lock _lock = new();
     private FencingToken _newest = new(long.MinValue);
 
-    /// <summary>Uses the resource, unless a newer token was used before. Only one caller runs at a time.</summary>
+    /// <summary>
+    /// Runs an operation on the resource, unless a newer token has already been used. Only one caller runs at a time.
+    /// </summary>
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="token">The fencing token of the lock or of the leader.</param>
-    /// <param name="work">Uses the resource. It should be short, because other callers wait.</param>
+    /// <param name="work">The operation. Keep it short, because it blocks other callers.</param>
     /// <returns>
     /// The result of <paramref name="work"/>, or an error with the code <see cref="CatgaErrorCodes.Fenced"/> if it was
     /// not called.

@@ -1,11 +1,11 @@
 namespace Catga.Cluster.Locks;
 
-/// <summary>Settings of the cluster's locks. They must be the same on all nodes.</summary>
+/// <summary>Options for cluster locks. They must be the same on all nodes.</summary>
 public sealed class LockOptions
 {
     /// <summary>
-    /// How long a lock stays taken when its holder no longer renews it, for example after a crash. A new leader also
-    /// waits this long before it grants the first lock, so that holders can reclaim their locks from it.
+    /// How long a lock remains held after its holder stops renewing it, for example after a crash. A new leader also
+    /// waits this long before it grants its first lock, so that existing holders can reclaim their locks.
     /// </summary>
     /// <value>At least 1 s. Default: 5 s.</value>
     public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(5);

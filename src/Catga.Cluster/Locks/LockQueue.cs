@@ -8,7 +8,7 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
 {
     private readonly List<Place> _places = [];
 
-    /// <summary>Tells that a caller has left the queue.</summary>
+    /// <summary>Signals that a caller is no longer in the queue.</summary>
     public ChangeSignal Changed { get; } = new();
 
     /// <summary>Whether the holder got the lock from an earlier leader.</summary>

@@ -149,7 +149,7 @@ internal sealed class LockService(
     }
 
     /// <summary>Waits until the caller is first in the queue, and the grace period is over.</summary>
-    /// <returns>False when the caller's time is over before that, or the caller has left the queue.</returns>
+    /// <returns>False when the caller times out first, or is no longer in the queue.</returns>
     private async ValueTask<bool> WaitAsync(
         Guid holder, TimeSpan wait, LockTable table, LockQueue queue, CancellationToken cancellationToken)
     {

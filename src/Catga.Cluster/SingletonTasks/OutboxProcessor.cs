@@ -3,11 +3,11 @@ using Catga.Outbox;
 
 namespace Catga.Cluster.SingletonTasks;
 
-/// <summary>Publishes the messages of the outbox on the leader. Register it with <c>AddOutboxProcessor</c>.</summary>
+/// <summary>Publishes outbox messages on the leader. Register it with <c>AddOutboxProcessor</c>.</summary>
 /// <remarks>
-/// When there are no messages, it waits until the store wakes it. A former leader cannot change the outbox, because the
-/// store refuses its fencing token. After a change of leader, the last messages may be published again with the same
-/// ids.
+/// When the outbox is empty, the processor waits for a signal from the store. A former leader cannot modify the outbox,
+/// because the store rejects its fencing token. After a leader change, the most recent messages may be published again
+/// with the same IDs.
 /// </remarks>
 public sealed class OutboxProcessor : SingletonTaskRunner
 {
@@ -19,12 +19,14 @@ public sealed class OutboxProcessor : SingletonTaskRunner
     private readonly CommandScope? _commands;
 
     /// <summary>Creates the task.</summary>
-    /// <param name="coordinator">Tells when this node leads.</param>
+    /// <param name="coordinator">Reports when this node is the leader.</param>
     /// <param name="relay">Publishes the messages.</param>
-    /// <param name="store">The store of the outbox, which the relay uses.</param>
-    /// <param name="logger">The log.</param>
+    /// <param name="store">The outbox store that the relay uses.</param>
+    /// <param name="logger">The logger.</param>
     /// <param name="clock">Measures the backoff after failures.</param>
-    /// <param name="commands">Marks the work that the messages cause, which a full store also accepts.</param>
+    /// <param name="commands">
+    /// Marks the work that the messages trigger, so that the store accepts it even when full.
+    /// </param>
     public OutboxProcessor(
         IClusterCoordinator coordinator,
         OutboxRelay relay,

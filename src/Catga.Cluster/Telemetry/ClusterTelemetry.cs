@@ -2,10 +2,10 @@ using Catga.Raft.Hosting;
 
 namespace Catga.Cluster.Telemetry;
 
-/// <summary>The names of the metrics, activities and tags of the cluster. They never change.</summary>
+/// <summary>The names of the cluster's metrics, activities and tags. These names never change.</summary>
 /// <remarks>
-/// The meter also has the metrics of the embedded Raft, whose names are in <see cref="RaftTelemetry"/>. The counters of
-/// the outbox belong to the meter <see cref="Catga.Telemetry.CatgaTelemetry.MeterName"/>.
+/// The meter also includes the embedded Raft metrics, whose names are in <see cref="RaftTelemetry"/>. The outbox
+/// counters belong to the <see cref="Catga.Telemetry.CatgaTelemetry.MeterName"/> meter.
 /// </remarks>
 public static class ClusterTelemetry
 {
@@ -13,12 +13,12 @@ public static class ClusterTelemetry
     public const string MeterName = RaftTelemetry.MeterName;
 
     /// <summary>
-    /// Histogram: the time from sending a command to the leader until its answer, in seconds, with all attempts. Tags:
-    /// <see cref="RequestName"/> and <see cref="Outcome"/>.
+    /// Histogram: the time from forwarding a command to receiving the leader's response, in seconds, including all
+    /// attempts. Tags: <see cref="RequestName"/> and <see cref="Outcome"/>.
     /// </summary>
     public const string ForwardDuration = "catga.cluster.forward.duration";
 
-    /// <summary>Counter: new leaders that this node has noticed, including itself. Tag: <see cref="Node"/>.</summary>
+    /// <summary>Counter: new leaders that this node has observed, including itself. Tag: <see cref="Node"/>.</summary>
     public const string LeaderChanges = "catga.cluster.leader.changes";
 
     /// <summary>
@@ -31,7 +31,7 @@ public static class ClusterTelemetry
     public const string TaskName = "catga.cluster.task.name";
 
     /// <summary>
-    /// Gauge: messages that wait in the outbox of the replicated store. All nodes report the same number. Tag:
+    /// Gauge: pending messages in the replicated store's outbox. All nodes report the same number. Tag:
     /// <see cref="Node"/>.
     /// </summary>
     public const string OutboxPending = "catga.cluster.outbox.pending";
@@ -40,14 +40,14 @@ public static class ClusterTelemetry
     public const string OutboxDeadLetters = "catga.cluster.outbox.dead_letters";
 
     /// <summary>
-    /// Gauge: how much of <c>StoreOptions.MaxStoreBytes</c> the replicated store uses, from 0 to 1. Tag:
+    /// Gauge: the fraction of <c>StoreOptions.MaxStoreBytes</c> that the replicated store uses, from 0 to 1. Tag:
     /// <see cref="Node"/>.
     /// </summary>
     public const string StoreUtilization = "catga.cluster.store.utilization";
 
     /// <summary>
-    /// Activity: a command that one node sends to another. The name of the request follows, as in
-    /// <c>forward PlaceOrder</c>. The sender and the receiver each record one, with the kinds client and server.
+    /// Activity: a command that one node sends to another. The request name is appended, as in
+    /// <c>forward PlaceOrder</c>. The sender records a client activity, and the receiver records a server activity.
     /// </summary>
     public const string ForwardActivity = "forward";
 

@@ -4,7 +4,7 @@ using Catga.Raft.Hosting.Security;
 
 namespace Catga.Raft.Hosting;
 
-/// <summary>Checks the options at the start. Each message names the setting, its value and what is allowed.</summary>
+/// <summary>Checks the options at startup. Each message names the setting, its value and what is allowed.</summary>
 /// <param name="prefix">The path of the configuration section, including the last colon.</param>
 internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions<RaftHostOptions>
 {

@@ -14,9 +14,9 @@ public static class RaftRegistrationExtensions
     /// <see cref="IReplicatedLog"/>; both are the same object. Register the replicated state as a singleton
     /// <see cref="IReplicatedState"/>.
     /// </summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="configure">Sets the options. They are checked when the host starts.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options, which are validated at host startup.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddRaft(this IServiceCollection services, Action<RaftHostOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);

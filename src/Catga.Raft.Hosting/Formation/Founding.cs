@@ -17,7 +17,7 @@ internal sealed record Founding(SnapshotPoint Start, ClusterId? Former)
 }
 
 /// <summary>Identifies a cluster. Nodes of different clusters refuse to connect to each other.</summary>
-/// <param name="Value">32 hexadecimal digits in lower case.</param>
+/// <param name="Value">32 lowercase hexadecimal digits.</param>
 public readonly record struct ClusterId(string Value)
 {
     /// <inheritdoc/>

@@ -6,12 +6,14 @@ using Catga.Raft.Hosting.Storage.Snapshots;
 
 namespace Catga.Raft.Hosting.Recovery;
 
-/// <summary>Writes and checks backups. A backup contains one complete state with checksums.</summary>
+/// <summary>Writes and verifies backups. A backup contains one complete state with checksums.</summary>
 public static class RaftBackup
 {
     /// <summary>Writes a backup.</summary>
-    /// <param name="status">The status of the node, read after the state was taken.</param>
-    /// <param name="state">The state. Take it after <see cref="IReplicatedLog.AwaitReadIndexAsync"/>.</param>
+    /// <param name="status">The node's status, read after the state was captured.</param>
+    /// <param name="state">
+    /// The state snapshot. Capture it after <see cref="IReplicatedLog.AwaitReadIndexAsync"/>.
+    /// </param>
     /// <param name="index">The last entry that the state contains.</param>
     /// <param name="takenAt">The current time.</param>
     /// <param name="destination">The stream to write to. It is written in one pass and not closed.</param>
@@ -33,11 +35,12 @@ public static class RaftBackup
         writer.Complete();
     }
 
-    /// <summary>Reads and checks a complete backup.</summary>
+    /// <summary>Reads and verifies an entire backup.</summary>
     /// <param name="path">The path of the file.</param>
     /// <returns>A description of the content.</returns>
     /// <exception cref="NodeStorageException">
-    /// The backup is damaged or incomplete, or this version cannot read it. For damage, the exception names the offset.
+    /// The backup is damaged or incomplete, or this version cannot read it. If the backup is damaged, the exception
+    /// includes the offset.
     /// </exception>
     public static BackupDescription Check(string path)
     {

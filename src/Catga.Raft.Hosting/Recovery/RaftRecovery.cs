@@ -7,28 +7,30 @@ using Catga.Raft.Hosting.Storage.Snapshots;
 namespace Catga.Raft.Hosting.Recovery;
 
 /// <summary>
-/// Starts a new cluster from a backup, or from the one node that still has its state. The node must not run meanwhile.
-/// Writes that are not in this state are lost, so an operator must decide this.
+/// Starts a new cluster from a backup, or from the only node that still has its state. The node must be stopped during
+/// recovery. Writes that are not in this state are lost, so an operator must make this decision.
 /// </summary>
 /// <remarks>
-/// The node is the only voter of the new cluster, and the other nodes are added when they start with empty folders. The
-/// new cluster has its own id and refuses members of the former cluster. Its log starts at the current time in
-/// microseconds since 1970, or after the last known entry if that is higher. So indexes, terms and fencing tokens are
-/// higher than all earlier ones, even those after the backup, unless the clock was set back.
+/// The node is the only voter in the new cluster, and the other nodes are added when they start with empty folders. The
+/// new cluster has a new ID and rejects members of the former cluster. Its log starts at the current time in
+/// microseconds since 1970, or after the last known entry if that is higher. Indexes, terms and fencing tokens are
+/// therefore higher than all earlier ones, including those issued after the backup, unless the clock was set back.
 /// </remarks>
 public static class RaftRecovery
 {
-    /// <summary>Creates the folder of a node from a backup.</summary>
+    /// <summary>Creates a node's folder from a backup.</summary>
     /// <param name="backup">The path of the backup.</param>
     /// <param name="plan">The node, and the other expected nodes.</param>
-    /// <param name="state">Reads the backup first, so that nothing changes if it cannot be read.</param>
-    /// <param name="clock">Gives the date. Default: the system clock.</param>
+    /// <param name="state">
+    /// The state that reads the backup first, so that nothing changes if the backup is unreadable.
+    /// </param>
+    /// <param name="clock">Provides the date. Default: the system clock.</param>
     /// <returns>A description of the new folder.</returns>
     /// <exception cref="NodeStorageException">
     /// The backup is damaged or has an unknown version, the folder is not empty or in use, or the disk has failed. The
     /// folder has not been changed.
     /// </exception>
-    /// <exception cref="ArgumentException">The plan has no endpoint, or names a node twice.</exception>
+    /// <exception cref="ArgumentException">The plan has no endpoint, or lists a node twice.</exception>
     public static RecoveredNode Restore(
         string backup, RecoveryPlan plan, IReplicatedState state, TimeProvider? clock = null)
     {
@@ -61,13 +63,13 @@ public static class RaftRecovery
     /// </summary>
     /// <param name="plan">The node, and the other expected nodes.</param>
     /// <param name="state">An empty state, to which the log is applied.</param>
-    /// <param name="clock">Gives the date. Default: the system clock.</param>
+    /// <param name="clock">Provides the date. Default: the system clock.</param>
     /// <returns>A description of the new folder. The old folder is kept under another name.</returns>
     /// <exception cref="NodeStorageException">
     /// The folder has no state of this node, is damaged or in use, or the disk has failed. The folder has not been
     /// changed.
     /// </exception>
-    /// <exception cref="ArgumentException">The plan names a node twice.</exception>
+    /// <exception cref="ArgumentException">The plan lists a node twice.</exception>
     public static RecoveredNode RecoverSurvivor(RecoveryPlan plan, IReplicatedState state, TimeProvider? clock = null)
     {
         ArgumentNullException.ThrowIfNull(plan);

@@ -5,7 +5,7 @@ namespace Catga.Raft.Hosting.Runtime;
 /// <summary>
 /// Measures a node while somebody listens. Must be called on the event loop, except for <see cref="LogBytes"/>.
 /// </summary>
-/// <remarks>Each node has a meter of its own, because a process can run several nodes.</remarks>
+/// <remarks>Each node has its own meter, because a process can run several nodes.</remarks>
 internal sealed class NodeMetrics : IDisposable
 {
     private readonly Meter _meter = new(RaftTelemetry.MeterName);

@@ -7,7 +7,7 @@ namespace Catga.Raft.Hosting.Runtime;
 /// them wait until that is durable.
 /// </summary>
 /// <remarks>
-/// The driver has no thread, clock, disk or network of its own. The host runs it with real ones and the simulator with
+/// The driver owns no thread, clock, disk or network. The host runs it with real ones and the simulator with
 /// simulated ones, so the simulator tests the code that is used in production. This class is not thread-safe.
 /// </remarks>
 internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)

@@ -7,16 +7,16 @@ namespace Catga.Raft.Hosting.Storage;
 public sealed class NodeStorageException : Exception
 {
     /// <summary>Creates an exception with a message.</summary>
-    /// <param name="message">The problem, the place and a solution.</param>
-    /// <param name="innerException">The error of the operating system, if there is one.</param>
+    /// <param name="message">A message that describes the problem, its location and a solution.</param>
+    /// <param name="innerException">The operating system error, if any.</param>
     public NodeStorageException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
     }
 
     /// <summary>Creates an exception for a damaged file.</summary>
-    /// <param name="message">The damage.</param>
-    /// <param name="file">The name of the file in the folder of the node.</param>
+    /// <param name="message">A message that describes the damage.</param>
+    /// <param name="file">The name of the file in the node's folder.</param>
     /// <param name="offset">The position of the damage, in bytes.</param>
     public NodeStorageException(string message, string file, long offset)
         : base($"{file}, offset {offset}: {message}")

@@ -1,6 +1,6 @@
 namespace Catga.Raft.Identity;
 
-/// <summary>The name of a node. It stays the same over restarts.</summary>
+/// <summary>The name of a node. It stays the same across restarts.</summary>
 /// <param name="Value">The configured name. Names are compared ordinally.</param>
 public readonly record struct NodeId(string Value)
 {

@@ -5,8 +5,8 @@ namespace Catga.Raft.Invariants;
 public class BrokenInvariantException(string rule) : Exception($"Broken invariant: {rule}");
 
 /// <summary>
-/// Thrown when the cluster has committed other entries in place of entries that this node knows to be committed. This
-/// happens when a quorum has lost them, for example because the disk of another node was restored from an older copy.
+/// Thrown when the cluster has committed different entries in place of entries that this node knows to be committed.
+/// This happens when a quorum has lost them, for example because another node's disk was restored from an older copy.
 /// </summary>
 public sealed class ReplacedEntriesException() : BrokenInvariantException(
     "A committed entry is never removed (Raft §5.4.3).");

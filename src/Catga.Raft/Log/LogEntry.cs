@@ -4,7 +4,7 @@ using Catga.Raft.Membership;
 
 namespace Catga.Raft.Log;
 
-/// <summary>An entry of the replicated log. No two entries have both index and term in common (Raft §5.3).</summary>
+/// <summary>An entry in the replicated log. The index and term together identify it uniquely (Raft §5.3).</summary>
 public sealed record LogEntry
 {
     // Counts against the size limits, so that many empty entries reach the limits too.
@@ -25,17 +25,17 @@ public sealed record LogEntry
     /// <summary>The members of the cluster from this entry on. Null for other kinds of entries.</summary>
     public ClusterConfiguration? Configuration { get; init; }
 
-    /// <summary>The size that counts against the limits, in bytes.</summary>
+    /// <summary>The size that counts toward the limits, in bytes.</summary>
     public int SizeBytes => OverheadBytes + Command.Length;
 
     /// <inheritdoc/>
     public override string ToString() => $"{Index}.{Term}";
 }
 
-/// <summary>Says what a log entry contains.</summary>
+/// <summary>Specifies what a log entry contains.</summary>
 public enum EntryKind
 {
-    /// <summary>Nothing. A leader starts its term with this, to commit earlier entries (Raft §8).</summary>
+    /// <summary>An empty entry. A leader starts its term with one to commit earlier entries (Raft §8).</summary>
     NoOp,
 
     /// <summary>A command for the replicated state.</summary>
@@ -59,8 +59,8 @@ public readonly record struct LogPosition(LogIndex Index, Term Term)
 
 /// <summary>Describes a snapshot: it contains the effect of all entries up to an index (Raft §7).</summary>
 /// <param name="Index">
-/// The last entry that the snapshot covers. At the start of a cluster it is zero, or a number made from the clock if
-/// the members keep their state in memory.
+/// The last entry that the snapshot covers. In a new cluster, this is zero, or a number derived from the clock if the
+/// members keep their state in memory.
 /// </param>
 /// <param name="Term">The term of that entry.</param>
 /// <param name="Configuration">The members of the cluster as of that entry.</param>

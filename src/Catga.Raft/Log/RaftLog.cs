@@ -51,7 +51,7 @@ internal sealed class RaftLog
 
     public Term? TermAt(LogIndex index) => _terms.At(index);
 
-    /// <summary>Performs the consistency check of Raft §5.3. Entries before the start always match.</summary>
+    /// <summary>Performs the consistency check of Raft §5.3. Entries before the log's start always match.</summary>
     public bool Contains(LogIndex index, Term term) => index < Start || TermAt(index) == term;
 
     /// <summary>

@@ -44,7 +44,7 @@ internal sealed class TermRuns(LogIndex start, Term startTerm)
     /// <summary>
     /// Returns the highest index that is not after <paramref name="index"/> and whose term is at most
     /// <paramref name="term"/>. Later entries cannot match a log that has this term at this index. If there is no such
-    /// index, the result is one before the start.
+    /// index, the result is one before the log's start.
     /// </summary>
     public LogIndex LastAtMost(LogIndex index, Term term)
     {

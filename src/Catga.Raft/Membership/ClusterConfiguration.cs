@@ -10,7 +10,9 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     private readonly SortedDictionary<string, string> _addresses = new(StringComparer.Ordinal);
 
     /// <summary>Creates a configuration.</summary>
-    /// <param name="voters">The members that vote. Empty only on a node that waits to be added to a cluster.</param>
+    /// <param name="voters">
+    /// The members that vote. Empty only on a node that is waiting to be added to a cluster.
+    /// </param>
     /// <param name="learners">The members that receive the log but do not vote (dissertation §4.2.1).</param>
     /// <param name="addresses">The addresses of the members. Addresses of other nodes are ignored.</param>
     /// <param name="featureLevel">See <see cref="FeatureLevel"/>.</param>
@@ -37,7 +39,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
         }
     }
 
-    /// <summary>A configuration without members. A node that waits to be added to a cluster has it.</summary>
+    /// <summary>An empty configuration, used by a node that is waiting to be added to a cluster.</summary>
     public static ClusterConfiguration Empty { get; } = new([]);
 
     /// <summary>The members that vote, in a fixed order.</summary>

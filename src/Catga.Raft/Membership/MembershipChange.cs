@@ -29,8 +29,8 @@ public abstract record MembershipChange
     }
 
     /// <summary>
-    /// Turns a voter into a learner, so that it no longer counts in the majority. The leader does this with members
-    /// that have failed, but not with itself. <see cref="Promote"/> makes the member a voter again.
+    /// Turns a voter into a learner, so that it no longer counts toward the majority. The leader demotes failed
+    /// members, but cannot demote itself. <see cref="Promote"/> makes the member a voter again.
     /// </summary>
     /// <param name="Member">The voter.</param>
     public sealed record Demote(MemberId Member) : MembershipChange
@@ -49,8 +49,8 @@ public abstract record MembershipChange
     }
 
     /// <summary>
-    /// Replaces a member that has lost its state by the node's new incarnation, which starts as a learner. Both happen
-    /// in one step, so that the node is not lost if the leader fails in between.
+    /// Replaces a member that has lost its state with the node's new incarnation, which starts as a learner. The
+    /// removal and the addition happen in one step, so that the node is not lost if the leader fails in between.
     /// </summary>
     /// <param name="Former">The incarnation whose state is lost.</param>
     /// <param name="Member">The new incarnation of the same node.</param>
@@ -65,7 +65,7 @@ public abstract record MembershipChange
                 Address);
     }
 
-    /// <summary>Gives a member another address. It keeps its state and its vote.</summary>
+    /// <summary>Changes a member's address. The member keeps its state and its vote.</summary>
     /// <param name="Member">The member.</param>
     /// <param name="Address">Its new address.</param>
     public sealed record Move(MemberId Member, string Address) : MembershipChange

@@ -61,8 +61,8 @@ public sealed record AppendEntries(
     long Round) : RaftMessage(Term);
 
 /// <summary>
-/// Shows that the leader is alive while its heartbeat waits for its disk. A ping says nothing about the log, so it and
-/// its reply do not wait for entries that are being written.
+/// Signals that the leader is alive while its heartbeat is waiting for a disk write. A ping carries no log information,
+/// so neither the ping nor its reply waits for entries that are being written.
 /// </summary>
 /// <param name="Term">The leader's term.</param>
 /// <param name="Round">The leader's round. The reply repeats it.</param>
@@ -70,35 +70,38 @@ public sealed record Ping(Term Term, long Round) : RaftMessage(Term);
 
 /// <summary>A reply to the leader. Every reply shows that the sender follows this leader.</summary>
 /// <param name="Term">The follower's term.</param>
-/// <param name="Round">The round of the message that is answered.</param>
+/// <param name="Round">The round of the message being replied to.</param>
 /// <param name="Promise">
-/// How long after receiving that message the follower votes for no other node (dissertation §6.4.1). The follower
-/// chooses one to five of its own election timeouts, so the leader does not need to know the follower's settings.
+/// How long after receiving that message the follower will not vote for another node (dissertation §6.4.1). The
+/// follower chooses one to five times its election timeout, so the leader does not need to know the follower's
+/// settings.
 /// </param>
 public abstract record LeaderReply(Term Term, long Round, TimeSpan Promise) : RaftMessage(Term);
 
 /// <summary>
-/// The reply to a <see cref="Ping"/>. A follower also sends it while its reply to a heartbeat waits for its disk.
+/// The reply to a <see cref="Ping"/>. A follower also sends it while its heartbeat reply is waiting for a disk write.
 /// </summary>
 /// <param name="Term">The follower's term.</param>
-/// <param name="Round">The round of the message that is answered.</param>
+/// <param name="Round">The round of the message being replied to.</param>
 /// <param name="Promise">See <see cref="LeaderReply"/>.</param>
 public sealed record PingReply(Term Term, long Round, TimeSpan Promise) : LeaderReply(Term, Round, Promise);
 
 /// <summary>The entries match the follower's log and are durable.</summary>
 /// <param name="Term">The follower's term.</param>
-/// <param name="Round">The round of the message that is answered.</param>
+/// <param name="Round">The round of the message being replied to.</param>
 /// <param name="Promise">See <see cref="LeaderReply"/>.</param>
 /// <param name="MatchIndex">The last entry up to which the follower's log equals the leader's.</param>
 public sealed record AppendAccepted(Term Term, long Round, TimeSpan Promise, LogIndex MatchIndex)
     : LeaderReply(Term, Round, Promise);
 
-/// <summary>The entries do not match. The reply says where the leader can try next (Raft §5.3).</summary>
+/// <summary>Reports that the entries do not match, and where the leader can try next (Raft §5.3).</summary>
 /// <param name="Term">The follower's term.</param>
-/// <param name="Round">The round of the message that is answered.</param>
+/// <param name="Round">The round of the message being replied to.</param>
 /// <param name="Promise">See <see cref="LeaderReply"/>.</param>
 /// <param name="PreviousIndex">The index that did not match. The leader uses it to recognize outdated replies.</param>
-/// <param name="HintIndex">The highest index, not after that one, at which the logs may still match.</param>
+/// <param name="HintIndex">
+/// The highest index, at or before the mismatched index, at which the logs may still match.
+/// </param>
 /// <param name="HintTerm">The term of the follower's entry at that index.</param>
 public sealed record AppendRejected(
     Term Term,
@@ -108,12 +111,12 @@ public sealed record AppendRejected(
     LogIndex HintIndex,
     Term HintTerm) : LeaderReply(Term, Round, Promise);
 
-/// <summary>A part of a snapshot, for a follower that needs entries which the log no longer has (Raft §7).</summary>
+/// <summary>A chunk of a snapshot, for a follower that needs entries which the log no longer has (Raft §7).</summary>
 /// <param name="Term">The leader's term.</param>
 /// <param name="Point">The last entry that the snapshot covers, and the members at that time.</param>
-/// <param name="Offset">The offset of this part in the snapshot, in bytes.</param>
-/// <param name="Content">The bytes of this part.</param>
-/// <param name="IsLast">True if this is the last part.</param>
+/// <param name="Offset">The offset of this chunk in the snapshot, in bytes.</param>
+/// <param name="Content">The bytes of this chunk.</param>
+/// <param name="IsLast">True if this is the last chunk.</param>
 /// <param name="Round">The leader's round. The reply repeats it.</param>
 public sealed record SnapshotChunk(
     Term Term,
@@ -125,7 +128,7 @@ public sealed record SnapshotChunk(
 
 /// <summary>Tells the leader how much of a snapshot the follower has received.</summary>
 /// <param name="Term">The follower's term.</param>
-/// <param name="Round">The round of the message that is answered.</param>
+/// <param name="Round">The round of the message being replied to.</param>
 /// <param name="Promise">See <see cref="LeaderReply"/>.</param>
 /// <param name="SnapshotIndex">The index of the snapshot.</param>
 /// <param name="NextOffset">The offset that the follower needs next, in bytes.</param>
@@ -138,7 +141,7 @@ public sealed record SnapshotReply(
     long NextOffset,
     bool Installed) : LeaderReply(Term, Round, Promise);
 
-/// <summary>Asks which entry must be applied before a follower can answer a read (dissertation §6.4).</summary>
+/// <summary>Asks which entry must be applied before a follower can serve a read (dissertation §6.4).</summary>
 /// <param name="Term">The follower's term.</param>
 /// <param name="ReadId">Identifies the read. The number is never used again, not even after a restart.</param>
 public sealed record ReadIndexRequest(Term Term, long ReadId) : RaftMessage(Term);
@@ -146,7 +149,7 @@ public sealed record ReadIndexRequest(Term Term, long ReadId) : RaftMessage(Term
 /// <summary>The reply to a <see cref="ReadIndexRequest"/>, after a quorum has confirmed the leader.</summary>
 /// <param name="Term">The leader's term.</param>
 /// <param name="ReadId">Identifies the read.</param>
-/// <param name="ReadIndex">The follower can answer the read when it has applied this entry.</param>
+/// <param name="ReadIndex">The follower can serve the read when it has applied this entry.</param>
 public sealed record ReadIndexReply(Term Term, long ReadId, LogIndex ReadIndex) : RaftMessage(Term);
 
 /// <summary>Asks a follower to start an election immediately and to take over as leader (dissertation §3.10).</summary>

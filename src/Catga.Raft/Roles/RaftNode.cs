@@ -23,7 +23,7 @@ public sealed class RaftNode
     /// <param name="self">The node and its incarnation.</param>
     /// <param name="settings">The timeouts and limits.</param>
     /// <param name="durable">The state on the disk.</param>
-    /// <exception cref="ArgumentException">A setting is out of its range.</exception>
+    /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public RaftNode(MemberId self, RaftSettings settings, DurableState durable)
         : this(self, settings, durable, new SafetyRules())
     {

@@ -127,7 +127,7 @@ internal sealed class StoreLogClient(
             ? CreateLeaderError()
             : StoreErrors.Refused(refusal);
 
-    // If the error names another leader, the caller sends the command there. If this node still seems to be the leader,
+    // If the error reports another leader, the caller sends the command there. If this node still seems to lead,
     // but cannot write, the next leader is not known yet.
     private CatgaError CreateLeaderError()
     {

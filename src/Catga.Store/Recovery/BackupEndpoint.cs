@@ -48,7 +48,7 @@ internal sealed class BackupEndpoint(
 
     private async Task SendBackupAsync(HttpContext context)
     {
-        // The store writes synchronously, but on a thread of its own.
+        // The store writes synchronously, but on a dedicated thread.
         if (context.Features.Get<IHttpBodyControlFeature>() is { } control)
             control.AllowSynchronousIO = true;
         context.Response.ContentType = "application/octet-stream";

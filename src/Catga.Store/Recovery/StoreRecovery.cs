@@ -11,7 +11,7 @@ namespace Catga.Store.Recovery;
 /// </summary>
 public static class StoreRecovery
 {
-    /// <summary>Reads and checks a complete backup.</summary>
+    /// <summary>Reads and verifies an entire backup.</summary>
     /// <param name="backup">The path of the file.</param>
     /// <returns>A description of the content.</returns>
     /// <exception cref="NodeStorageException">
@@ -19,15 +19,18 @@ public static class StoreRecovery
     /// </exception>
     public static BackupDescription Check(string backup) => RaftBackup.Check(backup);
 
-    /// <summary>Downloads a backup from a running node that calls <c>MapStoreBackup</c>, and checks it.</summary>
+    /// <summary>Downloads and verifies a backup from a running node that calls <c>MapStoreBackup</c>.</summary>
     /// <param name="node">The address of any node of the cluster.</param>
-    /// <param name="file">The path of a new file. The file exists only after it is complete and checked.</param>
-    /// <param name="secret">
-    /// The value of <c>Cluster:Secret</c>; null for the secret that the nodes of this user on this machine share.
+    /// <param name="file">
+    /// The path of the file to create. The file appears only after it is complete and verified.
     /// </param>
-    /// <param name="cancellationToken">Cancelled to stop the download. No file is left behind.</param>
+    /// <param name="secret">
+    /// The value of <c>Cluster:Secret</c>, or null to use the secret shared by the current user's nodes on this
+    /// machine.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the download. No file is left behind.</param>
     /// <returns>A description of the content.</returns>
-    /// <exception cref="HttpRequestException">The node cannot be reached or has refused the request.</exception>
+    /// <exception cref="HttpRequestException">The node cannot be reached or has rejected the request.</exception>
     /// <exception cref="NodeStorageException">
     /// The file cannot be written, the backup is damaged, or there is no secret.
     /// </exception>
@@ -41,22 +44,22 @@ public static class StoreRecovery
     }
 
     /// <summary>
-    /// Creates the folder of a node from a backup. This node starts a new cluster, and the other nodes join it.
+    /// Creates a node's folder from a backup. This node starts a new cluster, and the other nodes join it.
     /// </summary>
     /// <param name="backup">The path of the backup.</param>
     /// <param name="plan">The node, and the other nodes of the new cluster.</param>
-    /// <param name="clock">The clock. Default: the clock of the system.</param>
+    /// <param name="clock">The clock. Default: the system clock.</param>
     /// <returns>A description of the new cluster.</returns>
     /// <exception cref="NodeStorageException">See <see cref="RaftRecovery.Restore"/>.</exception>
     public static RecoveredNode Restore(string backup, RecoveryPlan plan, TimeProvider? clock = null) =>
         RaftRecovery.Restore(backup, plan, new StoreMachine(), clock);
 
     /// <summary>
-    /// Changes the folder of the last node that still has its data. This node starts a new cluster, and the other nodes
-    /// join it.
+    /// Converts the folder of the last node that still has its data. This node starts a new cluster, and the other
+    /// nodes join it.
     /// </summary>
     /// <param name="plan">The node, and the other nodes of the new cluster.</param>
-    /// <param name="clock">The clock. Default: the clock of the system.</param>
+    /// <param name="clock">The clock. Default: the system clock.</param>
     /// <returns>A description of the new cluster.</returns>
     /// <exception cref="NodeStorageException">See <see cref="RaftRecovery.RecoverSurvivor"/>.</exception>
     public static RecoveredNode RecoverSurvivor(RecoveryPlan plan, TimeProvider? clock = null) =>

@@ -118,7 +118,7 @@ internal sealed class CommandEndpoint(
             Write(writer, await answers.Current.ConfigureAwait(false), request.Proof);
             next = answers.MoveNextAsync().AsTask();
 
-            // When no other answer is ready, what is written leaves now: a slow command does not hold up a fast one.
+            // Flush now if no other answer is ready, so that a slow command does not block a fast one.
             if (!next.IsCompleted)
                 await writer.FlushAsync(context.RequestAborted).ConfigureAwait(false);
         }

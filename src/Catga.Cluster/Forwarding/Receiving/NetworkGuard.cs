@@ -3,7 +3,7 @@ using System.Net;
 namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>
-/// Refuses requests to the endpoints of the nodes if they come from outside of
+/// Rejects requests to the node endpoints if they come from outside
 /// <see cref="RaftClusterConfiguration.AllowedNetworks"/>.
 /// </summary>
 internal sealed class NetworkGuard(

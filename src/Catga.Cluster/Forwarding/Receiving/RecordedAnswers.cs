@@ -4,7 +4,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>
 /// The commands that the leader has begun in one term, and its answers. If a command arrives again, the sender gets the
-/// same answer. Commands for one node have a record of their own, with the term 0.
+/// same answer. Commands for one node have a separate record, with term 0.
 /// </summary>
 /// <remarks>
 /// Every command that was begun is remembered, also when it failed, threw or was cancelled, so that none runs twice.

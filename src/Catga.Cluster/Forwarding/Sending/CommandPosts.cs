@@ -21,7 +21,7 @@ internal sealed class CommandPosts : IDisposable
         RefusedCertificates? refused = null)
     {
         _http = clients.CreateClient(ForwardingOptions.HttpClientName);
-        _http.Timeout = Timeout.InfiniteTimeSpan; // Every request has a limit of its own.
+        _http.Timeout = Timeout.InfiniteTimeSpan; // Every request has its own timeout.
         _proof = proof;
         _options = cluster.Value.Forwarding;
         _clock = clock;

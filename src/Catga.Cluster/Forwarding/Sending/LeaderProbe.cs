@@ -7,7 +7,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 /// <summary>
 /// Greets the leader on the way that commands take, so that health and the log name a problem before a command fails.
 /// </summary>
-/// <remarks>The engine cannot tell: it elects through a database, or through connections of its own.</remarks>
+/// <remarks>The engine cannot tell: it elects through a database, or through separate connections.</remarks>
 internal sealed class LeaderProbe(
     LeaderContact contact,
     IServiceProvider services,

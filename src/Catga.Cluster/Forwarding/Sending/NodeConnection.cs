@@ -133,6 +133,6 @@ internal sealed record KnownPeer(string Number, bool NeedsHttp2);
 
 /// <summary>Why a request to a node has failed.</summary>
 /// <param name="Reason">A sentence that names the node.</param>
-/// <param name="MayHaveRun">Whether the node can have executed the commands of the request.</param>
+/// <param name="MayHaveRun">Whether the node may have executed the commands of the request.</param>
 /// <param name="IsLate">Whether the time for the request has run out.</param>
 internal sealed record NodeFailure(string Reason, bool MayHaveRun, bool IsLate = false);

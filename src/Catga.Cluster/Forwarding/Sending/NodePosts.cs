@@ -140,7 +140,7 @@ internal sealed class NodePosts(
             Answer(each, ForwardedAnswer.Missing(each.Command, failure.Reason, failure.MayHaveRun, failure.IsLate));
     }
 
-    // On a thread of its own, so that no sender delays the others.
+    // On a dedicated thread, so that no sender delays the others.
     private static void Answer(WaitingCommand command, ForwardedAnswer answer)
     {
         command.Answer = answer;

@@ -94,7 +94,7 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
             }
         }
 
-        // A public property that is computed, or has code of its own, may carry what a hidden member holds.
+        // A public property that is computed, or has a custom accessor, may carry what a hidden member holds.
         bool mayCarryMore = contract.Properties.Any(member => member.Get is not null && StoredState.CanBeRead(member)
             && member.AttributeProvider is PropertyInfo { GetMethod: { } getter }
             && !getter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));

@@ -100,7 +100,7 @@ internal struct ValueWalk(ValueShapes shapes)
         return seen == 0 ? 2 : bytes / seen * ((ICollection)items).Count;
     }
 
-    // The JSON has six bytes for a letter outside of ASCII.
+    // The JSON has six bytes for a non-ASCII character.
     private static double SizeOf(string text)
     {
         const int Sample = 64;

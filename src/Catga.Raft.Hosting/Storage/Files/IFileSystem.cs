@@ -44,10 +44,10 @@ internal interface IFile : IDisposable
 /// <summary>The reason for a sync. Tests leave out each of them and check that data is then lost.</summary>
 internal enum SyncSite
 {
-    /// <summary>The file names that were found at the start, because they may only be in the page cache.</summary>
+    /// <summary>The file names that were found at startup, because they may only be in the page cache.</summary>
     FoundNames,
 
-    /// <summary>The end of the log that was found at the start, for the same reason.</summary>
+    /// <summary>The end of the log that was found at startup, for the same reason.</summary>
     FoundLog,
 
     /// <summary>A batch of records, before anything in it is acknowledged.</summary>

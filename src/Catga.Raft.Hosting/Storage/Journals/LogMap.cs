@@ -32,7 +32,7 @@ internal sealed class LogMap
 
     public void Append(RecordLocation location) => _locations.Add(location);
 
-    /// <summary>Removes the entries from an index on. If that is before the start, the log starts there.</summary>
+    /// <summary>Removes the entries from an index on. If it precedes the log's start, the log starts there.</summary>
     public void TruncateFrom(LogIndex index, Term termBefore)
     {
         if (index <= Start)
