@@ -2,13 +2,13 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Catga.AspNetCore;
 
-/// <summary>Decides how requests are read, and how errors become HTTP responses.</summary>
+/// <summary>Configures how requests are read and how errors map to HTTP responses.</summary>
 public sealed class CatgaHttpOptions
 {
     /// <summary>
-    /// The HTTP status for each error code. Add the codes of your application, or change the status of a built-in one.
+    /// The HTTP status for each error code. Add your application's codes, or change the status of a built-in code.
     /// </summary>
-    /// <value>An error with a code that is not in the list has the status 500.</value>
+    /// <value>Error codes that are not listed return status 500.</value>
     public IDictionary<string, int> StatusCodes { get; } = new Dictionary<string, int>(StringComparer.Ordinal)
     {
         [CatgaErrorCodes.Invalid] = 400,
@@ -32,7 +32,7 @@ public sealed class CatgaHttpOptions
         ["catga.outcome_unknown"] = 504,
     };
 
-    /// <summary>The number of seconds in the header <c>Retry-After</c> of responses with the status 503.</summary>
+    /// <summary>The value of the <c>Retry-After</c> header in 503 responses, in seconds.</summary>
     /// <value>Default: 1.</value>
     public int RetryAfterSeconds { get; set; } = 1;
 
@@ -40,18 +40,21 @@ public sealed class CatgaHttpOptions
     /// <value>Default: <c>Idempotency-Key</c>.</value>
     public string IdempotencyHeader { get; set; } = IdempotencyKey.Header;
 
-    /// <summary>What attributes such as <c>[Authorize]</c> on a request or its handler do to the endpoint.</summary>
-    /// <value>Default: <see cref="EndpointAttributeMode.Default"/>, with which the log names each conflict.</value>
+    /// <summary>How attributes such as <c>[Authorize]</c> on a request or its handler affect the endpoint.</summary>
+    /// <value>Default: <see cref="EndpointAttributeMode.Default"/>, which logs each conflict.</value>
     public EndpointAttributeMode Attributes { get; set; }
 
-    /// <summary>Whether a value with several meanings, such as the date <c>02/03/2026</c>, gets 400.</summary>
+    /// <summary>
+    /// Whether endpoints reject an ambiguous value, such as the date <c>02/03/2026</c>, with status 400.
+    /// </summary>
     /// <value>
-    /// Default: null, which means true with the defaults of version 2, <c>UseDatabase</c> or <c>UseReplicatedStore</c>.
-    /// Other programs get a warning, and refuse only what is most likely misread, such as the number <c>1,5</c>.
+    /// Default: null, which means true with the version 2 defaults, <c>UseDatabase</c> or <c>UseReplicatedStore</c>.
+    /// Otherwise, Catga logs a warning and rejects only values that would probably be misread, such as the number
+    /// <c>1,5</c>.
     /// </value>
     public bool? RefusesAmbiguousValues { get; set; }
 
-    /// <summary>Changes the response for an error, for example to add a link.</summary>
+    /// <summary>Customizes an error response, for example to add a link.</summary>
     /// <value>Default: null.</value>
     public Action<HttpContext, CatgaError, ProblemDetails>? CustomizeProblem { get; set; }
 

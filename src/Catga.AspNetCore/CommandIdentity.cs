@@ -3,7 +3,7 @@ using Catga.AspNetCore.Binding;
 
 namespace Catga.AspNetCore;
 
-/// <summary>Gives a mapped command the id of the header <c>Idempotency-Key</c>, unless it has one of its own.</summary>
+/// <summary>Gives a mapped command the ID from the <c>Idempotency-Key</c> header, unless it already has one.</summary>
 internal sealed class CommandIdentity(Type command, RequestShape shape, ILogger<CommandIdentity> logger)
 {
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;

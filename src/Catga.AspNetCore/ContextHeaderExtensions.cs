@@ -3,19 +3,19 @@ using Catga.Messaging;
 
 namespace Catga.AspNetCore;
 
-/// <summary>Lets headers of HTTP requests travel to everything that the requests cause.</summary>
+/// <summary>Propagates HTTP request headers to all work that a request causes.</summary>
 public static class ContextHeaderExtensions
 {
     private const string CorrelationId = "X-Correlation-ID";
 
     /// <summary>
-    /// Takes the headers that <c>AddContextHeaders</c> names, and <c>X-Correlation-ID</c>, from each request. It begins
-    /// a conversation, and gives the headers to each <see cref="IContextHook"/>.
+    /// Reads <c>X-Correlation-ID</c> and the headers registered with <c>AddContextHeaders</c> from each request, begins
+    /// a conversation, and passes the headers to each <see cref="IContextHook"/>.
     /// </summary>
     /// <remarks>
-    /// A client can choose these headers. If it must not choose its tenant, leave this call out, and let a hook write
-    /// the tenant of the authenticated user. A request whose headers are too large, or that has one of them twice,
-    /// gets the status 400.
+    /// The client controls these headers. If clients must not choose their tenant, omit this call and use a hook to
+    /// write the authenticated user's tenant. A request is rejected with status 400 if these headers are too large or
+    /// one of them appears twice.
     /// </remarks>
     /// <param name="application">The application, before the middleware that needs the restored values.</param>
     /// <returns>The same application.</returns>

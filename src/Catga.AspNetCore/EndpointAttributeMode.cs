@@ -1,22 +1,24 @@
 namespace Catga.AspNetCore;
 
-/// <summary>Says what the attributes of a request and of its handler do to the mapped endpoint.</summary>
+/// <summary>Specifies how the attributes of a request and its handler affect the mapped endpoint.</summary>
 public enum EndpointAttributeMode
 {
     /// <summary>
-    /// <see cref="Restrict"/>. With <c>UseDatabase</c> or <c>UseReplicatedStore</c> and the defaults of version 1,
-    /// <see cref="Override"/>.
+    /// Same as <see cref="Restrict"/>, or <see cref="Override"/> if the application uses the version 1 defaults with
+    /// <c>UseDatabase</c> or <c>UseReplicatedStore</c>.
     /// </summary>
     Default,
 
-    /// <summary>They apply, unless they lift a demand of the endpoint, of its groups or of the application.</summary>
+    /// <summary>
+    /// Attributes apply unless they remove a requirement of the endpoint, its groups or the application.
+    /// </summary>
     Restrict,
 
     /// <summary>
-    /// They apply as in minimal APIs, but none opens an endpoint that itself has <c>RequireAuthorization()</c>.
+    /// Attributes apply as in minimal APIs, but never override the endpoint's own <c>RequireAuthorization()</c>.
     /// </summary>
     Override,
 
-    /// <summary>They do not apply, not even <c>[Authorize]</c>, because the application checks them itself.</summary>
+    /// <summary>No attributes apply, not even <c>[Authorize]</c>. The application checks them itself.</summary>
     Ignore,
 }

@@ -4,8 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Catga.AspNetCore;
 
 /// <summary>
-/// The conventions that ASP.NET Core offers only for a <see cref="RouteHandlerBuilder"/>, for the endpoints of
-/// <see cref="RequestEndpointExtensions"/>.
+/// Provides the conventions that ASP.NET Core offers only on <see cref="RouteHandlerBuilder"/> for endpoints mapped
+/// with <see cref="RequestEndpointExtensions"/>.
 /// </summary>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The parameters are those of ASP.NET Core.")]
 public static class EndpointConventionExtensions
@@ -13,7 +13,7 @@ public static class EndpointConventionExtensions
     private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
     /// <summary>Adds a filter. Its first argument is the request.</summary>
-    /// <typeparam name="TFilter">The filter. Its constructor can take services.</typeparam>
+    /// <typeparam name="TFilter">The filter. Its constructor can inject services.</typeparam>
     /// <param name="builder">The endpoint.</param>
     /// <returns>A builder to customize the endpoint.</returns>
     public static RouteHandlerBuilder AddEndpointFilter<[DynamicallyAccessedMembers(Constructors)] TFilter>(
@@ -21,12 +21,12 @@ public static class EndpointConventionExtensions
         where TFilter : IEndpointFilter => EndpointFilterExtensions.AddEndpointFilter<TFilter>(Of(builder));
 
     /// <summary>
-    /// Adds a filter to a group, as ASP.NET Core does. Where a program imports this namespace inside its own, the
-    /// compiler looks here first, and the call must still return the group.
+    /// Adds a filter to a group, as ASP.NET Core does. If an application imports this namespace inside its own, the
+    /// compiler searches it first, and this overload ensures that the call still returns the group.
     /// </summary>
-    /// <typeparam name="TFilter">The filter. Its constructor can take services.</typeparam>
+    /// <typeparam name="TFilter">The filter. Its constructor can inject services.</typeparam>
     /// <param name="group">The group.</param>
-    /// <param name="_">Not used. It makes the compiler prefer the method of ASP.NET Core where it sees both.</param>
+    /// <param name="_">Unused. It makes the compiler prefer the ASP.NET Core method when both are in scope.</param>
     /// <returns>The same group.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [SuppressMessage("Naming", "CA1707", Justification = "The parameter has no meaning.")]
@@ -35,9 +35,9 @@ public static class EndpointConventionExtensions
         where TFilter : IEndpointFilter => EndpointFilterExtensions.AddEndpointFilter<TFilter>(group);
 
     /// <summary>Describes a response for the OpenAPI document.</summary>
-    /// <typeparam name="TResponse">The type of the response.</typeparam>
+    /// <typeparam name="TResponse">The response type.</typeparam>
     /// <param name="builder">The endpoint.</param>
-    /// <param name="statusCode">The status of the response.</param>
+    /// <param name="statusCode">The response status code.</param>
     /// <param name="contentType">The content type. Default: <c>application/json</c>.</param>
     /// <param name="additionalContentTypes">Other content types of the response.</param>
     /// <returns>A builder to customize the endpoint.</returns>
@@ -48,8 +48,8 @@ public static class EndpointConventionExtensions
 
     /// <summary>Describes a response for the OpenAPI document.</summary>
     /// <param name="builder">The endpoint.</param>
-    /// <param name="statusCode">The status of the response.</param>
-    /// <param name="responseType">The type of the response; null if it has no body.</param>
+    /// <param name="statusCode">The response status code.</param>
+    /// <param name="responseType">The response type; null if it has no body.</param>
     /// <param name="contentType">The content type. Default: <c>application/json</c>.</param>
     /// <param name="additionalContentTypes">Other content types of the response.</param>
     /// <returns>A builder to customize the endpoint.</returns>
@@ -59,7 +59,7 @@ public static class EndpointConventionExtensions
         OpenApiRouteHandlerBuilderExtensions.Produces(
             Of(builder), statusCode, responseType, contentType, additionalContentTypes);
 
-    /// <summary>Describes the body. Requests with other content types are answered with 415.</summary>
+    /// <summary>Describes the request body. Other content types are rejected with status 415.</summary>
     /// <typeparam name="TBody">The type of the body.</typeparam>
     /// <param name="builder">The endpoint.</param>
     /// <param name="contentType">The content type of the body.</param>
@@ -82,10 +82,10 @@ public static class EndpointConventionExtensions
         params string[] additionalContentTypes) =>
         builder.Accepts(requestType, isOptional: false, contentType, additionalContentTypes);
 
-    /// <summary>Describes the body. Requests with other content types are answered with 415.</summary>
+    /// <summary>Describes the request body. Other content types are rejected with status 415.</summary>
     /// <param name="builder">The endpoint.</param>
     /// <param name="requestType">The type of the body.</param>
-    /// <param name="isOptional">Whether a request can come without a body.</param>
+    /// <param name="isOptional">Whether the body is optional.</param>
     /// <param name="contentType">The content type of the body.</param>
     /// <param name="additionalContentTypes">Other content types of the body.</param>
     /// <returns>A builder to customize the endpoint.</returns>

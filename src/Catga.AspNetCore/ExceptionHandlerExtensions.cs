@@ -8,15 +8,15 @@ using KestrelServerOptions = Microsoft.AspNetCore.Server.Kestrel.Core.KestrelSer
 
 namespace Catga.AspNetCore;
 
-/// <summary>Registers the responses for exceptions.</summary>
+/// <summary>Registers the exception handler that converts exceptions to HTTP responses.</summary>
 public static class ExceptionHandlerExtensions
 {
     /// <summary>
-    /// Returns a <see cref="CatgaException"/> as the error that it contains, and says what is wrong with a body that
-    /// cannot be read. Call <c>app.UseExceptionHandler()</c> too.
+    /// Converts a <see cref="CatgaException"/> to a response with its error, and explains why an unreadable request
+    /// body was rejected. Also call <c>app.UseExceptionHandler()</c>.
     /// </summary>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddCatgaExceptionHandler(this IServiceCollection services)
     {
         SettingsSection.AddTo<CatgaHttpOptions>(services, "Http");

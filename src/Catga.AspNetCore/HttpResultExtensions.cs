@@ -10,10 +10,10 @@ namespace Catga.AspNetCore;
 public static partial class HttpResultExtensions
 {
     /// <summary>
-    /// Returns the response with the status 200, or with 204 if the request has no response. If the request failed, it
-    /// returns the error. That includes a response which is a failure, as described at <see cref="IResultType"/>.
+    /// Returns the response with status 200, or 204 if the request has no response. Returns the error if the request
+    /// failed, or if the response represents a failure as described in <see cref="IResultType"/>.
     /// </summary>
-    /// <typeparam name="T">The type of the response.</typeparam>
+    /// <typeparam name="T">The response type.</typeparam>
     /// <param name="result">The result of the request.</param>
     /// <returns>The HTTP response.</returns>
     public static IResult ToHttpResult<T>(this CatgaResult<T> result) => ResponseRules<T>.Default.Convert(result);
@@ -22,7 +22,7 @@ public static partial class HttpResultExtensions
     /// Returns the HTTP response that a mapped endpoint of the request would return. Use this overload to apply the
     /// <see cref="RecognizeResultTypeAttribute"/> of the request.
     /// </summary>
-    /// <typeparam name="T">The type of the response.</typeparam>
+    /// <typeparam name="T">The response type.</typeparam>
     /// <param name="result">The result of the request.</param>
     /// <param name="requestType">The type of the request.</param>
     /// <returns>The HTTP response.</returns>
@@ -33,7 +33,7 @@ public static partial class HttpResultExtensions
     }
 
     /// <summary>Returns the HTTP response that a function creates, or the error if the request failed.</summary>
-    /// <typeparam name="T">The type of the response.</typeparam>
+    /// <typeparam name="T">The response type.</typeparam>
     /// <param name="result">The result of the request.</param>
     /// <param name="success">Creates the HTTP response, for example <c>TypedResults.Created</c>.</param>
     /// <returns>The HTTP response.</returns>
@@ -41,10 +41,10 @@ public static partial class HttpResultExtensions
         result.Match(success, ToHttpResult);
 
     /// <summary>
-    /// Returns an error as ProblemDetails, with its code in <c>code</c> and the invalid fields in <c>errors</c>. The
-    /// fields have the names that they have in JSON.
+    /// Returns an error as ProblemDetails, with its code in <c>code</c> and the invalid fields in <c>errors</c>. Fields
+    /// use their JSON names.
     /// </summary>
-    /// <param name="error">The error. <see cref="CatgaHttpOptions"/> decides its status.</param>
+    /// <param name="error">The error. <see cref="CatgaHttpOptions"/> determines its status.</param>
     /// <returns>The HTTP response.</returns>
     public static IResult ToHttpResult(this CatgaError error) => new ErrorResult(error, ownCodes: null);
 

@@ -8,18 +8,16 @@ using Microsoft.Extensions.Primitives;
 namespace Catga.AspNetCore;
 
 /// <summary>
-/// The header <c>Idempotency-Key</c>, with which a client marks a repeated request. Use it as a parameter of an
-/// endpoint, and give its <see cref="Id"/> to a message with <c>[HandledOnce]</c>.
+/// The <c>Idempotency-Key</c> header, which a client uses to identify a repeated request. Declare it as an endpoint
+/// parameter, and pass its <see cref="Id"/> to a message with <c>[HandledOnce]</c>.
 /// </summary>
-/// <remarks>The inbox keeps the replies to this id apart for each user.</remarks>
-/// <param name="Id">The id for the message. The same key always has the same id.</param>
-/// <param name="IsGiven">Whether the client has sent the header. Otherwise, the id is new.</param>
+/// <remarks>The inbox stores replies for this ID separately for each user.</remarks>
+/// <param name="Id">The message ID. The same key always produces the same ID.</param>
+/// <param name="IsGiven">Whether the client sent the header. If not, the ID is newly generated.</param>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
 {
-    /// <summary>
-    /// The name of the header, as long as <see cref="CatgaHttpOptions.IdempotencyHeader"/> does not change it.
-    /// </summary>
+    /// <summary>The header name, unless <see cref="CatgaHttpOptions.IdempotencyHeader"/> overrides it.</summary>
     public const string Header = "Idempotency-Key";
 
     private const int Longest = 255;
@@ -28,7 +26,7 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
     /// <param name="context">The HTTP request.</param>
     /// <param name="parameter">The parameter.</param>
     /// <returns>The key.</returns>
-    /// <exception cref="BadHttpRequestException">The header is not valid. The response has the status 400.</exception>
+    /// <exception cref="BadHttpRequestException">The header is invalid. The response has status 400.</exception>
     public static ValueTask<IdempotencyKey> BindAsync(HttpContext context, ParameterInfo parameter)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -40,7 +38,7 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
 
     /// <summary>Reads the header of a request.</summary>
     /// <param name="request">The HTTP request.</param>
-    /// <returns>The key, or what is wrong with the header.</returns>
+    /// <returns>The key, or an error that explains why the header is invalid.</returns>
     public static CatgaResult<IdempotencyKey> Read(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -6,13 +6,14 @@ using Microsoft.AspNetCore.Routing.Patterns;
 namespace Catga.AspNetCore;
 
 /// <summary>
-/// Maps requests to endpoints. Each endpoint sends the request to its handler and returns the result as HTTP.
+/// Maps requests to endpoints. Each endpoint sends the request to its handler and returns the result as an HTTP
+/// response.
 /// </summary>
 /// <remarks>
-/// An attribute of ASP.NET Core on a member, such as <c>[FromHeader]</c>, says where its value comes from. A member
-/// with the name of a route parameter gets the value from the route, also if a group has the parameter. All other
-/// values come from the JSON body, or from the query if the method has no body. The attributes of the request and
-/// of its handler, such as <c>[Authorize]</c>, apply to the endpoint. A stream request gets server-sent events.
+/// An ASP.NET Core attribute on a member, such as <c>[FromHeader]</c>, specifies its binding source. A member named
+/// after a route parameter, including a group's parameter, binds from the route. All other members bind from the JSON
+/// body, or from the query string if the HTTP method has no body. Attributes on the request and its handler, such as
+/// <c>[Authorize]</c>, apply to the endpoint. A stream request responds with server-sent events.
 /// </remarks>
 [RequiresUnreferencedCode(Reason)]
 [RequiresDynamicCode(Reason)]
@@ -34,7 +35,7 @@ public static class RequestEndpointExtensions
     /// <param name="endpoints">The application, or a group of endpoints.</param>
     /// <param name="pattern">The route pattern, such as <c>/orders</c>.</param>
     /// <param name="prepare">
-    /// Changes the request before it is sent, for example to set its id from <see cref="IdempotencyKey"/>.
+    /// Modifies the request before it is sent, for example to set its ID from <see cref="IdempotencyKey"/>.
     /// </param>
     /// <returns>A builder to customize the endpoint.</returns>
     public static IEndpointConventionBuilder MapPost<TRequest>(
@@ -47,7 +48,7 @@ public static class RequestEndpointExtensions
     /// <typeparam name="TRequest">The type of the command.</typeparam>
     /// <param name="endpoints">The application, or a group of endpoints.</param>
     /// <param name="pattern">The route pattern, such as <c>/orders/{id}</c>.</param>
-    /// <param name="prepare">Changes the request before it is sent.</param>
+    /// <param name="prepare">Modifies the request before it is sent.</param>
     /// <returns>A builder to customize the endpoint.</returns>
     public static IEndpointConventionBuilder MapPut<TRequest>(
         this IEndpointRouteBuilder endpoints,
@@ -59,7 +60,7 @@ public static class RequestEndpointExtensions
     /// <typeparam name="TRequest">The type of the command.</typeparam>
     /// <param name="endpoints">The application, or a group of endpoints.</param>
     /// <param name="pattern">The route pattern, such as <c>/orders/{id}</c>.</param>
-    /// <param name="prepare">Changes the request before it is sent.</param>
+    /// <param name="prepare">Modifies the request before it is sent.</param>
     /// <returns>A builder to customize the endpoint.</returns>
     public static IEndpointConventionBuilder MapPatch<TRequest>(
         this IEndpointRouteBuilder endpoints,

@@ -32,7 +32,7 @@ internal sealed class RequestKeyOwner : KeyOwner
         return owner;
     }
 
-    /// <summary>Enters before the application runs, which may read the key in an async method of its own.</summary>
+    /// <summary>Enters before the application runs, which may read the key in its own async method.</summary>
     internal static void EnterIfGiven(HttpContext context)
     {
         if (IdempotencyKey.IsIn(context))

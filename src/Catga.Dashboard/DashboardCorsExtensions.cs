@@ -3,15 +3,15 @@ using Microsoft.AspNetCore.Cors.Infrastructure;
 
 namespace Catga.Dashboard;
 
-/// <summary>Lets the page of one node continue with another one.</summary>
+/// <summary>Lets a dashboard page served by one node switch to another node.</summary>
 public static class DashboardCorsExtensions
 {
     /// <summary>
-    /// Allows requests from pages of the cluster's other nodes, with the cookies of the user. This is necessary only if
-    /// browsers reach each node at an address of its own.
+    /// Allows requests, including the user's cookies, from pages served by other cluster nodes. This is necessary only
+    /// if browsers reach each node at a separate address.
     /// </summary>
     /// <param name="policy">The policy for <c>UseCors</c>.</param>
-    /// <param name="services">The services of the application.</param>
+    /// <param name="services">The application's services.</param>
     /// <returns>The same policy.</returns>
     public static CorsPolicyBuilder AllowClusterNodes(this CorsPolicyBuilder policy, IServiceProvider services)
     {

@@ -18,16 +18,17 @@ public static class DashboardEndpointExtensions
 {
     /// <summary>Maps a live page that shows runs, messages, jobs, requests and nodes.</summary>
     /// <remarks>
-    /// In Development, everybody can open the page. Elsewhere, it refuses everybody until you call
-    /// <c>RequireAuthorization</c> on the result. Endpoints that you add to the result are protected in the same way.
+    /// In the Development environment, anyone can open the page. In other environments, it rejects all requests until
+    /// you call <c>RequireAuthorization</c> on the result. Endpoints that you add to the result are protected in the
+    /// same way.
     /// </remarks>
-    /// <param name="endpoints">The endpoints of the application, with or without a cluster.</param>
+    /// <param name="endpoints">The application's endpoints, with or without a cluster.</param>
     /// <param name="pattern">The path of the page.</param>
     /// <param name="panels">
-    /// The paths of scripts that add panels of your own, such as <c>/orders-panel.js</c>. Each one is a JavaScript
-    /// module whose default function gets the dashboard.
+    /// The paths of scripts that add custom panels, such as <c>/orders-panel.js</c>. Each script is a JavaScript module
+    /// whose default export is a function that receives the dashboard.
     /// </param>
-    /// <returns>The endpoints of the page, to set their authorization.</returns>
+    /// <returns>The dashboard's endpoints, on which you can configure authorization.</returns>
     public static RouteGroupBuilder MapCatgaDashboard(
         this IEndpointRouteBuilder endpoints,
         [StringSyntax("Route")] string pattern = "/catga",
@@ -55,10 +56,10 @@ public static class DashboardEndpointExtensions
         return group;
     }
 
-    /// <summary>Requires a further policy for retrying, stopping, discarding and all other changes.</summary>
+    /// <summary>Requires an additional policy for retrying, stopping, discarding and all other changes.</summary>
     /// <remarks>
-    /// Users who meet only the policy of <c>RequireAuthorization</c> get a read-only page. This policy also applies to
-    /// endpoints that you add, unless they only accept GET or HEAD.
+    /// Users who satisfy only the <c>RequireAuthorization</c> policy get a read-only page. The additional policy also
+    /// applies to endpoints that you add, unless they accept only GET or HEAD.
     /// </remarks>
     /// <param name="dashboard">The result of <see cref="MapCatgaDashboard"/>.</param>
     /// <param name="policyName">The name of an authorization policy.</param>

@@ -1,6 +1,6 @@
 namespace Catga.EntityFrameworkCore;
 
-/// <summary>The rules of transactions in which programs differ. All hold in the recommended set-up.</summary>
+/// <summary>The rules of transactions in which programs differ. All hold in the recommended setup.</summary>
 /// <param name="NestsWithSavepoints">A command that a handler sends is rolled back alone if it fails.</param>
 /// <param name="DiscardsAtSavepoint">A rollback to a savepoint discards the messages since then.</param>
 /// <param name="BeginsLate">A handler that cannot reach the context holds no connection.</param>

@@ -3,14 +3,14 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore;
 
-/// <summary>Methods for the application's <see cref="DbContext"/>.</summary>
+/// <summary>Extension methods for the application's <see cref="DbContext"/>.</summary>
 public static class DatabaseExtensions
 {
     /// <summary>
-    /// Creates the tables of Catga, for applications without migrations. If the tables exist, it does nothing.
+    /// Creates Catga's tables, for applications without migrations. Does nothing if the tables exist.
     /// </summary>
     /// <param name="context">A context whose model contains the tables. The database must exist.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>A task that completes when the tables exist.</returns>
     public static Task CreateCatgaTablesAsync(this DbContext context, CancellationToken cancellationToken = default)
     {
@@ -18,9 +18,9 @@ public static class DatabaseExtensions
         return new TableCreation(context).CreateAsync(cancellationToken);
     }
 
-    /// <summary>Returns the SQL statements that create the tables of Catga, for the database of the context.</summary>
-    /// <param name="context">A context whose model contains the tables. The method does not connect.</param>
-    /// <returns>The statements, in their order.</returns>
+    /// <summary>Returns the SQL statements that create Catga's tables in the context's database.</summary>
+    /// <param name="context">A context whose model contains the tables. This method opens no connection.</param>
+    /// <returns>The statements, in execution order.</returns>
     public static string GenerateCatgaScript(this DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -28,20 +28,20 @@ public static class DatabaseExtensions
     }
 
     /// <summary>
-    /// Refuses a fencing token that is older than one that was used before. Otherwise, it stores the token.
+    /// Rejects a fencing token that is older than a previously used one. Otherwise, stores the token.
     /// </summary>
     /// <remarks>
-    /// Call this method in the transaction that writes, so that the database refuses a former leader or a former holder
-    /// of a lock. Transactions with the same resource wait for each other. This holds at every isolation level, but a
-    /// database can itself end a transaction whose snapshot is older than the last check, with an exception.
+    /// Call this method in the transaction that writes, so that the database rejects a former leader or lock holder.
+    /// Transactions for the same resource wait for each other. This works at every isolation level, but the database
+    /// may abort a transaction with an exception if its snapshot is older than the last check.
     /// </remarks>
     /// <param name="context">The context of the transaction. Its changes are saved first.</param>
-    /// <param name="resource">The name of what is written, with at most 200 characters.</param>
-    /// <param name="token">The fencing token of the leader or of the lock.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="resource">The name of the resource being written, with at most 200 characters.</param>
+    /// <param name="token">The fencing token of the leader or lock.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// A success, or an error with the code <see cref="CatgaErrorCodes.Fenced"/>. Return the error from the handler, so
-    /// that its changes are undone.
+    /// Success, or a <see cref="CatgaErrorCodes.Fenced"/> error. Return the error from the handler to roll back its
+    /// changes.
     /// </returns>
     /// <exception cref="InvalidOperationException">The context has no transaction.</exception>
     public static async ValueTask<CatgaResult<Unit>> CheckFenceAsync(

@@ -3,53 +3,51 @@ using Catga.EntityFrameworkCore.Transactions;
 
 namespace Catga.EntityFrameworkCore;
 
-/// <summary>Options of the outbox, the inbox and the transactions in the application's database.</summary>
+/// <summary>Options for the outbox, inbox and transactions in the application's database.</summary>
 public sealed class EntityFrameworkOptions
 {
     internal const int LongestServiceName = 200;
 
-    /// <summary>The isolation level of the transactions around handlers with <c>[Transactional]</c>.</summary>
+    /// <summary>The isolation level of the transactions for <c>[Transactional]</c> handlers.</summary>
     /// <value>
     /// Default: <see cref="IsolationLevel.ReadCommitted"/>. SQLite always uses
     /// <see cref="IsolationLevel.Serializable"/>.
     /// </value>
     public IsolationLevel IsolationLevel { get; set; } = IsolationLevel.ReadCommitted;
 
-    /// <summary>
-    /// How long the reply to a message is kept. A message that is repeated later is handled as a new one.
-    /// </summary>
+    /// <summary>How long the reply to a message is kept. A later duplicate is handled as a new message.</summary>
     /// <value>At least 1 hour. Default: 7 days.</value>
     public TimeSpan ReplyWindow { get; set; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// How often the relay looks for messages that other processes have stored. Messages of its own process wake it
-    /// immediately. If no other process has stored a message for a minute, the relay looks ten times less often.
+    /// How often the relay polls for messages from other processes. Messages from its own process wake it immediately.
+    /// If no other process has stored a message for a minute, the relay polls ten times less often.
     /// </summary>
     /// <value>More than zero, at most 1 day. Default: 1 s.</value>
     public TimeSpan PollingInterval { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long the process that publishes the messages, or runs the jobs, may be silent before another one takes over.
-    /// In a cluster, this applies only to <c>AddOutboxRelay</c>. After the same silence, PostgreSQL and MariaDB end the
-    /// transactions of the relay and the jobs. The heartbeat of a process beats five times in this time. With the
-    /// defaults of version 2, a longer time also delays the rescue of enqueued commands.
+    /// How long the process that publishes messages or runs jobs can be unresponsive before another takes over. In a
+    /// cluster, this applies only to <c>AddOutboxRelay</c>. After the same period, PostgreSQL and MariaDB end the relay
+    /// and job transactions. A process sends five heartbeats per period. With the version 2 defaults, a longer period
+    /// also delays the recovery of enqueued commands.
     /// </summary>
     /// <value>At least 1 s, at most 1 day. Default: 6 s.</value>
     public TimeSpan RelayLease { get; set; } = TimeSpan.FromSeconds(6);
 
     /// <summary>
-    /// Whether the processes end each other's transactions, also those of handlers, when one of them has been silent
-    /// for its <see cref="RelayLease"/>. The locks of a frozen process then hold up nobody. A process also ends its
-    /// own transactions whose connections it has lost.
+    /// Whether processes end the transactions, including handler transactions, of a process that is unresponsive for
+    /// its <see cref="RelayLease"/>, so that a frozen process's locks do not block others. A process also ends its own
+    /// transactions that have lost their connection.
     /// </summary>
     /// <value>
-    /// Default: false, or true with <c>UseDatabase</c>. It works on PostgreSQL and MariaDB, and costs one connection
-    /// for each process, and one statement for each transaction.
+    /// Default: false, or true with <c>WithDatabase</c> or <c>UseDatabase</c>. It works on PostgreSQL and MariaDB, and
+    /// costs one connection per process and one statement per transaction.
     /// </value>
     public bool EndsFrozenTransactions { get; set; }
 
     /// <summary>
-    /// The name under which the service claims the tables of Catga, so that no other service uses them by mistake.
+    /// The name under which the service claims Catga's tables, so that no other service uses them by mistake.
     /// </summary>
     /// <value>
     /// 1 to 200 characters. Default: the names of the context's assembly and class, such as <c>Shop/ShopContext</c>.
@@ -57,31 +55,32 @@ public sealed class EntityFrameworkOptions
     public string? ServiceName { get; set; }
 
     /// <summary>
-    /// How many runs, events and messages can have a transaction at the same time. Beyond that, each queue and the
-    /// outbox can always have one.
+    /// The maximum number of concurrent transactions for runs, events and messages. Each queue and the outbox can
+    /// always have one transaction, even above this limit.
     /// </summary>
     /// <value>
-    /// At least 1. Default: null, which means half of the pool with the defaults of version 2. With those of version 1,
-    /// it means two thirds with <c>UseDatabase</c>, and otherwise no limit.
+    /// At least 1. Default: null, which means half the connection pool with the version 2 defaults. With the version 1
+    /// defaults, it means two thirds with <c>UseDatabase</c>, and otherwise no limit.
     /// </value>
     public int? BackgroundConnections { get; set; }
 
     /// <summary>
-    /// Whether the other contexts of a handler take part in its transaction, if they have the same connection string.
+    /// Whether a handler's other contexts join its transaction if they have the same connection string.
     /// </summary>
     /// <value>
-    /// Default: false, or true with <c>UseDatabase</c>. With true, a handler cannot save a context of another database.
+    /// Default: false, or true with <c>WithDatabase</c> or <c>UseDatabase</c>. If true, a handler cannot save a context
+    /// for another database.
     /// </value>
     public bool SharesTransaction { get; set; }
 
     /// <summary>
-    /// Whether contexts share a transaction although they have different interceptors for connections or transactions.
+    /// Whether contexts share a transaction even if their connection or transaction interceptors differ.
     /// </summary>
     /// <value>Default: false, because such an interceptor can limit what its context may read.</value>
     public bool SharesDespiteInterceptors { get; set; }
 
-    /// <summary>Whether a rollback gives the contexts back the entities that they tracked before the command.</summary>
-    /// <value>Default: true. With false, they forget all entities, also those of the caller.</value>
+    /// <summary>Whether a rollback restores the entities that the contexts tracked before the command.</summary>
+    /// <value>Default: true. If false, a rollback detaches all entities, including the caller's.</value>
     public bool KeepsEntitiesOfCaller
     {
         get => EntitiesOfCallerChoice ?? true;
@@ -89,33 +88,33 @@ public sealed class EntityFrameworkOptions
     }
 
     /// <summary>
-    /// Whether the reload before a handler with <c>[OneAtATime]</c> also replaces the concurrency tokens of the
-    /// caller's unchanged entities. Use true only if no caller relies on a token that it has checked.
+    /// Whether the reload before a <c>[OneAtATime]</c> handler also refreshes the concurrency tokens of the caller's
+    /// unchanged entities. Use true only if no caller relies on a token that it has checked.
     /// </summary>
-    /// <value>Default: null, which means false, and a warning if a token is out of date.</value>
+    /// <value>Default: null, which means false, with a warning if a token is out of date.</value>
     public bool? ReloadsConcurrencyTokens { get; set; }
 
     /// <summary>
-    /// Whether Catga saves the changes of a nested command before the next one begins, so that its queries find them.
-    /// With false, they wait for the sender's own save or for the commit.
+    /// Whether Catga saves a nested command's changes before the next command begins, so that the next command's
+    /// queries see them. If false, the changes wait for the sender's save or the commit.
     /// </summary>
-    /// <value>Default: null, which means true, and a warning if a sender can notice such a save.</value>
+    /// <value>Default: null, which means true, with a warning if a sender can observe such a save.</value>
     public bool? SavesNestedCommands { get; set; }
 
     /// <summary>
-    /// Whether the scheduler changes runs and jobs, as <c>CancelAsync</c> does, in a transaction that the application
-    /// has begun on its context. With false, a rollback does not undo such a change. New runs are not affected.
+    /// Whether changes to runs and jobs, such as <c>CancelAsync</c>, join a transaction that the application began on
+    /// its context. If false, a rollback does not undo these changes. New runs are not affected.
     /// </summary>
     /// <value>
-    /// Default: null, which means true. With the defaults of version 1, it means that only with the tables of version
-    /// 2, and a rollback then causes a warning.
+    /// Default: null, which means true. With the version 1 defaults, null means true only with the version 2 tables,
+    /// and a rollback then logs a warning.
     /// </value>
     public bool? JobChangesJoinTransaction { get; set; }
 
-    /// <summary>Whether a handler fails if its success would leave changes behind that nothing saves.</summary>
+    /// <summary>Whether a handler fails if it would otherwise succeed with unsaved changes.</summary>
     /// <value>
-    /// Unless you set it, the handler fails with <c>UseDatabase</c>, <see cref="SharesTransaction"/> or the defaults of
-    /// version 2, and other programs get a warning. Use false if the sender of a command saves its changes.
+    /// By default, the handler fails with <c>UseDatabase</c>, <see cref="SharesTransaction"/> or the version 2
+    /// defaults. Otherwise, Catga logs a warning. Use false if a command's sender saves its changes.
     /// </value>
     public bool RefusesUnsavedChanges
     {
@@ -124,15 +123,17 @@ public sealed class EntityFrameworkOptions
     }
 
     /// <summary>
-    /// Whether each database or schema of a tenant has processes of its own that publish its messages and run its jobs.
+    /// Whether each tenant database or schema has its own processes that publish its messages and run its jobs.
     /// </summary>
     /// <value>
-    /// Default: false. Messages and delayed commands for another database than that of this process are then refused
-    /// with <c>UseDatabase</c> or the defaults of version 2, and other programs get a warning.
+    /// Default: false. With <c>UseDatabase</c> or the version 2 defaults, Catga then rejects messages and delayed
+    /// commands for any database other than that of this process. Otherwise, it logs a warning.
     /// </value>
     public bool TenantsHaveWorkers { get; set; }
 
-    /// <summary>How long a service that <c>UseDatabase</c> has set up waits for its database when it starts.</summary>
+    /// <summary>
+    /// How long a service set up with <c>WithDatabase</c> or <c>UseDatabase</c> waits for its database at startup.
+    /// </summary>
     /// <value>At least 1 s, at most 1 day. Default: 30 s.</value>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
@@ -143,12 +144,12 @@ public sealed class EntityFrameworkOptions
     internal List<DomainEventSource> DomainEvents { get; } = [];
 
     /// <summary>
-    /// Publishes the events that entities collect. When a handler with <c>[Transactional]</c> saves its changes, the
-    /// handlers of the events run first, in the same transaction and with the same context.
+    /// Publishes the domain events that entities collect. When a <c>[Transactional]</c> handler saves its changes, the
+    /// event handlers run first, in the same transaction and with the same context.
     /// </summary>
     /// <remarks>
-    /// If the handlers cause further events, these are published too, at most 100 times in one transaction. If the
-    /// transaction is repeated, the entities are loaded again, and collect their events again.
+    /// Events that these handlers raise are also published, for at most 100 rounds per transaction. If the transaction
+    /// is retried, the entities are reloaded and collect their events again.
     /// </remarks>
     /// <typeparam name="TEntity">The type of the entities: a class, a base class or an interface.</typeparam>
     /// <param name="events">Returns the events that an entity has collected.</param>

@@ -4,31 +4,33 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Catga.EntityFrameworkCore;
 
-/// <summary>Adds the tables of Catga to the model of the application.</summary>
+/// <summary>Adds Catga's tables to the application's model.</summary>
 public static class ModelBuilderExtensions
 {
     private const int LongestPrefix = 20;
 
     /// <summary>
-    /// Adds all tables of Catga. Call this method at the end of <c>OnModelCreating</c>; the next migration then creates
-    /// the tables. They are those of version 2 in each release.
+    /// Adds all of Catga's tables. Call this method at the end of <c>OnModelCreating</c>; the next migration then
+    /// creates the tables. In every release, this method adds the version 2 tables.
     /// </summary>
-    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
-    /// <param name="prefix">Is put before the name of each table, as in <see cref="AddCatgaModel"/>.</param>
+    /// <param name="modelBuilder">The model builder of the application's <see cref="DbContext"/>.</param>
+    /// <param name="prefix">The prefix for each table name, as in <see cref="AddCatgaModel"/>.</param>
     /// <returns>The same model builder.</returns>
     public static ModelBuilder UseCatga(this ModelBuilder modelBuilder, string prefix = "") =>
         modelBuilder.AddCatgaModel(version: 2, prefix);
 
-    /// <summary>Adds a version of the tables of Catga. A new application calls <see cref="UseCatga"/>.</summary>
-    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <summary>
+    /// Adds a specific version of Catga's tables. New applications should call <see cref="UseCatga"/>.
+    /// </summary>
+    /// <param name="modelBuilder">The model builder of the application's <see cref="DbContext"/>.</param>
     /// <param name="version">
-    /// The version of the tables. Each version and the default stay as they are in all later releases, so an upgrade
-    /// needs no migration until you ask for a higher one. Version 1 has the tables of <see cref="AddCatgaTables"/>,
+    /// The table version. Existing versions and the default never change in later releases, so an upgrade needs no
+    /// migration until you request a higher version. Version 1 has the tables of <see cref="AddCatgaTables"/>,
     /// <see cref="AddCatgaLeases"/> and <see cref="AddCatgaJobs"/>. Version 2 adds those of <see cref="AddCatgaWork"/>.
     /// </param>
     /// <param name="prefix">
-    /// Is put before the name of each table, so that several services can use one database. It has at most 20 letters,
-    /// digits or underscores.
+    /// The prefix for each table name, so that several services can share a database. At most 20 letters, digits or
+    /// underscores.
     /// </param>
     /// <returns>The same model builder.</returns>
     public static ModelBuilder AddCatgaModel(this ModelBuilder modelBuilder, int version = 1, string prefix = "")
@@ -60,7 +62,7 @@ public static class ModelBuilderExtensions
     /// Adds the tables <c>CatgaOutbox</c>, <c>CatgaReplies</c> and <c>CatgaFences</c>. Call this method in
     /// <c>OnModelCreating</c>; the next migration then creates the tables.
     /// </summary>
-    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <param name="modelBuilder">The model builder of the application's <see cref="DbContext"/>.</param>
     /// <returns>The same model builder.</returns>
     public static ModelBuilder AddCatgaTables(this ModelBuilder modelBuilder)
     {
@@ -72,10 +74,10 @@ public static class ModelBuilderExtensions
     }
 
     /// <summary>
-    /// Adds the table <c>CatgaLeases</c>, with which the database elects the leader of a cluster. Call this method in
-    /// <c>OnModelCreating</c>, beside <see cref="AddCatgaTables"/>, if the application uses <c>AddDatabaseEngine</c>.
+    /// Adds the <c>CatgaLeases</c> table, which is used to elect the cluster leader. If the application uses
+    /// <c>AddDatabaseEngine</c>, call this method in <c>OnModelCreating</c> together with <see cref="AddCatgaTables"/>.
     /// </summary>
-    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <param name="modelBuilder">The model builder of the application's <see cref="DbContext"/>.</param>
     /// <returns>The same model builder.</returns>
     public static ModelBuilder AddCatgaLeases(this ModelBuilder modelBuilder)
     {
@@ -88,7 +90,7 @@ public static class ModelBuilderExtensions
     /// Adds the tables <c>CatgaJobs</c> and <c>CatgaJobRuns</c>, which scheduled jobs and delayed commands need. Call
     /// this method in <c>OnModelCreating</c>; the next migration then creates the tables.
     /// </summary>
-    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <param name="modelBuilder">The model builder of the application's <see cref="DbContext"/>.</param>
     /// <returns>The same model builder.</returns>
     public static ModelBuilder AddCatgaJobs(this ModelBuilder modelBuilder)
     {
@@ -100,9 +102,9 @@ public static class ModelBuilderExtensions
 
     /// <summary>
     /// Adds the tables <c>CatgaWork</c> and <c>CatgaWorkers</c>, which enqueued commands need. Call this method in
-    /// <c>OnModelCreating</c>, beside <see cref="AddCatgaJobs"/>; the next migration then creates the tables.
+    /// <c>OnModelCreating</c>, together with <see cref="AddCatgaJobs"/>; the next migration then creates the tables.
     /// </summary>
-    /// <param name="modelBuilder">The model of the application's <see cref="DbContext"/>.</param>
+    /// <param name="modelBuilder">The model builder of the application's <see cref="DbContext"/>.</param>
     /// <returns>The same model builder.</returns>
     public static ModelBuilder AddCatgaWork(this ModelBuilder modelBuilder)
     {

@@ -4,45 +4,47 @@ using Catga.Dispatch;
 namespace Catga.Jobs;
 
 /// <summary>
-/// Says how the command of this handler runs in the background. Its jobs and delayed commands then go through its
-/// queue too, so that any replica runs them. On the handler of an event, it turns each delivery into such a run.
+/// Specifies how this handler's command runs in the background. Its jobs and delayed commands also use its queue, so
+/// any replica can run them. On an event handler, the attribute turns each delivery into a background run.
 /// </summary>
 /// <remarks>
-/// <see cref="IJobScheduler.EnqueueAsync"/> also takes commands whose handlers lack the attribute, and uses the
-/// defaults for them. With <see cref="OneAtATimeAttribute"/>, runs with the same key take turns.
+/// <see cref="IJobScheduler.EnqueueAsync"/> also accepts commands whose handlers lack the attribute, and uses the
+/// defaults for them. With <see cref="OneAtATimeAttribute"/>, runs with the same key never overlap.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 [NeedsCall(typeof(IJobScheduler), "AddJobs()")]
 public sealed class BackgroundAttribute : Attribute, IRunsInBackground
 {
-    /// <summary>The queue of the handlers that name none.</summary>
+    /// <summary>The queue for handlers that do not specify one.</summary>
     public const string DefaultQueue = "default";
 
-    /// <summary>The name of the queue. <see cref="JobOptions.AddQueue"/> gives it limits.</summary>
+    /// <summary>The queue name. Use <see cref="JobOptions.AddQueue"/> to set the queue's limits.</summary>
     /// <value>1 to 50 lowercase letters, digits, hyphens, underscores or dots. Default: <c>default</c>.</value>
     public string Queue { get; set; } = DefaultQueue;
 
-    /// <summary>How often a failed run is attempted in total. The schedule of a job can replace it.</summary>
+    /// <summary>
+    /// The maximum number of attempts for a run, including the first. A job's schedule can override it.
+    /// </summary>
     /// <value>At least 1. Default: 10.</value>
     public int MaxAttempts { get; set; } = 10;
 
-    /// <summary>The pause after the first failure. Each further one is three times as long as the one before.</summary>
+    /// <summary>The backoff after the first failure, in seconds. It triples after each further failure.</summary>
     /// <value>At least 0. Default: 10.</value>
     public int FirstPauseSeconds { get; set; } = 10;
 
-    /// <summary>The longest pause between two attempts, unless the first one is longer.</summary>
+    /// <summary>The maximum backoff between attempts, in seconds, unless the first backoff is longer.</summary>
     /// <value>At least 0. Default: 3,600.</value>
     public int LongestPauseSeconds { get; set; } = 3_600;
 
     /// <summary>
-    /// How long an attempt can take. After that, its handler is cancelled, and the attempt has failed.
+    /// The time limit for one attempt, in seconds. When it expires, the handler is canceled and the attempt fails.
     /// </summary>
     /// <value>At least 0. Default: 0, which means no limit.</value>
     public int TimeLimitSeconds { get; set; }
 
     /// <summary>
-    /// Whether a command is skipped if an equal one with the same headers waits. That one begins later, so it sees all
-    /// that the skipped one would have seen. Equal commands then never run at the same time.
+    /// Whether a command is skipped if an equal command with the same headers is waiting. The waiting command starts
+    /// later, so it sees everything that the skipped one would have seen. Equal commands then never run concurrently.
     /// </summary>
     /// <value>Default: false.</value>
     public bool SkipsDuplicates { get; set; }

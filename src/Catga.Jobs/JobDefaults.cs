@@ -1,6 +1,6 @@
 namespace Catga.Jobs;
 
-/// <summary>The rules of runs and jobs in which programs differ. All hold in the recommended set-up.</summary>
+/// <summary>The rules of runs and jobs in which programs differ. All hold in the recommended setup.</summary>
 /// <param name="QueuesAllRuns">Jobs and delayed commands go through the queues, like enqueued commands.</param>
 /// <param name="EachProcessPlans">A process plans its own jobs if the scheduler does not know them.</param>
 /// <param name="LeaderTakesLease">The leader also takes the scheduler's lease, which other processes use.</param>
@@ -18,7 +18,7 @@ namespace Catga.Jobs;
 /// <param name="RecordsHandlers">The store knows the handlers of all processes.</param>
 /// <param name="KeepsRecordsOfHandlers">Only an operator removes the record of a handler that has gone.</param>
 /// <param name="NeedsRecordsOfHandlers">A message of a broker fails while these records cannot be read.</param>
-/// <param name="ChecksMarkedEvents">A wrong <c>[Background]</c> on the handler of an event stops the start.</param>
+/// <param name="ChecksMarkedEvents">A wrong <c>[Background]</c> on an event handler fails startup.</param>
 /// <param name="IsolatesPoisonEvents">An event during which a relay has ended becomes a run for each handler.</param>
 internal sealed record JobDefaults(
     bool QueuesAllRuns, bool EachProcessPlans, bool LeaderTakesLease, bool TreatsRunsAlike, bool HasJitter,

@@ -1,58 +1,60 @@
 namespace Catga.Jobs;
 
-/// <summary>Options of the scheduler and of the queues.</summary>
+/// <summary>Options for the scheduler and queues.</summary>
 public sealed class JobOptions
 {
     internal const int DefaultPlaces = 10;
 
-    /// <summary>How many of the jobs and delayed commands that are in no queue run at the same time.</summary>
+    /// <summary>The concurrency limit for jobs and delayed commands without a queue.</summary>
     /// <value>1 to 1,000. Default: 10.</value>
     public int MaxParallelRuns { get; set; } = 10;
 
-    /// <summary>How many runs of all queues and of the scheduler this replica has at the same time.</summary>
-    /// <value>At least 1. Default: null, which means that only the limits of the queues and of the pool apply.</value>
+    /// <summary>This replica's concurrency limit across all queues and the scheduler.</summary>
+    /// <value>At least 1. Default: null, which means that only the queue and connection pool limits apply.</value>
     public int? MaxConcurrency { get; set; }
 
-    /// <summary>How many runs of each job stay in the history.</summary>
+    /// <summary>How many runs the history keeps per job.</summary>
     /// <value>1 to 1,000. Default: 50.</value>
     public int KeptRuns { get; set; } = 50;
 
-    /// <summary>How many delayed commands, and how many commands of each queue, stay in the history.</summary>
+    /// <summary>How many delayed commands, and how many commands per queue, the history keeps.</summary>
     /// <value>1 to 100,000. Default: 1,000.</value>
     public int KeptDelayedCommands { get; set; } = 1_000;
 
-    /// <summary>How many runs of a queue each replica has at the same time, by the name of the queue.</summary>
-    /// <value>0 to 1,000. With 0, this replica leaves the queue to others. Default: 10 for each queue.</value>
+    /// <summary>The concurrency limit of each queue per replica, by queue name.</summary>
+    /// <value>0 to 1,000. With 0, this replica does not process the queue. Default: 10 for each queue.</value>
     public IDictionary<string, int> QueueLimits { get; } =
         new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>How many runs of a queue all replicas have together, by the name of the queue.</summary>
+    /// <summary>The concurrency limit of each queue across all replicas, by queue name.</summary>
     /// <value>At least 1, and the same on all replicas. Default: no limit.</value>
     public IDictionary<string, int> TotalQueueLimits { get; } =
         new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The largest command that a queue takes, in bytes of JSON.</summary>
+    /// <summary>The maximum JSON size of an enqueued command, in bytes.</summary>
     /// <value>At least 1. Default: 262,144 (256 KiB).</value>
     public int MaxCommandBytes { get; set; } = 256 * 1024;
 
-    /// <summary>How long a run whose id the caller has chosen is kept after its end.</summary>
+    /// <summary>How long a run with a caller-supplied ID is kept after it ends.</summary>
     /// <value>Zero to 365 days. Default: 1 day.</value>
     public TimeSpan IdWindow { get; set; } = TimeSpan.FromDays(1);
 
-    /// <summary>How long running handlers can go on when the process stops. After that, they are cancelled.</summary>
-    /// <value>Zero to 1 day. Default: 5 s; with the defaults of version 2, two thirds of the host's time.</value>
+    /// <summary>How long running handlers can continue at shutdown before they are canceled.</summary>
+    /// <value>
+    /// Zero to 1 day. Default: 5 s; with the version 2 defaults, two thirds of the host's shutdown timeout.
+    /// </value>
     public TimeSpan StopTimeout { get => ChosenStop ?? TimeSpan.FromSeconds(5); set => ChosenStop = value; }
 
-    /// <summary>Whether a delayed or enqueued command takes the place of a cancelled one that has its id.</summary>
+    /// <summary>Whether a delayed or enqueued command replaces a canceled one with the same ID.</summary>
     /// <value>Default: null, which means true. With false, a repeated call does not undo a cancellation.</value>
     public bool? ReplacesCancelled { get; set; }
 
     /// <summary>
-    /// Whether a run fails if its command has lost a stored member and has a new one, as after a rename.
+    /// Whether a run fails if its command has lost a stored member and gained a new one, as after a rename.
     /// </summary>
     /// <value>
-    /// Default: null. The run then fails with <c>UseDatabase</c>, <c>UseReplicatedStore</c> or the defaults of version
-    /// 2. In other programs, it fails only if the new member is a parameter that is not optional.
+    /// Default: null. The run then fails with <c>UseDatabase</c>, <c>UseReplicatedStore</c> or the version 2 defaults.
+    /// Otherwise, it fails only if the new member is a required parameter.
     /// </value>
     public bool? RefusesRenamedMembers { get; set; }
 
@@ -64,9 +66,11 @@ public sealed class JobOptions
     /// <summary>
     /// Sets the limits of a queue. A handler chooses its queue with <see cref="BackgroundAttribute"/>.
     /// </summary>
-    /// <param name="name">The name of the queue.</param>
-    /// <param name="perReplica">Its entry in <see cref="QueueLimits"/>.</param>
-    /// <param name="total">Its entry in <see cref="TotalQueueLimits"/>; null for no limit.</param>
+    /// <param name="name">The queue name.</param>
+    /// <param name="perReplica">The concurrency limit per replica, stored in <see cref="QueueLimits"/>.</param>
+    /// <param name="total">
+    /// The concurrency limit across all replicas, stored in <see cref="TotalQueueLimits"/>; null for no limit.
+    /// </param>
     /// <returns>The same options.</returns>
     public JobOptions AddQueue(string name, int perReplica = DefaultPlaces, int? total = null)
     {

@@ -23,17 +23,17 @@ namespace Catga.Jobs;
 public static class JobRegistrationExtensions
 {
     /// <summary>
-    /// Runs the commands whose handlers have a <see cref="ScheduleAttribute"/>, and registers
-    /// <see cref="IJobScheduler"/>. The leader of a cluster schedules the jobs, or one of the processes that share a
-    /// database. The runs in a queue take place on all replicas.
+    /// Schedules the commands whose handlers have a <see cref="ScheduleAttribute"/>, and registers
+    /// <see cref="IJobScheduler"/>. The cluster leader, or one of the processes that share a database, schedules the
+    /// jobs. All replicas execute queued runs.
     /// </summary>
     /// <remarks>
-    /// The jobs are kept in the replicated store or in the application's database, if the application has one of them.
-    /// Otherwise, they are kept in memory.
+    /// Jobs are stored in the replicated store or the application's database, or in memory if the application has
+    /// neither.
     /// </remarks>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddJobs(this IServiceCollection services, Action<JobOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -77,16 +77,16 @@ public static class JobRegistrationExtensions
             .AddRequest<Beat, IReadOnlyList<RunClaim>, QueueCoordinator>();
     }
 
-    /// <summary>Sends a command at certain times. Also calls <see cref="AddJobs"/>.</summary>
-    /// <typeparam name="TResponse">The type of the response, which nobody receives.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="command">The command with its values.</param>
+    /// <summary>Sends a command on a schedule. Also calls <see cref="AddJobs"/>.</summary>
+    /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="command">The command to send.</param>
     /// <param name="schedule">When to send it.</param>
     /// <param name="name">
-    /// The unique name of the job. It is needed if the application schedules the same command several times. Default:
-    /// the name of the command.
+    /// The unique job name. Required if the application schedules the same command more than once. Default: the command
+    /// name.
     /// </param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddSchedule<TResponse>(
         this IServiceCollection services, IRequest<TResponse> command, JobSchedule schedule, string? name = null)
     {
@@ -96,13 +96,13 @@ public static class JobRegistrationExtensions
         return services.AddJobs();
     }
 
-    /// <summary>Sends a command again and again. Also calls <see cref="AddJobs"/>.</summary>
-    /// <typeparam name="TResponse">The type of the response, which nobody receives.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="command">The command with its values.</param>
-    /// <param name="every">The time from one run to the next; at least 1 second.</param>
-    /// <param name="name">The unique name of the job. Default: the name of the command.</param>
-    /// <returns>The same services.</returns>
+    /// <summary>Sends a command at a fixed interval. Also calls <see cref="AddJobs"/>.</summary>
+    /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="command">The command to send.</param>
+    /// <param name="every">The interval between runs; at least 1 second.</param>
+    /// <param name="name">The unique job name. Default: the command name.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddSchedule<TResponse>(
         this IServiceCollection services, IRequest<TResponse> command, TimeSpan every, string? name = null) =>
         services.AddSchedule(command, JobSchedule.Every(every), name);

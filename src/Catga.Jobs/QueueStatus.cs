@@ -1,39 +1,39 @@
 namespace Catga.Jobs;
 
-/// <summary>How the work in a queue stands.</summary>
+/// <summary>The status of a queue.</summary>
 public sealed record QueueStatus
 {
-    /// <summary>The name of the queue; empty for the jobs and delayed commands that are in no queue.</summary>
+    /// <summary>The queue name; empty for jobs and delayed commands without a queue.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The runs that wait and have not failed before, also those for a later time.</summary>
+    /// <summary>The number of waiting runs that have not failed before, including those due later.</summary>
     public long Waiting { get; init; }
 
-    /// <summary>The runs that wait for another attempt after a failure.</summary>
+    /// <summary>The number of runs waiting for a retry after a failure.</summary>
     public long Retried { get; init; }
 
-    /// <summary>The runs whose handlers run.</summary>
+    /// <summary>The number of runs in progress.</summary>
     public long Running { get; init; }
 
-    /// <summary>The runs that have failed permanently, and wait for the decision of a person.</summary>
+    /// <summary>The number of runs that have failed permanently and need manual action.</summary>
     public long Failed { get; init; }
 
-    /// <summary>How many of the waiting and retried runs could begin now, unless the queue is paused.</summary>
+    /// <summary>The number of waiting and retried runs that can start now, unless the queue is paused.</summary>
     public long Due { get; init; }
 
-    /// <summary>How many of the waiting and retried runs wait for another one with the same key.</summary>
+    /// <summary>The number of waiting and retried runs that are blocked by another run with the same key.</summary>
     public long Blocked { get; init; }
 
-    /// <summary>Since when the next run could have begun; null if none is due.</summary>
+    /// <summary>When the next run became ready to start; null if no run is due.</summary>
     public DateTimeOffset? OldestDue { get; init; }
 
-    /// <summary>Whether somebody has paused the queue, so that none of its runs begins.</summary>
+    /// <summary>Whether the queue is paused, so that none of its runs start.</summary>
     public bool IsPaused => PausedAt is not null;
 
-    /// <summary>When the queue was paused; null if it is not.</summary>
+    /// <summary>When the queue was paused; null if it is not paused.</summary>
     public DateTimeOffset? PausedAt { get; init; }
 
-    /// <summary>Says why work that is due does not move; null if nothing is wrong.</summary>
+    /// <summary>Explains why due work is stuck; null if there is no problem.</summary>
     public string? Problem { get; init; }
 
     /// <summary>Whether this process has no handler for any of the runs that are due.</summary>

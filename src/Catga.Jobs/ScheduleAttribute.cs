@@ -3,14 +3,14 @@ using Catga.Dispatch;
 namespace Catga.Jobs;
 
 /// <summary>
-/// Sends the command of this handler at certain times. Each run takes effect once, however many replicas run.
+/// Sends this handler's command on a schedule. Each run takes effect once, regardless of the number of replicas.
 /// </summary>
 /// <remarks>
-/// The command must not need values. To schedule a command with values, or the same command several times, call
-/// <c>AddSchedule</c> instead. <c>AddJobs</c> starts the scheduler.
+/// The command must not require arguments. To schedule a command with arguments, or the same command more than once,
+/// call <c>AddSchedule</c> instead. <c>AddJobs</c> starts the scheduler.
 /// </remarks>
 /// <param name="schedule">
-/// A cron expression with five fields, or with six if it begins with seconds; or an interval, such as <c>00:00:30</c>.
+/// A cron expression with five fields, or six if the first is seconds; or an interval, such as <c>00:00:30</c>.
 /// </param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 [NeedsCall(typeof(IJobScheduler), "AddJobs()")]
@@ -19,24 +19,24 @@ public sealed class ScheduleAttribute(string schedule) : Attribute
     /// <summary>The cron expression or the interval.</summary>
     public string Schedule { get; } = schedule;
 
-    /// <summary>The time zone of the cron expression, by its IANA name.</summary>
-    /// <value>Default: <c>UTC</c>. The time zone of the server has no effect.</value>
+    /// <summary>The IANA time zone of the cron expression.</summary>
+    /// <value>Default: <c>UTC</c>. The server's time zone has no effect.</value>
     public string TimeZone { get; set; } = "UTC";
 
-    /// <summary>The unique name of the job.</summary>
-    /// <value>Default: the name of the command.</value>
+    /// <summary>The unique job name.</summary>
+    /// <value>Default: the command name.</value>
     public string? Name { get; set; }
 
     /// <summary>How many minutes late a run may start. A later run is recorded as missed.</summary>
     /// <value>At least 1. Default: 60.</value>
     public int CatchUpMinutes { get; set; } = 60;
 
-    /// <summary>Whether all missed runs are made up for, at most the last 100, and not only the newest one.</summary>
+    /// <summary>Whether all missed runs (at most the last 100) are executed, instead of only the latest.</summary>
     /// <value>Default: false.</value>
     public bool RunsAllMissed { get; set; }
 
-    /// <summary>How often a failed run is attempted in total, as long as the next run is not due.</summary>
-    /// <value>At least 1. Default: 3, or with the defaults of version 2 as many as other runs of the handler.</value>
+    /// <summary>The maximum number of attempts, including the first. Retries stop when the next run is due.</summary>
+    /// <value>At least 1. Default: 3; with the version 2 defaults, the same as for the handler's other runs.</value>
     public int MaxAttempts { get => ChosenAttempts ?? JobSchedule.DefaultAttempts; set => ChosenAttempts = value; }
 
     internal int? ChosenAttempts { get; private set; }

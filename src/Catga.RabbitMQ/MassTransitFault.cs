@@ -1,12 +1,14 @@
 namespace Catga.RabbitMQ;
 
-/// <summary>Says that a consumer has given a message up, like <c>Fault&lt;T&gt;</c> of MassTransit.</summary>
-/// <remarks>A handler of this event gets it if <see cref="RabbitMqOptions.UsesMassTransit"/> is set.</remarks>
-/// <typeparam name="TMessage">The message, or a type that has the name of its base class or interface.</typeparam>
+/// <summary>
+/// Reports that a consumer permanently failed to handle a message, like MassTransit's <c>Fault&lt;T&gt;</c>.
+/// </summary>
+/// <remarks>Handlers receive this event if <see cref="RabbitMqOptions.UsesMassTransit"/> is set.</remarks>
+/// <typeparam name="TMessage">The message type, or a type named after its base class or interface.</typeparam>
 /// <param name="Message">The message.</param>
-/// <param name="Exceptions">What the last attempt has thrown.</param>
-/// <param name="FaultedMessageId">The id of the message.</param>
-/// <param name="Timestamp">When the last attempt has failed, in UTC.</param>
+/// <param name="Exceptions">The exceptions that the last attempt threw.</param>
+/// <param name="FaultedMessageId">The message ID.</param>
+/// <param name="Timestamp">When the last attempt failed, in UTC.</param>
 [FromBus]
 public sealed record MassTransitFault<TMessage>(
     TMessage Message,
@@ -14,11 +16,13 @@ public sealed record MassTransitFault<TMessage>(
     Guid? FaultedMessageId = null,
     DateTime Timestamp = default) : INotification;
 
-/// <summary>Says that any consumer has failed permanently with a message, like <c>Fault</c> of MassTransit.</summary>
-/// <param name="Exceptions">What the last attempt has thrown.</param>
+/// <summary>
+/// Reports that a consumer permanently failed to handle a message of any type, like MassTransit's <c>Fault</c>.
+/// </summary>
+/// <param name="Exceptions">The exceptions that the last attempt threw.</param>
 /// <param name="FaultMessageTypes">The types of the message, such as <c>urn:message:Shop:OrderPlaced</c>.</param>
-/// <param name="FaultedMessageId">The id of the message.</param>
-/// <param name="Timestamp">When the last attempt has failed, in UTC.</param>
+/// <param name="FaultedMessageId">The message ID.</param>
+/// <param name="Timestamp">When the last attempt failed, in UTC.</param>
 [FromBus]
 [MessageName("MassTransit:Fault")]
 public sealed record MassTransitFault(
@@ -27,10 +31,10 @@ public sealed record MassTransitFault(
     Guid? FaultedMessageId = null,
     DateTime Timestamp = default) : INotification;
 
-/// <summary>An exception that a consumer has thrown.</summary>
-/// <param name="ExceptionType">The full name of its type.</param>
-/// <param name="Message">Its text.</param>
-/// <param name="StackTrace">Where it was thrown.</param>
-/// <param name="InnerException">Its cause.</param>
+/// <summary>An exception that a consumer threw.</summary>
+/// <param name="ExceptionType">The full name of the exception type.</param>
+/// <param name="Message">The exception message.</param>
+/// <param name="StackTrace">The stack trace.</param>
+/// <param name="InnerException">The exception that caused this one.</param>
 public sealed record MassTransitFaultCause(
     string? ExceptionType, string? Message, string? StackTrace = null, MassTransitFaultCause? InnerException = null);

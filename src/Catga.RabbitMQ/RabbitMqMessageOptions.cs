@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Catga.RabbitMQ;
 
-/// <summary>The way of one type of message through the broker.</summary>
+/// <summary>Routing options for one message type.</summary>
 public abstract class RabbitMqMessageOptions
 {
     private protected RabbitMqMessageOptions()
@@ -10,21 +10,23 @@ public abstract class RabbitMqMessageOptions
     }
 
     /// <summary>The exchange to which the message is sent, and from which it is received.</summary>
-    /// <value>Default: null, which means that of the service, or the one that MassTransit gives to the type.</value>
+    /// <value>
+    /// Default: null, which means the service's exchange, or the one that MassTransit assigns to the type.
+    /// </value>
     public string? Exchange { get; set; }
 
-    /// <summary>The type of the exchange: <c>topic</c>, <c>direct</c> or <c>fanout</c>.</summary>
-    /// <value>Default: null, which means that of the service, or <c>fanout</c> with MassTransit.</value>
+    /// <summary>The exchange type: <c>topic</c>, <c>direct</c> or <c>fanout</c>.</summary>
+    /// <value>Default: null, which means the service's exchange type, or <c>fanout</c> with MassTransit.</value>
     public string? ExchangeType { get; set; }
 
-    /// <summary>The routing keys, or patterns of them, for which this service receives the message.</summary>
+    /// <summary>The routing keys or patterns for which this service receives the message.</summary>
     /// <value>
-    /// Default: null, which means the name of the message. With MassTransit, it means all keys of a topic exchange, and
-    /// the empty key of a direct one.
+    /// Default: null, which means the message name. With MassTransit, it means all keys for a topic exchange, and the
+    /// empty key for a direct exchange.
     /// </value>
     public IReadOnlyList<string>? BindingKeys { get; set; }
 
-    /// <summary>Whether the message counts as not published if no queue receives it.</summary>
+    /// <summary>Whether publishing fails if no queue receives the message.</summary>
     /// <value>Default: null, which means <see cref="RabbitMqOptions.RequiresQueue"/>.</value>
     public bool? RequiresQueue { get; set; }
 
@@ -32,7 +34,7 @@ public abstract class RabbitMqMessageOptions
     internal abstract string? FindRoutingKey(Func<object> read);
 }
 
-/// <summary>The way of a message through the broker. <see cref="RabbitMqOptions.ForMessage"/> returns it.</summary>
+/// <summary>Routing options for one message type, returned by <see cref="RabbitMqOptions.ForMessage"/>.</summary>
 /// <typeparam name="TMessage">The type of the message.</typeparam>
 public sealed class RabbitMqMessageOptions<TMessage> : RabbitMqMessageOptions
 {
@@ -40,8 +42,8 @@ public sealed class RabbitMqMessageOptions<TMessage> : RabbitMqMessageOptions
     {
     }
 
-    /// <summary>Returns the routing key with which a message is sent.</summary>
-    /// <value>Default: null, which means the name of the message, or the empty key with MassTransit.</value>
+    /// <summary>Returns the routing key for an outgoing message.</summary>
+    /// <value>Default: null, which means the message name, or the empty key with MassTransit.</value>
     public Func<TMessage, string>? RoutingKey { get; set; }
 
     internal override string? FindRoutingKey(Func<object> read) => RoutingKey is null

@@ -3,29 +3,29 @@ using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ;
 
-/// <summary>Describes the broker, and what the messages on it look like.</summary>
+/// <summary>Configures the broker connection and the message format.</summary>
 public sealed class RabbitMqOptions
 {
-    /// <summary>The address of the broker, with the user, the password and the virtual host.</summary>
+    /// <summary>The broker address, including the user, password and virtual host.</summary>
     /// <value>Default: <c>amqp://guest:guest@localhost</c>.</value>
     public Uri Broker { get; set; } = new("amqp://guest:guest@localhost");
 
     /// <summary>
-    /// The nodes of a broker that has several, such as <c>rabbit-1</c> or <c>rabbit-2:5673</c>. The service connects to
-    /// any one that answers. <see cref="Broker"/> still says everything else, also the port of a host without one.
+    /// The nodes of a broker cluster, such as <c>rabbit-1</c> or <c>rabbit-2:5673</c>. The service connects to any node
+    /// that responds. <see cref="Broker"/> supplies all other values, including the port if a host has none.
     /// </summary>
-    /// <value>Default: none, which means the host of <see cref="Broker"/>.</value>
+    /// <value>Default: none, which means the host in <see cref="Broker"/>.</value>
     public IReadOnlyList<string> Hosts { get; set; } = [];
 
-    /// <summary>Changes the settings of the connection, for example for TLS.</summary>
+    /// <summary>Configures the connection, for example for TLS.</summary>
     /// <value>Default: null.</value>
     public Action<ConnectionFactory>? ConfigureConnection { get; set; }
 
     /// <summary>
-    /// Whether the messages have the format of MassTransit 8, and go through its exchanges. Services that use it can
-    /// then send messages to this service, and receive them.
+    /// Whether messages use the format and exchanges of MassTransit 8, so that this service can exchange messages with
+    /// MassTransit services.
     /// </summary>
-    /// <value>Default: false, which means JSON with the properties of AMQP.</value>
+    /// <value>Default: false, which means JSON with AMQP properties.</value>
     public bool UsesMassTransit { get; set; }
 
     /// <summary>
@@ -34,103 +34,102 @@ public sealed class RabbitMqOptions
     /// <value>Default: <c>catga</c>.</value>
     public string Exchange { get; set; } = "catga";
 
-    /// <summary>The type of <see cref="Exchange"/>. The name of a message is its routing key.</summary>
+    /// <summary>The type of <see cref="Exchange"/>. The routing key is the message name.</summary>
     /// <value><c>topic</c>, <c>direct</c> or <c>fanout</c>. Default: <c>topic</c>.</value>
     public string ExchangeType { get; set; } = global::RabbitMQ.Client.ExchangeType.Topic;
 
-    /// <summary>Whether <see cref="Exchange"/> still exists after a restart of the broker.</summary>
+    /// <summary>Whether <see cref="Exchange"/> survives a broker restart.</summary>
     /// <value>Default: true.</value>
     public bool ExchangeIsDurable { get; set; } = true;
 
     /// <summary>Whether this service declares exchanges, queues and bindings.</summary>
-    /// <value>Default: true. Use false if somebody else declares them, or if the user may not do it.</value>
+    /// <value>Default: true. Use false if they are declared elsewhere, or if the broker user lacks permission.</value>
     public bool DeclaresTopology { get; set; } = true;
 
     /// <summary>
-    /// Whether a message that no queue receives counts as not published. The outbox then tries it again, and keeps it
-    /// as a dead letter in the end.
+    /// Whether publishing fails if no queue receives the message. The outbox then retries the message, and eventually
+    /// keeps it as a dead letter.
     /// </summary>
-    /// <value>Default: true. Use false if nobody has to receive the messages of this service.</value>
+    /// <value>Default: true. Use false if this service's messages do not need a receiver.</value>
     public bool RequiresQueue { get; set; } = true;
 
-    /// <summary>Returns the name that a type of message has on this bus, such as <c>type => type.Name</c>.</summary>
+    /// <summary>Returns the name of a message type on this bus, such as <c>type => type.Name</c>.</summary>
     /// <value>
-    /// Default: null. The name is then that of <see cref="MessageNameAttribute"/>, or the full name of the type.
+    /// Default: null, which means the name from <see cref="MessageNameAttribute"/>, or the full type name.
     /// </value>
     public Func<Type, string>? NameOf { get; set; }
 
-    /// <summary>Whether published messages have the member names of their types, such as <c>OrderId</c>.</summary>
-    /// <value>Default: false, which means <c>orderId</c>. Both are understood when a message arrives.</value>
+    /// <summary>Whether published messages use member names as declared, such as <c>OrderId</c>.</summary>
+    /// <value>Default: false, which means <c>orderId</c>. Catga reads both forms.</value>
     public bool UsesDeclaredNames { get; set; }
 
-    /// <summary>
-    /// Finds the id in the content of a received message, if its sender does not set it as a property.
-    /// </summary>
+    /// <summary>Finds the ID in the content of a received message if the sender does not set the ID property.</summary>
     /// <value>Default: null.</value>
     public Func<JsonElement, Guid>? MessageId { get; set; }
 
-    /// <summary>Whether <see cref="MessageId"/> also finds the id of a message that has the property.</summary>
-    /// <value>Default: null, which means false, with one warning if a message has two different ids.</value>
+    /// <summary>Whether <see cref="MessageId"/> also applies to messages that have the ID property.</summary>
+    /// <value>Default: null, which means false, with one warning if a message has two different IDs.</value>
     public bool? PrefersIdInContent { get; set; }
 
     /// <summary>
-    /// The maximum size of a message in bytes. Larger ones are refused before they are sent. It is also the limit for
+    /// The maximum message size in bytes. Larger messages are rejected before they are sent. The limit also applies to
     /// enqueued and received messages, unless <c>MessageSerializerOptions.MaxPayloadBytes</c> is set.
     /// </summary>
     /// <value>Default: 16,777,216 (16 MiB), which RabbitMQ allows since version 4.</value>
     public int MaxMessageBytes { get; set; } = 16 * 1024 * 1024;
 
-    /// <summary>The queue of this service. All its replicas share it.</summary>
+    /// <summary>The service's queue, which all its replicas share.</summary>
     /// <value>
-    /// Default: null, which means the name of the application, or of the first one of those that share its tables.
+    /// Default: null, which means the name of the application, or of the first application that shares its tables.
     /// </value>
     public string? Queue { get; set; }
 
-    /// <summary>How many messages are handled at the same time, of all queues without a limit of their own.</summary>
+    /// <summary>The concurrency limit for messages, shared by all queues without their own limit.</summary>
     /// <value>1 to 1,000. Default: 16. With 1, all messages are handled as if they had the same key.</value>
     public int MaxParallelMessages { get; set; } = 16;
 
     /// <summary>
-    /// Whether messages with the same key keep their order although there are several replicas, and although one of
-    /// the messages fails. One replica then receives all messages, and the others wait until it has ended.
+    /// Whether messages with the same key stay in order, even with several replicas and when a message fails. One
+    /// replica then receives all messages, and the others wait until it stops.
     /// </summary>
-    /// <value>
-    /// Default: false. The order then holds inside each replica, until a message waits for a later attempt.
-    /// </value>
+    /// <value>Default: false. Each replica then preserves the order until a message has to wait for a retry.</value>
     public bool KeepsOrder { get; set; }
 
     /// <summary>
-    /// How long to wait after each failed attempt to handle a message. After the last one, the message goes to the
-    /// queue of failed messages.
+    /// The delay after each failed attempt to handle a message. After the last attempt, the message moves to the queue
+    /// for failed messages.
     /// </summary>
     /// <value>Zero, or 1 s to 1 day each. Default: 0, 0, 10 s, 1 min and 10 min.</value>
     public IReadOnlyList<TimeSpan> RetryDelays { get; set; } =
         [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10)];
 
-    /// <summary>How long the handlers of a message can take. They are cancelled before the broker gives up.</summary>
+    /// <summary>The timeout for a message's handlers. Catga cancels them before the broker times out.</summary>
     /// <value>
-    /// More than zero, at most 25 min, or five sixths of a longer <see cref="AcknowledgementTimeout"/>.
-    /// Default: 20 min.
+    /// More than zero, at most 25 min, or five sixths of a longer <see cref="AcknowledgementTimeout"/>. Default: 20
+    /// min.
     /// </value>
     public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromMinutes(20);
 
     /// <summary>
-    /// The <c>consumer_timeout</c> of the broker, which a client cannot read. The service fetches no more messages than
-    /// it can handle in this time. If the broker waits for less, the service loses its connection once, and learns it.
+    /// The broker's <c>consumer_timeout</c>, which a client cannot read. The service fetches only as many messages as
+    /// it can handle in this time. If the broker's timeout is shorter, the service loses its connection once and then
+    /// adapts to that timeout.
     /// </summary>
     /// <value>1 s to 7 days. Default: 30 min.</value>
     public TimeSpan AcknowledgementTimeout { get; set; } = TimeSpan.FromMinutes(30);
 
-    /// <summary>How long running handlers can go on when the service stops, before they are cancelled.</summary>
-    /// <value>Zero to 1 day. The host's own timeout for stopping applies too. Default: 10 s.</value>
+    /// <summary>How long running handlers can continue at shutdown before they are canceled.</summary>
+    /// <value>Zero to 1 day. The host's shutdown timeout also applies. Default: 10 s.</value>
     public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     internal Dictionary<string, RabbitMqQueueOptions> Queues { get; } = new(StringComparer.Ordinal);
 
     internal Dictionary<Type, RabbitMqMessageOptions> Messages { get; } = [];
 
-    /// <summary>Returns the limits and retries of one queue, so that you can change them.</summary>
-    /// <param name="name">The name that <see cref="FromBusAttribute.Queue"/> or <see cref="Queue"/> has.</param>
+    /// <summary>Returns the limit and retry options for one queue.</summary>
+    /// <param name="name">
+    /// The queue name, as set in <see cref="FromBusAttribute.Queue"/> or <see cref="Queue"/>.
+    /// </param>
     /// <returns>The same object for each call with this name.</returns>
     public RabbitMqQueueOptions ForQueue(string name)
     {
@@ -138,8 +137,8 @@ public sealed class RabbitMqOptions
         return Queues.GetValueOrDefault(name) ?? (Queues[name] = new());
     }
 
-    /// <summary>Returns the exchange and the routing keys of a type of message, so that you can change them.</summary>
-    /// <typeparam name="TMessage">The message. With MassTransit, it can also be an interface of messages.</typeparam>
+    /// <summary>Returns the exchange and routing key options for one message type.</summary>
+    /// <typeparam name="TMessage">The message type. With MassTransit, it can also be a message interface.</typeparam>
     /// <returns>The same object for each call with this type.</returns>
     public RabbitMqMessageOptions<TMessage> ForMessage<TMessage>() => (RabbitMqMessageOptions<TMessage>)(
         FindWay(typeof(TMessage)) ?? (Messages[typeof(TMessage)] = new RabbitMqMessageOptions<TMessage>()));

@@ -19,13 +19,13 @@ public static class RabbitMqRegistrationExtensions
     private const int MaxOpenConfirms = 1_000;
 
     /// <summary>
-    /// Sends the messages of the outbox to RabbitMQ, and handles the messages of other services that have
+    /// Publishes outbox messages to RabbitMQ, and handles messages from other services that are marked with
     /// <see cref="FromBusAttribute"/>.
     /// </summary>
-    /// <remarks>It replaces the bus that was registered before.</remarks>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Sets the address of the broker, and other options.</param>
-    /// <returns>The same services.</returns>
+    /// <remarks>Replaces any previously registered bus.</remarks>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Sets the broker address and other options.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddRabbitMq(
         this IServiceCollection services, Action<RabbitMqOptions>? configure = null)
     {
@@ -80,9 +80,10 @@ public static class RabbitMqRegistrationExtensions
         return services.Replace(ServiceDescriptor.Singleton<IMessageBus, RabbitMqBus>());
     }
 
-    /// <summary>Adds the health check <c>rabbitmq</c>. It fails while the service cannot send or receive.</summary>
+    /// <summary>Adds the <c>rabbitmq</c> health check, which fails while the service cannot send or receive.</summary>
     /// <remarks>
-    /// Do not use it to decide whether a node gets requests: the outbox keeps messages until the broker is back.
+    /// Do not use it to decide whether a node receives requests, because the outbox keeps messages until the broker
+    /// recovers.
     /// </remarks>
     /// <param name="builder">The health checks.</param>
     /// <returns>The same builder.</returns>

@@ -35,7 +35,7 @@ internal static class CommonSetup
                 + "calls. Further contexts of the same database need no call: they take part in each transaction.");
         }
 
-        // The check at the start is registered with the catalog, and must run before any work in the background.
+        // The check at startup is registered with the catalog, and must run before any work in the background.
         _ = RouteCatalog.Of(services);
         services.AddSingleton(new ServiceSetup(call));
     }

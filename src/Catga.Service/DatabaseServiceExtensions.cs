@@ -16,50 +16,51 @@ namespace Catga.Service;
 public static class DatabaseServiceExtensions
 {
     /// <summary>
-    /// Sets up a whole service on the application's database: transactions, inbox, outbox, jobs, health, and the
-    /// answers for errors. The same code serves one process, several replicas, and a worker without HTTP.
+    /// Sets up a complete service on the application's database: transactions, inbox, outbox, jobs, health checks and
+    /// error responses. The same code works for one process, several replicas, or a worker without HTTP.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// Each request is validated. Each one that is not a query runs in a transaction with its outbox, and is handled
-    /// once for its id. <see cref="NotValidatedAttribute"/>, <see cref="NotTransactionalAttribute"/> and
-    /// <see cref="NotHandledOnceAttribute"/> change that for a handler. If a handler needs a leader, the method also
-    /// calls <see cref="UseLeader"/>.
+    /// Catga validates every request. Every request except a query runs in a transaction with its outbox, and is
+    /// handled once per ID. To opt a handler out, use <see cref="NotValidatedAttribute"/>,
+    /// <see cref="NotTransactionalAttribute"/> or <see cref="NotHandledOnceAttribute"/>. If a handler needs a leader,
+    /// this method also calls <see cref="UseLeader"/>.
     /// </para>
     /// <para>
-    /// Call it after <c>AddCatga</c> and after the registration of all contexts, and call
-    /// <see cref="ModelBuilderExtensions.UseCatga"/> in the model. If something is missing, the host does not start,
-    /// and the message names it. The service has the recommended defaults.
+    /// Call this method after <c>AddCatga</c> and after you register all contexts, and call
+    /// <see cref="ModelBuilderExtensions.UseCatga"/> in the model. If anything is missing, startup fails with a message
+    /// that identifies it. The service uses the recommended defaults.
     /// </para>
     /// </remarks>
-    /// <typeparam name="TDbContext">The context whose model contains the tables of Catga.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="InvalidOperationException">The application has set up a store before.</exception>
+    /// <typeparam name="TDbContext">The context whose model contains Catga's tables.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="InvalidOperationException">The application has already set up a store.</exception>
     public static IServiceCollection WithDatabase<TDbContext>(
         this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
         where TDbContext : DbContext =>
         SetUp<TDbContext>(services.WithRecommendedDefaults(), nameof(WithDatabase), configure);
 
-    /// <summary>Is like <see cref="WithDatabase"/>, but leaves the version of the defaults alone.</summary>
+    /// <summary>Works like <see cref="WithDatabase"/>, but does not change the defaults version.</summary>
     /// <inheritdoc cref="WithDatabase"/>
     public static IServiceCollection UseDatabase<TDbContext>(
         this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
         where TDbContext : DbContext => SetUp<TDbContext>(services, nameof(UseDatabase), configure);
 
     /// <summary>
-    /// Lets the database elect one replica as the leader, for <c>[ForwardToLeader]</c>, <c>[LeaderOnly]</c>, singleton
-    /// tasks, locks and <see cref="IClusterCoordinator"/>. <see cref="WithDatabase"/> calls it if a handler needs it.
+    /// Uses the database to elect one replica as the leader, for <c>[ForwardToLeader]</c>, <c>[LeaderOnly]</c>,
+    /// singleton tasks, locks and <see cref="IClusterCoordinator"/>. <see cref="WithDatabase"/> calls this method if a
+    /// handler needs a leader.
     /// </summary>
     /// <remarks>
-    /// The replicas must then reach each other over HTTP, and need <c>Cluster:Secret</c> unless they all listen on
-    /// loopback addresses. A worker without HTTP sends commands to the leader, and never leads. If the application has
-    /// registered a cluster or an engine before, that one elects the leader.
+    /// The replicas must be able to reach each other over HTTP, and need <c>Cluster:Secret</c> unless they all listen
+    /// on loopback addresses. A worker without HTTP sends commands to the leader and never leads. If the application
+    /// has already registered a cluster or an engine, Catga uses it to elect the leader.
     /// </remarks>
-    /// <param name="services">The services, after <see cref="WithDatabase"/>.</param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="InvalidOperationException"><see cref="WithDatabase"/> was not called before.</exception>
+    /// <param name="services">The service collection, after <see cref="WithDatabase"/>.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="InvalidOperationException"><see cref="WithDatabase"/> was not called first.</exception>
     public static IServiceCollection UseLeader(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);

@@ -2,22 +2,22 @@ using Catga.RabbitMQ;
 
 namespace Catga.Service;
 
-/// <summary>Gives a service a broker.</summary>
+/// <summary>Connects a service to a message broker.</summary>
 public static class RabbitMqServiceExtensions
 {
     private const string DefaultName = "RabbitMq";
 
     /// <summary>
-    /// Sends the messages of the outbox to RabbitMQ, receives those that have <see cref="FromBusAttribute"/>, and adds
-    /// the health check of the broker.
+    /// Publishes outbox messages to RabbitMQ, receives messages marked with <see cref="FromBusAttribute"/>, and adds
+    /// the broker health check.
     /// </summary>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the options.</param>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
     /// <param name="connectionName">
-    /// The name of the broker's address in the section <c>ConnectionStrings</c>. Default: <c>RabbitMq</c>, or else the
-    /// only address there that begins with <c>amqp</c>.
+    /// The name of the broker's connection string in <c>ConnectionStrings</c>. Default: <c>RabbitMq</c>, or else the
+    /// only connection string that begins with <c>amqp</c>.
     /// </param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection UseRabbitMq(
         this IServiceCollection services, Action<RabbitMqOptions>? configure = null, string? connectionName = null)
     {

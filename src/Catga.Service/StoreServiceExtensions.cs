@@ -12,22 +12,22 @@ public static class StoreServiceExtensions
     private const string DefaultFolder = "catga-data";
 
     /// <summary>
-    /// Sets up a whole service on the replicated store: the cluster, transactions, inbox, outbox, jobs, health, and the
-    /// answers for errors. The same code serves one node and several.
+    /// Sets up a complete service on the replicated store: the cluster, transactions, inbox, outbox, jobs, health
+    /// checks and error responses. The same code works for one node or several.
     /// </summary>
     /// <remarks>
-    /// Each request is validated. Each one that is not a query runs on the leader, in a transaction with its outbox,
-    /// and is handled once for its id. A query whose handler takes <see cref="IStoreReader"/> reads the newest state.
-    /// The data is in the folder <c>catga-data</c> of the content root, unless <c>Cluster:PersistentStatePath</c> names
-    /// another one. The service has the recommended defaults.
+    /// Catga validates every request. Every request except a query runs on the leader, in a transaction with its
+    /// outbox, and is handled once per ID. A query whose handler injects <see cref="IStoreReader"/> reads the latest
+    /// state. Data is stored in the <c>catga-data</c> folder under the content root, unless you set
+    /// <c>Cluster:PersistentStatePath</c>. The service uses the recommended defaults.
     /// </remarks>
-    /// <param name="services">The services, after <c>AddCatga</c>.</param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="InvalidOperationException">The application has set up a store before.</exception>
+    /// <param name="services">The service collection, after <c>AddCatga</c>.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="InvalidOperationException">The application has already set up a store.</exception>
     public static IServiceCollection WithReplicatedStore(this IServiceCollection services) =>
         SetUp(services.WithRecommendedDefaults(), nameof(WithReplicatedStore));
 
-    /// <summary>Is like <see cref="WithReplicatedStore"/>, but leaves the version of the defaults alone.</summary>
+    /// <summary>Works like <see cref="WithReplicatedStore"/>, but does not change the defaults version.</summary>
     /// <inheritdoc cref="WithReplicatedStore"/>
     public static IServiceCollection UseReplicatedStore(this IServiceCollection services) =>
         SetUp(services, nameof(UseReplicatedStore));

@@ -8,7 +8,7 @@ using Catga.Testing.Clusters;
 
 namespace Catga.Testing;
 
-/// <summary>Lets a test wait for the work that an application does in the background.</summary>
+/// <summary>Lets a test wait for an application's background work.</summary>
 public static class BackgroundWork
 {
     private const int MostListed = 1_000;
@@ -16,18 +16,16 @@ public static class BackgroundWork
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Waits until no run and no event of the outbox is due or running, including those that these cause. It skips no
-    /// time, so work for a later time, and the backoff between attempts, stay as they are. It awaits no broker.
+    /// Waits until no run or outbox event is due or running, including any that they cause. This method does not
+    /// advance time, so it leaves future work and retry backoffs pending. It does not wait for a broker.
     /// </summary>
-    /// <param name="services">
-    /// The services of a started application, or of a node of a <see cref="TestCluster"/>.
-    /// </param>
-    /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
+    /// <param name="services">The services of a started application or a <see cref="TestCluster"/> node.</param>
+    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
     /// <returns>
-    /// The runs that have failed, or wait for another attempt. The list is empty if all have succeeded. With the
-    /// defaults of version 2, such events are in the list too.
+    /// The runs that failed or are waiting for a retry, or an empty list if all succeeded. With the version 2 defaults,
+    /// the list also includes such events.
     /// </returns>
-    /// <exception cref="TimeoutException">Some runs did not end.</exception>
+    /// <exception cref="TimeoutException">Some runs did not finish in time.</exception>
     public static async Task<IReadOnlyList<JobRun>> RunUntilIdleAsync(
         this IServiceProvider services, TimeSpan? timeout = null)
     {
@@ -47,7 +45,7 @@ public static class BackgroundWork
             if (busy.Count > 0 && Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
                 throw new TimeoutException($"Some runs did not end. Was the host started? {string.Join(' ', busy)}");
 
-            // The clock of the test can have moved just before a loop has set its timer.
+            // The clock of the test may have moved just before a loop has set its timer.
             if (busy.Count > 0)
                 services.GetService<JobSignals>()?.WakeAll();
             await steps.WaitForNextTickAsync().ConfigureAwait(false);

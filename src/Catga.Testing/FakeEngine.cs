@@ -2,12 +2,10 @@ using Catga.Testing.Engines;
 
 namespace Catga.Testing;
 
-/// <summary>
-/// Takes the place of the engine that elects the leader, and makes this node the leader when a test says so.
-/// </summary>
+/// <summary>Replaces the leader election engine, so that a test controls when this node is the leader.</summary>
 /// <remarks>
-/// Register it with <c>AddFakeEngine</c>. It works without a network or a disk, and also carries the replicated store.
-/// For tests with several nodes, use <see cref="TestCluster"/>.
+/// Register it with <c>AddFakeEngine</c>. It needs no network or disk, and also supports the replicated store. For
+/// tests with several nodes, use <see cref="TestCluster"/>.
 /// </remarks>
 public sealed class FakeEngine
 {
@@ -18,7 +16,7 @@ public sealed class FakeEngine
     /// <summary>Creates the engine. The node is not the leader.</summary>
     public FakeEngine() => Node = new FakeNode(_log, OnlyEndpoint);
 
-    /// <summary>Whether the node leads now.</summary>
+    /// <summary>Whether the node is currently the leader.</summary>
     public bool IsLeader => Node.Leadership is not null;
 
     internal FakeNode Node { get; }
@@ -27,8 +25,7 @@ public sealed class FakeEngine
     public void BecomeLeader() => _log.Elect(Node);
 
     /// <summary>
-    /// Ends the leadership of the node. Handlers of the leader that are running now are cancelled, and their outcome is
-    /// unknown.
+    /// Ends the node's leadership. The leader's running handlers are canceled, and their outcome is unknown.
     /// </summary>
     public void LoseLeadership() => _log.Elect(leader: null);
 }

@@ -8,11 +8,11 @@ using Catga.Testing.Messages;
 namespace Catga.Testing;
 
 /// <summary>
-/// A message bus that remembers its messages, and knows when everything that they cause has happened.
+/// A message bus that records its messages and detects when all the work that they cause has finished.
 /// </summary>
 /// <remarks>
-/// <c>AddRecordingMessageBus</c> registers it, and gives the messages to the notification handlers of the process. You
-/// can also create it yourself. It then only records.
+/// <c>AddRecordingMessageBus</c> registers the bus and delivers its messages to the notification handlers in this
+/// process. A bus that you create yourself only records messages.
 /// </remarks>
 public sealed class RecordingMessageBus : IMessageBus
 {
@@ -34,10 +34,10 @@ public sealed class RecordingMessageBus : IMessageBus
         (_services, _history) = (services, history);
 
     /// <summary>
-    /// Runs for every message before it is recorded. Throw an exception to let the publication fail, as if the broker
-    /// did not answer.
+    /// Runs for every message before it is recorded. Throw an exception to make publishing fail, as if the broker did
+    /// not respond.
     /// </summary>
-    /// <value>Default: calls the notification handlers, or does nothing if you have created the bus yourself.</value>
+    /// <value>Default: calls the notification handlers, or does nothing if you created the bus yourself.</value>
     public Func<MessageEnvelope, CancellationToken, ValueTask> Publishing { get; set; } = static (_, _) => default;
 
     /// <summary>The messages that were published, in the order in which their successful attempts began.</summary>
@@ -46,7 +46,7 @@ public sealed class RecordingMessageBus : IMessageBus
     /// <summary>Reads the published messages of one type, in order.</summary>
     /// <typeparam name="TMessage">The type of the messages.</typeparam>
     /// <returns>The messages.</returns>
-    /// <exception cref="InvalidOperationException">The bus was not created by the services.</exception>
+    /// <exception cref="InvalidOperationException">The bus was not resolved from dependency injection.</exception>
     public IReadOnlyList<TMessage> Read<TMessage>()
     {
         if (_services is null)
@@ -57,12 +57,12 @@ public sealed class RecordingMessageBus : IMessageBus
     }
 
     /// <summary>
-    /// Delivers an event as if another service had sent it. Each handler has its scope, its transaction and its outbox.
+    /// Delivers an event as if another service had sent it. Each handler has its own scope, transaction and outbox.
     /// </summary>
-    /// <param name="message">The event. It is not among the published messages.</param>
+    /// <param name="message">The event. It is not recorded as published.</param>
     /// <param name="cancellationToken">Cancels the handlers.</param>
-    /// <returns>A task that completes when all handlers have run, and fails if one of them has failed.</returns>
-    /// <exception cref="InvalidOperationException">The bus was not created by the services.</exception>
+    /// <returns>A task that completes when all handlers have run, and fails if any handler fails.</returns>
+    /// <exception cref="InvalidOperationException">The bus was not resolved from dependency injection.</exception>
     public ValueTask DeliverAsync(INotification message, CancellationToken cancellationToken = default) =>
         _services is null
             ? throw new InvalidOperationException("Register the bus with AddRecordingMessageBus to deliver messages.")
@@ -90,14 +90,14 @@ public sealed class RecordingMessageBus : IMessageBus
     }
 
     /// <summary>
-    /// Waits until the outbox is empty and all handlers have ended, also those of messages that other handlers have
-    /// sent. Dead letters count as done.
+    /// Waits until the outbox is empty and all handlers have finished, including handlers for messages that other
+    /// handlers sent. Dead letters count as finished.
     /// </summary>
-    /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A task that completes when nothing is left to do.</returns>
+    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>A task that completes when no work remains.</returns>
     /// <exception cref="TimeoutException">
-    /// Something is still left to do. The exception names the messages and the reason of their last failure.
+    /// Work is still pending. The exception lists the messages and the reason for their last failure.
     /// </exception>
     public async Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {

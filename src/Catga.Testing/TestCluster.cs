@@ -8,10 +8,10 @@ using Microsoft.Extensions.Time.Testing;
 namespace Catga.Testing;
 
 /// <summary>
-/// A cluster in this process. The nodes are complete applications, but they need no ports and no disk, and a test
-/// decides which of them leads.
+/// An in-process cluster. The nodes are complete applications that need no ports or disk, and the test controls which
+/// node is the leader.
 /// </summary>
-/// <remarks>The first node is the leader at the start.</remarks>
+/// <remarks>The first node is the initial leader.</remarks>
 public sealed class TestCluster : IAsyncDisposable
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -28,19 +28,20 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// The clock of all nodes. It runs like a real one, and <see cref="FakeTimeProvider.Advance"/> skips some time.
+    /// The clock that all nodes share. It runs in real time, and <see cref="FakeTimeProvider.Advance"/> moves it
+    /// forward.
     /// </summary>
     public FakeTimeProvider Clock => _clock.Time;
 
-    /// <summary>The nodes that run.</summary>
+    /// <summary>The running nodes.</summary>
     public IReadOnlyList<TestNode> Nodes => [.. _nodes.Where(node => node.IsRunning)];
 
-    /// <summary>The node that leads.</summary>
-    /// <exception cref="InvalidOperationException">No node leads.</exception>
+    /// <summary>The current leader.</summary>
+    /// <exception cref="InvalidOperationException">The cluster has no leader.</exception>
     public TestNode Leader =>
         Nodes.FirstOrDefault(node => node.Node == _log.Leader) ?? throw new InvalidOperationException("No node leads.");
 
-    /// <summary>The nodes that run and do not lead.</summary>
+    /// <summary>The running nodes other than the leader.</summary>
     public IReadOnlyList<TestNode> Followers => [.. Nodes.Where(node => node.Node != _log.Leader)];
 
     /// <summary>The messages of all nodes.</summary>
@@ -50,10 +51,10 @@ public sealed class TestCluster : IAsyncDisposable
     internal IReadOnlyList<TestNode> AllNodes => _nodes;
 
     /// <summary>Starts a cluster.</summary>
-    /// <param name="configure">Registers the services of the application on each node.</param>
+    /// <param name="configure">Registers the application's services on each node.</param>
     /// <param name="nodes">The number of nodes, at least 1. Default: 3.</param>
-    /// <param name="cancellationToken">Cancels the start.</param>
-    /// <returns>The cluster, whose first node leads.</returns>
+    /// <param name="cancellationToken">Cancels startup.</param>
+    /// <returns>The cluster, with its first node as the leader.</returns>
     public static async Task<TestCluster> StartAsync(
         Action<IServiceCollection> configure, int nodes = 3, CancellationToken cancellationToken = default)
     {
@@ -78,7 +79,7 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes a node the leader. The former leader goes on as a follower.</summary>
+    /// <summary>Makes a node the leader. The former leader continues as a follower.</summary>
     /// <param name="node">The node.</param>
     public void Elect(TestNode node)
     {
@@ -87,7 +88,7 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends a node as if its process had been killed. Nobody gets an answer from it any more. If it was the leader,
+    /// Terminates a node as if its process had been killed, so that it no longer responds. If it was the leader,
     /// another node takes over.
     /// </summary>
     /// <param name="node">The node.</param>
@@ -100,9 +101,11 @@ public sealed class TestCluster : IAsyncDisposable
             _log.Elect(_nodes.Find(other => other.IsRunning)?.Node);
     }
 
-    /// <summary>Stops a node as a deployment does, so that it hands its keys and its leadership over.</summary>
+    /// <summary>Stops a node gracefully, as a deployment does, so that it transfers its keys and leadership.</summary>
     /// <param name="node">The node.</param>
-    /// <returns>A task that completes when the node has stopped. Its background work gets ten seconds to end.</returns>
+    /// <returns>
+    /// A task that completes when the node has stopped. Its background work has ten seconds to finish.
+    /// </returns>
     public async Task StopAsync(TestNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -112,32 +115,34 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Lets the nodes read the keys of their tasks again, and waits until each key has its node, and its task has
-    /// reached its first await. This skips no time.
+    /// Makes the nodes reload their task keys, and waits until each key is assigned to a node and its task has reached
+    /// its first await. This method does not advance time.
     /// </summary>
     /// <remarks>
-    /// It also waits until the tasks of killed nodes have ended. A task that never awaits, or one on a killed node that
-    /// ignores its cancellation, delays the result by five seconds.
+    /// It also waits for the tasks of killed nodes to end. A task that never awaits, or that ignores cancellation on a
+    /// killed node, delays the result by five seconds.
     /// </remarks>
     /// <typeparam name="TTask">A task that was registered with <c>AddSingletonTasks</c>.</typeparam>
-    /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
-    /// <returns>The node of each key of this task.</returns>
-    /// <exception cref="TimeoutException">The keys still move, or the store refuses their fencing tokens.</exception>
+    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
+    /// <returns>The node for each key of this task.</returns>
+    /// <exception cref="TimeoutException">
+    /// The keys are still moving, or the store rejects their fencing tokens.
+    /// </exception>
     public Task<IReadOnlyDictionary<string, TestNode>> SpreadKeysAsync<TTask>(TimeSpan? timeout = null)
         where TTask : IKeyedTask =>
         new KeySpread(this, typeof(TTask)).RunAsync(timeout ?? DefaultTimeout);
 
     /// <summary>
-    /// Lets the leader die after it has handled the next command of a type: the changes are committed, but nobody gets
-    /// the answer.
+    /// Kills the leader after it handles the next command of the given type. The changes are committed, but the
+    /// response is lost.
     /// </summary>
     /// <typeparam name="TCommand">The type of the command.</typeparam>
     public void KillLeaderBeforeReplyTo<TCommand>() => _lostReply.Command = typeof(TCommand);
 
-    /// <summary>Skips time, step by step, until a condition is true.</summary>
+    /// <summary>Advances time in steps until a condition is true.</summary>
     /// <param name="condition">The condition, which is checked after each step.</param>
-    /// <param name="step">How much time each step skips. Default: one second.</param>
-    /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
+    /// <param name="step">How far each step advances time. Default: one second.</param>
+    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
     /// <returns>A task that completes when the condition is true.</returns>
     /// <exception cref="TimeoutException">The condition did not become true.</exception>
     public async Task AdvanceUntilAsync(Func<bool> condition, TimeSpan? step = null, TimeSpan? timeout = null)
@@ -156,15 +161,15 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Skips to the next run of a job, and waits until it has ended.</summary>
-    /// <param name="name">The name of the job. Default: the job whose next run is due first.</param>
-    /// <param name="timeout">How long to wait, on a real clock. Default: 30 seconds.</param>
-    /// <returns>The run, with its state and its error.</returns>
-    /// <exception cref="TimeoutException">There is no such job, or its run did not end.</exception>
+    /// <summary>Advances time to a job's next run, and waits for the run to finish.</summary>
+    /// <param name="name">The job name. Default: the job whose next run is due first.</param>
+    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
+    /// <returns>The run, including its state and error.</returns>
+    /// <exception cref="TimeoutException">The job does not exist, or its run did not finish in time.</exception>
     public Task<JobRun> RunNextJobAsync(string? name = null, TimeSpan? timeout = null) =>
         new NextJob(this, name, timeout ?? DefaultTimeout).RunAsync();
 
-    /// <summary>Stops all nodes. Their background work gets ten seconds to end.</summary>
+    /// <summary>Stops all nodes. Their background work has ten seconds to finish.</summary>
     /// <returns>A task that completes when the nodes have stopped.</returns>
     public async ValueTask DisposeAsync()
     {

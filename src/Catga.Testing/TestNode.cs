@@ -10,7 +10,7 @@ public sealed class TestNode
     /// <summary>The name of the node, such as <c>node1</c>.</summary>
     public string Name => Node.Name.Value;
 
-    /// <summary>The services of the application on this node.</summary>
+    /// <summary>The application's services on this node.</summary>
     public IServiceProvider Services => Application.Services;
 
     /// <summary>False after the node was killed or stopped.</summary>
@@ -20,8 +20,8 @@ public sealed class TestNode
 
     internal WebApplication Application { get; }
 
-    /// <summary>Sends a request on this node, in a scope of its own.</summary>
-    /// <typeparam name="TResponse">The type of the response.</typeparam>
+    /// <summary>Sends a request on this node, in a new scope.</summary>
+    /// <typeparam name="TResponse">The response type.</typeparam>
     /// <param name="request">The request.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <returns>The result.</returns>

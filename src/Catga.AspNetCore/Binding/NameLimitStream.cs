@@ -55,7 +55,7 @@ internal sealed class NameLimitStream(Stream json) : Stream
         base.Dispose(disposing);
     }
 
-    // In JSON, a colon outside of a text always follows a name.
+    // In JSON, a colon outside a string always follows a name.
     private void Check(ReadOnlySpan<byte> part)
     {
         foreach (byte each in part)

@@ -124,7 +124,7 @@ internal sealed class TextFormat
 
     private static bool IsFalse(string? text) => bool.TryParse(text, out bool value) && !value;
 
-    // A browser sends "on" for a checkbox that has no value of its own.
+    // A browser sends "on" for a checkbox that has no explicit value.
     private static bool ParseBool(string text, out object? value)
     {
         bool isOn = text is "on";

@@ -42,7 +42,7 @@ internal sealed class RequestAsResource(EndpointDemands demands, Func<HttpContex
     internal static bool IsAboutUser(IAuthorizationRequirement requirement) => requirement
         is DenyAnonymousAuthorizationRequirement or RolesAuthorizationRequirement or ClaimsAuthorizationRequirement;
 
-    /// <summary>Checks the request that is really sent, because a middleware or a filter can have changed it.</summary>
+    /// <summary>Checks the request that is really sent, because a middleware or a filter may have changed it.</summary>
     internal static async ValueTask<bool> StillAcceptsAsync(HttpContext http, object request) =>
         !http.Items.TryGetValue(Key, out object? requirements)
         || await PassesAsync(http, request, (IAuthorizationRequirement[])requirements!).ConfigureAwait(false);

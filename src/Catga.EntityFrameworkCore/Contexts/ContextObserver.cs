@@ -15,7 +15,7 @@ internal sealed class ContextObserver(Type type, Func<IServiceProvider, object> 
         services.AddScoped<ScopeContexts>();
         services.AddSingleton<Container>();
 
-        // An application can hide a context behind an interface of its own, and create it with a function.
+        // An application can hide a context behind a custom interface, and create it with a function.
         HashSet<Type> interfaces =
         [
             .. services.Where(IsUnseen).Select(service => service.ImplementationType ?? service.ServiceType)

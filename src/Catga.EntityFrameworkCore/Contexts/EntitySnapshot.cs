@@ -52,7 +52,7 @@ internal sealed class EntitySnapshot
         EntityEntry entry = TrackerInternals.EntryOf(context, _entity, _type);
         foreach (Value value in _values)
         {
-            // A value that is stored in one column, such as an array, can have been changed in place.
+            // A value that is stored in one column, such as an array, may have been changed in place.
             ValueComparer comparer = value.Property.GetValueComparer();
             PropertyEntry property = entry.Property(value.Property);
             if (value.IsTemporary)

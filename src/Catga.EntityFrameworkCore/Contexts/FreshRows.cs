@@ -83,7 +83,7 @@ internal static class FreshRows
 
     private static void Apply(EntityEntry entry, IProperty[] columns, object?[] row, Func<IEntityType, bool> takesToken)
     {
-        // The application can have turned the automatic detection off.
+        // The application may have turned the automatic detection off.
         entry.DetectChanges();
         bool isUnchanged = entry.State == EntityState.Unchanged;
         foreach ((IProperty column, object? value) in columns.Zip(row))

@@ -25,7 +25,7 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
         service.IsAssignableTo(typeof(DbDataSource)) || service.IsAssignableTo(typeof(IDbConnection))
         || (service.IsGenericType && service.GetGenericTypeDefinition() == typeof(IDbContextFactory<>));
 
-    /// <summary>Lists the behaviors of the application that run inside of the transaction of a request.</summary>
+    /// <summary>Lists the behaviors of the application that run inside the transaction of a request.</summary>
     internal static IEnumerable<Type> InnerBehaviors(BehaviorPart[] chain) => chain
         .Where(part => part.Order > BehaviorOrder.Transaction).Select(part => part.Type)
         .Where(type => type.Assembly != typeof(IMediator).Assembly && type.Assembly != typeof(HandlerReach).Assembly);

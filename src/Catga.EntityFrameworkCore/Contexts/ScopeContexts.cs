@@ -11,7 +11,7 @@ internal sealed class ScopeContexts
     private readonly Lock _lock = new();
     private volatile DbContext[] _all = [];
 
-    /// <summary>The contexts. The application can have disposed some of them.</summary>
+    /// <summary>The contexts. The application may have disposed some of them.</summary>
     internal IReadOnlyList<DbContext> All => _all;
 
     /// <summary>Is called for each further context.</summary>

@@ -10,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>The four operations of the change tracker for which Entity Framework has no public method.</summary>
 /// <remarks>
 /// Each version can change them, and a compiled call would then fail in the middle of a rollback. So they are found by
-/// their names, and can have further optional parameters. <see cref="Require"/> stops the start if one is missing.
+/// their names, and may have further optional parameters. <see cref="Require"/> fails startup if one is missing.
 /// </remarks>
 internal static class TrackerInternals
 {

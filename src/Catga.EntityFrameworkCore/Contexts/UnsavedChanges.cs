@@ -25,7 +25,7 @@ internal sealed class UnsavedChanges(
     /// <summary>The last request of the scope, if it has succeeded without a transaction.</summary>
     internal Type? Command { get; set; }
 
-    /// <summary>The last event that was published directly, outside of a transaction.</summary>
+    /// <summary>The last event that was published directly, outside a transaction.</summary>
     internal Type? Published { get; set; }
 
     public bool Exist => Find(scope.All) is not null

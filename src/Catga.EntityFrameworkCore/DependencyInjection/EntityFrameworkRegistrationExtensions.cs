@@ -27,20 +27,20 @@ namespace Catga.EntityFrameworkCore;
 public static class EntityFrameworkRegistrationExtensions
 {
     /// <summary>
-    /// Lets <c>[Transactional]</c> use the transactions of the application's context, and stores the outbox, the inbox
-    /// and the answers of forwarded commands in the same database.
+    /// Makes <c>[Transactional]</c> use transactions on the application's context, and stores the outbox, the inbox and
+    /// the replies to forwarded commands in the same database.
     /// </summary>
     /// <remarks>
-    /// Call <see cref="ModelBuilderExtensions.AddCatgaTables"/> in the model of the context. To publish the messages of
-    /// the outbox, also call <see cref="AddOutboxRelay"/>, or <c>AddOutboxProcessor</c> in a cluster. The method
-    /// <c>UseDatabase</c> of the package Catga.Service sets up a whole service instead.
+    /// Call <see cref="ModelBuilderExtensions.AddCatgaTables"/> in the context's model. To publish outbox messages,
+    /// also call <see cref="AddOutboxRelay"/>, or <c>AddOutboxProcessor</c> in a cluster. To set up a complete service
+    /// instead, call <c>WithDatabase</c> from the Catga.Service package.
     /// </remarks>
     /// <typeparam name="TDbContext">
     /// The context that the handlers use. It can be registered with <c>AddDbContext</c> or <c>AddDbContextPool</c>.
     /// </typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Changes the options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="InvalidOperationException">The application has registered another store.</exception>
     public static IServiceCollection AddCatgaEntityFramework<TDbContext>(
         this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
@@ -86,13 +86,13 @@ public static class EntityFrameworkRegistrationExtensions
     }
 
     /// <summary>
-    /// Publishes the messages of the outbox without a cluster. If several processes use the same database, one of them
-    /// publishes, and another one takes over when it ends. If there is no message bus, the method also registers the
-    /// one that calls the notification handlers of this process.
+    /// Publishes outbox messages without a cluster. If several processes share the database, one of them publishes, and
+    /// another takes over when it stops. If no message bus is registered, this method also registers a bus that calls
+    /// the notification handlers in this process.
     /// </summary>
-    /// <remarks>To let the leader of a cluster publish, call <c>AddOutboxProcessor</c> instead.</remarks>
-    /// <param name="services">The services, after <c>AddCatgaEntityFramework</c>.</param>
-    /// <returns>The same services.</returns>
+    /// <remarks>To publish from the cluster leader, call <c>AddOutboxProcessor</c> instead.</remarks>
+    /// <param name="services">The service collection, after <c>AddCatgaEntityFramework</c>.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddOutboxRelay(this IServiceCollection services)
     {
         services.AddInProcessMessageBus();

@@ -17,7 +17,7 @@ internal class Dialect
     private const int MySqlOptionForbids = 1290;
     private const int MySqlReadOnlyMode = 1836;
 
-    /// <summary>Whether a transaction that writes holds up all other writers.</summary>
+    /// <summary>Whether a transaction that writes blocks all other writers.</summary>
     internal virtual bool HasOneWriter => false;
 
     /// <summary>The size of the driver's pool, unless the connection string sets one; null for no limit.</summary>
@@ -55,7 +55,7 @@ internal class Dialect
     /// <summary>The table hint of a query that may skip locked rows; null if queries never wait for them.</summary>
     internal virtual string? SkipLocked => null;
 
-    /// <summary>The table hint of a query that must not wait for rows outside of its range of an index.</summary>
+    /// <summary>The table hint of a query that must not wait for rows outside its range of an index.</summary>
     internal virtual string? SeekOnly => null;
 
     /// <summary>The table hint against dirty reads; null if the pool resets the isolation level of a session.</summary>

@@ -4,7 +4,7 @@ namespace Catga.EntityFrameworkCore.Dialects;
 
 /// <summary>The statements of a database that runs a batch in one round trip, and stops at its first error.</summary>
 /// <remarks>
-/// Outside of a transaction, a batch is one. In the texts, <c>[]</c> is the table, <c>[Name]</c> the column of a
+/// Outside a transaction, a batch is one. In the texts, <c>[]</c> is the table, <c>[Name]</c> the column of a
 /// property, <c>[*]</c> all columns, and <c>$1</c> the first value.
 /// </remarks>
 internal interface IBatches

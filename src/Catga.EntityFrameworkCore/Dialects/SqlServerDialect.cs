@@ -44,7 +44,7 @@ internal sealed partial class SqlServerDialect : Dialect
     internal override bool EndsTransactionSilently(Exception failure) =>
         Find(failure)?.Data[ErrorNumber] is "1205" or "3960";
 
-    // The server compares the last six bytes first. Version 8 is that of UUIDs with a layout of their own.
+    // The server compares the last six bytes first. Version 8 is that of UUIDs with a custom layout.
     internal override Guid CreateId(DateTimeOffset now)
     {
         string id = Guid.CreateVersion7(now).ToString("N");

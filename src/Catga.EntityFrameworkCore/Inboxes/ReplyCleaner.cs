@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.EntityFrameworkCore.Inboxes;
 
-/// <summary>Removes expired replies soon after the start, and then once an hour.</summary>
+/// <summary>Removes expired replies soon after startup, and then once an hour.</summary>
 internal sealed class ReplyCleaner(
     ApplicationDatabase database,
     ReplyStatements replies,

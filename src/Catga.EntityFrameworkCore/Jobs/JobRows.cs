@@ -31,7 +31,7 @@ internal static class JobRows
         }
     }
 
-    /// <summary>Saves in a transaction of its own, with one round trip for all rows and one for the commit.</summary>
+    /// <summary>Saves in a separate transaction, with one round trip for all rows and one for the commit.</summary>
     /// <returns>False if a row has changed or exists; null if the context cannot send a batch.</returns>
     private static async Task<bool?> TrySaveBatchAsync(
         ApplicationDatabase database, DbContext context, JobChanges changes, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ internal sealed class RunInsertion(
     GroupCommit? group,
     QueueClaims claims)
 {
-    // A large command would hold up the others of its batch.
+    // A large command would block the others of its batch.
     private const int LongestShared = 16_384;
 
     /// <summary>Returns false if there is a run with this id.</summary>

@@ -39,7 +39,7 @@ internal sealed class BeatConnection(ApplicationDatabase database, PoolerWatch p
 
     /// <summary>Runs a beat, which opens the connection if it is closed. The caller makes one call at a time.</summary>
     /// <param name="beat">The beat.</param>
-    /// <param name="lease">How long the process may be silent; null if the beat can wait for ever.</param>
+    /// <param name="lease">How long the process may be silent; null if the beat can wait forever.</param>
     /// <param name="cancellationToken">Cancelled when the process stops.</param>
     internal async Task RunAsync(
         Func<DbContext, CancellationToken, Task> beat, TimeSpan? lease, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Leases;
 
 /// <summary>Knows whether a pooler stands before the database, and makes room when the heartbeat waits in it.</summary>
 /// <remarks>
-/// A pooler such as PgBouncer lends a session for each transaction, so the heartbeat has none of its own. Nobody tells
+/// A pooler such as PgBouncer lends a session for each transaction, so the heartbeat has no dedicated one. Nobody tells
 /// how many sessions there are. Only the wait shows that the transactions have them all.
 /// </remarks>
 internal sealed class PoolerWatch

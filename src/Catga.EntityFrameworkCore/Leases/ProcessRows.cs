@@ -69,7 +69,7 @@ internal sealed class ProcessRows(
         IReadOnlyDictionary<string, WorkLease> leases,
         TimeSpan waited)
     {
-        // The value must change each time, also if the clock stands still, and in a column without fractions.
+        // The value must change each time, also if the clock has stopped, and in a column without fractions.
         DateTime until = clock.GetUtcNow().UtcDateTime + Lease;
         _shownUntil = until > _shownUntil.AddSeconds(1) ? until : _shownUntil.AddSeconds(1);
         string name = $"{HeartbeatRow.Prefix}{mark.Id}/{(long)Lease.TotalMilliseconds}";

@@ -40,7 +40,7 @@ internal static class DueRows
         }
     }
 
-    /// <summary>Finds the next messages outside of a crowd that wait for no other one, in their order.</summary>
+    /// <summary>Finds the next messages outside a crowd that wait for no other one, in their order.</summary>
     /// <remarks>
     /// This passes over the rows of the crowd. A collation that takes two keys for the same only leaves out more.
     /// </remarks>

@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// <summary>Reads messages without a transaction. The relay does this for almost every message with a key.</summary>
 internal sealed class ReadyRows(ApplicationDatabase database, ServedDatabase served, DatabaseDefaults defaults)
 {
-    // The queues have their own session, so that a read of large messages holds up no enqueue.
+    // The queues have their own session, so that a read of large messages blocks no enqueue.
     private readonly GroupCommit _session = new(database);
     private bool? _hasSession;
 

@@ -41,7 +41,7 @@ internal sealed class RelayStatements(
 
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>Claims the next messages, or the next ones outside of a crowd.</summary>
+    /// <summary>Claims the next messages, or the next ones outside a crowd.</summary>
     /// <returns>The messages, or an error when the token is too old.</returns>
     internal async ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimAsync(
         FencingToken token, Crowd? crowd, int max, CancellationToken cancellationToken)
@@ -134,7 +134,7 @@ internal sealed class RelayStatements(
         FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken)
     {
         // The column can refuse a text, for example because the application has made it too short. A failure that is
-        // not counted would be repeated for ever, and other messages would wait for it.
+        // not counted would be repeated forever, and other messages would wait for it.
         Func<string, string>[] forms =
         [
             error => error,

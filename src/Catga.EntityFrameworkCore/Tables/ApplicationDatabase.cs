@@ -18,7 +18,7 @@ internal sealed class ApplicationDatabase(
     private readonly ReadOnlySessions _readOnly = new();
     private readonly AsyncLocal<bool> _isAtWork = new();
 
-    /// <summary>Whether the caller runs inside of <see cref="RunAsync"/>.</summary>
+    /// <summary>Whether the caller runs inside <see cref="RunAsync"/>.</summary>
     internal bool IsAtWork => _isAtWork.Value;
 
     internal Type ContextType => contextType;
@@ -72,7 +72,7 @@ internal sealed class ApplicationDatabase(
     }
 
     /// <summary>
-    /// Runs work in a transaction of its own. After a connection failure, it can run again, also if the first attempt
+    /// Runs work in a separate transaction. After a connection failure, it can run again, also if the first attempt
     /// was committed. The database ends the transaction if this process is silent for a lease. In a
     /// <c>TransactionScope</c> of the application, the work belongs to that.
     /// </summary>
@@ -89,7 +89,7 @@ internal sealed class ApplicationDatabase(
     internal Task MarkAsync(DbContext context, bool mayWait, CancellationToken cancellationToken) =>
         mark.MarkAsync(context, limits: "", mayWait, cancellationToken);
 
-    /// <summary>Sends a batch in a transaction of its own, with one more round trip for the commit.</summary>
+    /// <summary>Sends a batch in a separate transaction, with one more round trip for the commit.</summary>
     /// <returns>False if a statement has changed no row, so that all of them are undone.</returns>
     internal Task<bool> TryChangeAllAsync(
         DbContext context, IReadOnlyList<Statement> changes, CancellationToken cancellationToken) =>

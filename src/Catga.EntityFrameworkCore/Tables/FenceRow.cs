@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>The newest fencing token of a resource. Older tokens are refused.</summary>
+/// <summary>The latest fencing token for a resource. Older tokens are rejected.</summary>
 public class FenceRow : TableRow
 {
     internal const int LongestResource = 250;
@@ -18,7 +18,7 @@ public class FenceRow : TableRow
 
     public required virtual long Token { get; init; }
 
-    /// <summary>Until when the holder of the token keeps the resource; null when the cluster decides that.</summary>
+    /// <summary>When the token holder's claim on the resource expires; null if the cluster decides.</summary>
     public virtual DateTime? HeldUntil { get; init; }
 
     internal static void Configure(EntityTypeBuilder<FenceRow> table)

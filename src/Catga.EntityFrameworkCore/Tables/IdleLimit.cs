@@ -7,7 +7,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>
 /// Lets the database end a transaction in which this process stays silent. A frozen process would otherwise keep its
-/// locks for ever.
+/// locks forever.
 /// </summary>
 /// <remarks>
 /// Use it only where no code of the application runs between two statements, and dispose it after the transaction.

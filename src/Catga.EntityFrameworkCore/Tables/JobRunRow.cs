@@ -14,7 +14,7 @@ public class JobRunRow : TableRow
 
     public required virtual Guid Id { get; init; }
 
-    /// <summary>The name of the job; empty for a delayed command.</summary>
+    /// <summary>The job name; empty for a delayed command.</summary>
     public required virtual string Job { get; init; }
 
     public required virtual string Message { get; init; }

@@ -3,26 +3,26 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>The lease of the leader, or of a node that runs. Its holder changes it again and again.</summary>
+/// <summary>The lease of the leader or of a running node. Its holder renews it repeatedly.</summary>
 public class LeaseRow : TableRow
 {
     private const int LongestName = 200;
 
     public required virtual string Name { get; init; }
 
-    /// <summary>Rises with each change.</summary>
+    /// <summary>Increases with each change.</summary>
     public required virtual long Version { get; init; }
 
-    /// <summary>The version with which the holder took the lease.</summary>
+    /// <summary>The version at which the holder acquired the lease.</summary>
     public required virtual long Epoch { get; init; }
 
-    /// <summary>A random text for each holder; empty when nobody holds the lease.</summary>
+    /// <summary>A random string that identifies the holder; empty if the lease is not held.</summary>
     public required virtual string Holder { get; init; }
 
-    /// <summary>How long the holder can be silent before others take the lease.</summary>
+    /// <summary>How long the holder can be unresponsive before another node acquires the lease.</summary>
     public required virtual long Milliseconds { get; init; }
 
-    /// <summary>The node of the holder as a JSON object; null for no node.</summary>
+    /// <summary>The holder's node as a JSON object; null if there is none.</summary>
     public virtual string? Node { get; init; }
 
     internal static void Configure(EntityTypeBuilder<LeaseRow> table)

@@ -16,7 +16,7 @@ public class OutboxRow : TableRow
     /// <summary>The maximum length of a key, because databases limit the length of the values in an index.</summary>
     private const int LongestKey = 200;
 
-    /// <summary>The place of the message among those with the same key.</summary>
+    /// <summary>The position of the message among those with the same key.</summary>
     public virtual long Position { get; init; }
 
     public required virtual Guid MessageId { get; init; }
@@ -40,17 +40,17 @@ public class OutboxRow : TableRow
 
     public required virtual OutboxState State { get; init; }
 
-    /// <summary>Until when a waiting message waits, or when a dead letter became one.</summary>
+    /// <summary>When a waiting message is due, or when the message became a dead letter.</summary>
     public required virtual DateTime DueAt { get; init; }
 
     /// <summary>
-    /// The number of failed attempts; -1 when others with the same key wait for this message, but it has not failed.
+    /// The number of failed attempts; -1 if the message has not failed but others with the same key are waiting for it.
     /// </summary>
     public virtual int Attempts { get; init; }
 
     public virtual string? LastError { get; init; }
 
-    /// <summary>Whether a relay has claimed the message, so that it may have been published.</summary>
+    /// <summary>Whether a relay has claimed the message, in which case it may have been published.</summary>
     public virtual bool IsClaimed { get; init; }
 
     internal static void Configure(EntityTypeBuilder<OutboxRow> table)

@@ -4,10 +4,10 @@ using System.Text;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>The state of a message in the outbox. The numbers are in the database and must not change.</summary>
+/// <summary>The state of an outbox message. The values are stored in the database and must not change.</summary>
 /// <remarks>
-/// A negative number means that the message waits behind a failed one with the same key. Each key has its own number,
-/// so that the index of the state also finds the next message of a key, whatever waits behind it.
+/// A negative value means that the message is waiting behind a failed message with the same key. Each key has its own
+/// value, so that the state index also finds a key's next message, regardless of what is waiting behind it.
 /// </remarks>
 public enum OutboxState
 {

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>Gets rid of the connections to a server that has become read-only in a failover.</summary>
 /// <remarks>
-/// They still work, so the pool would hand them out for ever, although a new one would reach the new primary. Npgsql
+/// They still work, so the pool would hand them out forever, although a new one would reach the new primary. Npgsql
 /// empties its pool when the server ends a session. Behind a pooler, this also ends a session of the pooler.
 /// </remarks>
 internal sealed class ReadOnlySessions

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>The reply to a message that was handled, so that a repeat gets the same reply.</summary>
+/// <summary>The reply to a handled message, stored so that a duplicate gets the same reply.</summary>
 public class ReplyRow : TableRow
 {
     /// <summary>The value of <see cref="ReplyKey.Id"/>.</summary>
@@ -16,7 +16,7 @@ public class ReplyRow : TableRow
     /// <summary>The SHA-256 digest of the message; null when its content is not compared.</summary>
     public virtual byte[]? Digest { get; init; }
 
-    /// <summary>The response as JSON; null while the handler runs, and after a refusal.</summary>
+    /// <summary>The response as JSON; null while the handler runs, and after a failed result.</summary>
     public virtual string? Response { get; init; }
 
     /// <summary>The error as JSON; null while the handler runs, and after a success.</summary>

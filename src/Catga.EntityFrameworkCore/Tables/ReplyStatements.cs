@@ -57,7 +57,7 @@ internal sealed class ReplyStatements(
 
             if (earlier is not null)
             {
-                // Looks at the row again, because another process can have replaced it by a reply in the meantime.
+                // Looks at the row again, because another process may have replaced it by a reply in the meantime.
                 DateTime now = Now;
                 await context.Set<ReplyRow>()
                     .Where(row => row.Id == reply.Id

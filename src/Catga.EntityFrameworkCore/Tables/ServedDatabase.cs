@@ -39,7 +39,7 @@ internal sealed class ServedDatabase(
         if (!HasRelay && !_hasJobs)
             return false;
 
-        // A test without a host has no check at the start. With the individual calls, it may ignore transactions.
+        // A test without a host has no check at startup. With the individual calls, it may ignore transactions.
         if (context.WhyUnusable() is { } reason)
             return defaults.NeedsOwnDatabase ? throw new InvalidOperationException(reason) : false;
 

@@ -2,11 +2,11 @@ using System.ComponentModel;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>A row of Catga. Its properties never change after its creation.</summary>
+/// <summary>A row in a Catga table. Its properties never change after creation.</summary>
 /// <remarks>
-/// An application can demand proxies or notifications of changes from all entities of its model. The rows are therefore
-/// not sealed, their properties are virtual, and they have the events, which never occur. They are public only
-/// because a compiled model names them. Applications should not use them.
+/// An application can require proxies or change notifications for all entities in its model. Row classes are therefore
+/// unsealed, have virtual properties, and declare change events, which are never raised. They are public only because a
+/// compiled model references them. Applications should not use them.
 /// </remarks>
 public abstract class TableRow : INotifyPropertyChanging, INotifyPropertyChanged
 {

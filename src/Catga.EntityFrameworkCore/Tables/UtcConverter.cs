@@ -2,6 +2,8 @@ using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>Marks times from the database as UTC, because some databases do not store the kind of a time.</summary>
+/// <summary>
+/// Marks <c>DateTime</c> values from the database as UTC, because some databases do not store their kind.
+/// </summary>
 public sealed class UtcConverter() : ValueConverter<DateTime, DateTime>(
     time => time, time => DateTime.SpecifyKind(time, DateTimeKind.Utc));

@@ -4,15 +4,17 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>The heartbeat of a worker, or the turn of a queue with keys or a limit.</summary>
-/// <remarks>So neither heartbeats nor progress change a row that the transaction of a handler changes too.</remarks>
+/// <summary>A worker's heartbeat, or the lock of a queue that has keys or a limit.</summary>
+/// <remarks>
+/// This separate row keeps heartbeats and progress from updating a row that a handler's transaction also updates.
+/// </remarks>
 public class WorkMarkRow : TableRow
 {
     private const int LongestName = 100;
 
     public required virtual string Name { get; init; }
 
-    /// <summary>What the handlers of a worker have reported, as JSON.</summary>
+    /// <summary>The progress that a worker's handlers have reported, as JSON.</summary>
     public virtual string? Progress { get; init; }
 
     /// <summary>How long other processes have watched a worker without seeing a heartbeat.</summary>

@@ -8,8 +8,8 @@ namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A run in a queue, in the database.</summary>
 /// <remarks>
-/// These runs have a table of their own, because a process of an earlier release takes every running row of
-/// <see cref="JobRunRow"/> for interrupted.
+/// These runs have a separate table because a process from an earlier release treats every running
+/// <see cref="JobRunRow"/> as interrupted.
 /// </remarks>
 public class WorkRow : TableRow
 {
@@ -20,16 +20,16 @@ public class WorkRow : TableRow
 
     public required virtual string Queue { get; init; }
 
-    /// <summary>What the run needs next. It follows from the other columns, and serves the indexes.</summary>
+    /// <summary>What the run needs next. It is derived from the other columns and used by the indexes.</summary>
     public required virtual int Stage { get; init; }
 
-    /// <summary>The number of the <see cref="JobRunState"/>.</summary>
+    /// <summary>The numeric value of the <see cref="JobRunState"/>.</summary>
     public required virtual int State { get; init; }
 
-    /// <summary>1 if the run waits after a failure; otherwise 0.</summary>
+    /// <summary>1 if the run is waiting after a failure; otherwise 0.</summary>
     public virtual int Retried { get; init; }
 
-    /// <summary>The name of the job; null for other runs.</summary>
+    /// <summary>The job name; null for other runs.</summary>
     public virtual string? Job { get; init; }
 
     public required virtual string Message { get; init; }

@@ -117,7 +117,7 @@ internal sealed class CommandAttempt<TResponse>(
             if (work.IsEnlisted || (IsRepeat && !caller.IsEmpty) || !parts.Reach.BeginsLate(_request))
                 await work.RequireAsync(cancellationToken).ConfigureAwait(false);
 
-            // The attempt before can have failed because another transaction has changed a row of the caller.
+            // The attempt before may have failed because another transaction has changed a row of the caller.
             if (IsRepeat)
                 await work.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 

@@ -137,7 +137,7 @@ internal sealed class CommandRetries<TState, TResponse>(
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }
 
-    // A caller that sends the command again would meet the same conflict for ever.
+    // A caller that sends the command again would meet the same conflict forever.
     private async Task ReloadConflictsAsync(Exception failure, CancellationToken cancellationToken)
     {
         if (failure is not DbUpdateConcurrencyException { Entries: [var first, ..] conflicts } || _caller.IsEmpty

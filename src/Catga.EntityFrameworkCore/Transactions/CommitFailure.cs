@@ -11,7 +11,7 @@ internal static class CommitFailure
     /// <summary>The code of a timeout in Windows, which the client for SQL Server uses on every system.</summary>
     private const int WaitTimeout = 258;
 
-    /// <summary>Whether the database can have committed, although the call has failed.</summary>
+    /// <summary>Whether the database may have committed, although the call has failed.</summary>
     /// <remarks>The client for MariaDB passes the error of a broken socket on as it is.</remarks>
     internal static bool IsOpen(Exception failure, DbConnection connection) =>
         IsTimeout(failure)

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>Ends the transaction of a handler when its connection is lost.</summary>
 /// <remarks>
 /// Entity Framework ignores an error when it releases a savepoint, and opens a lost connection again for the next
-/// statement. What follows would be saved outside of the transaction, without what came before.
+/// statement. What follows would be saved outside the transaction, without what came before.
 /// </remarks>
 /// <param name="current">Knows the transaction of the running handler.</param>
 internal sealed class ConnectionGuard(CurrentTransaction current) : DbConnectionInterceptor

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Options;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Gives the interceptors of Catga to each context that can take part in a handler's transaction.</summary>
-/// <typeparam name="TContext">The class of a context. The application can have named its base class.</typeparam>
+/// <typeparam name="TContext">The class of a context. The application may have named its base class.</typeparam>
 internal sealed class ContextInterceptors<TContext>(
     ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
     : IDbContextOptionsConfiguration<TContext>

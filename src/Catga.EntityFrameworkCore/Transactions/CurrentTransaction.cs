@@ -14,6 +14,6 @@ internal sealed class CurrentTransaction(CommandScope commands)
     internal void Enter(UnitOfWork running) =>
         commands.Context = commands.Context with { Transaction = running };
 
-    /// <summary>Lets the caller work outside of the transaction until its async method returns.</summary>
+    /// <summary>Lets the caller work outside the transaction until its async method returns.</summary>
     internal void Leave() => commands.Context = commands.Context with { Transaction = null };
 }

@@ -49,7 +49,7 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
                     + "a command that saves the entity. In a handler, use [Transactional].");
             }
 
-            // The handlers of the events can save too. Their events are then published inside of this call, and count.
+            // The event handlers can save too. Their events are then published inside this call, and count.
             // Once the limit is reached, no other handler may begin the same cycle again.
             int depth = transaction.EventDepth + round;
             if (depth > MaxDepth)

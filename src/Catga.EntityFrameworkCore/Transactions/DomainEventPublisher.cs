@@ -3,7 +3,7 @@ using Catga.Outbox;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>
-/// Calls the handlers of events in the scope of the running request, and stores the messages that they add.
+/// Calls the event handlers in the scope of the running request, and stores the messages that they add.
 /// </summary>
 /// <param name="publisher">Calls the handlers.</param>
 /// <param name="outbox">The outbox that the handlers use.</param>

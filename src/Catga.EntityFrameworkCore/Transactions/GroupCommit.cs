@@ -64,7 +64,7 @@ internal sealed class GroupCommit(ApplicationDatabase database)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)
         {
-            // A silent connection holds up only the callers of one batch.
+            // A silent connection blocks only the callers of one batch.
             if (!request.Task.IsCompleted && _waiting.Remove(request))
             {
                 Replace(awaited);

@@ -10,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Runs handlers with <c>[Transactional]</c> in transactions of the application's context.</summary>
 /// <remarks>
-/// This class decides what belongs to a command, as docs/design/ownership.md describes: a transaction of its own, a
+/// This class decides what belongs to a command, as docs/design/ownership.md describes: a separate transaction, a
 /// savepoint in that of its caller, or a savepoint in that of the handler that has sent it.
 /// </remarks>
 /// <param name="context">The context of the scope, which the handler also gets.</param>

@@ -3,7 +3,7 @@ namespace Catga.FromMediatR.Converting;
 /// <summary>Reports the handlers and behaviors that Catga calls where MediatR has not.</summary>
 internal static class NewlyActive
 {
-    /// <summary>MediatR calls the handler of a base type only for notifications that have one of their own.</summary>
+    /// <summary>MediatR calls the handler of a base type only for notifications that have their own handler.</summary>
     internal static void CheckHandler(FileMove move, TypeDeclarationSyntax declaration, INamedTypeSymbol handler)
     {
         IEnumerable<INamedTypeSymbol> reached =

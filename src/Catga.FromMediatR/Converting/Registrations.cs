@@ -38,7 +38,7 @@ internal static class Registrations
                 names = names.Append(move.Unit(call));
             string arguments = string.Join(", ", names.Append(named[1].Text));
 
-            // AddCatga() can have registered the class before. The last registration decides its lifetime.
+            // AddCatga() may have registered the class before. The last registration decides its lifetime.
             string own = lifetime == "Transient" ? "" : $"Add{lifetime}<{named[1].Text}>().";
 
             // A file that has only called TryAdd can lack the namespace of these methods.

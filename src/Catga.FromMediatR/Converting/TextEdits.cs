@@ -1,7 +1,7 @@
 namespace Catga.FromMediatR.Converting;
 
 /// <summary>Collects changes of a text. Nothing else is touched, so formatting and comments stay as they are.</summary>
-/// <remarks>The code around an expression must be added before the code inside of it.</remarks>
+/// <remarks>The code around an expression must be added before the code inside it.</remarks>
 internal sealed class TextEdits
 {
     private readonly List<(TextSpan Span, string Text, int Rank)> _edits = [];
@@ -16,7 +16,7 @@ internal sealed class TextEdits
         After(node.Span.End, end);
     }
 
-    /// <summary>Replaces a text, and drops all changes inside of it.</summary>
+    /// <summary>Replaces a text, and drops all changes inside it.</summary>
     internal void Replace(TextSpan span, string text) => _edits.Add((span, text, int.MaxValue));
 
     internal void Replace(int start, int end, string text) => Replace(TextSpan.FromBounds(start, end), text);

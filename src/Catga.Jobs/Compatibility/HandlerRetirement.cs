@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Compatibility;
 
-/// <summary>Lets a program with the defaults of version 1 remove and rename handlers without a word.</summary>
+/// <summary>Lets an application with the version 1 defaults silently remove and rename handlers.</summary>
 /// <remarks>A handler that a running process has keeps its record until that process has gone.</remarks>
 internal sealed class HandlerRetirement(
     HandlerDirectory directory,
@@ -66,7 +66,7 @@ internal sealed class HandlerRetirement(
         _abandoned = [];
     }
 
-    // Without queues, an event waits in the outbox for an absent handler, and holds up its key for all others. So a
+    // Without queues, an event waits in the outbox for an absent handler, and blocks its key for all others. So a
     // handler that this application has removed is also retired for the applications that do not run, unless they
     // start before the next renewal. The own record stays until then, so that a restart begins this again.
     private (string, RecordedHandler)[] FindAbandoned(

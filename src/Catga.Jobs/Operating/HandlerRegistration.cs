@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Records the handlers of this process. With a database, the start waits for that.</summary>
+/// <summary>Records the handlers of this process. With a database, startup waits for that.</summary>
 /// <remarks>Only an operator removes a record, because its handler may come back, or may have moved.</remarks>
 internal sealed class HandlerRegistration(
     HandlerDirectory directory,
@@ -136,7 +136,7 @@ internal interface IHandlerRetirement
 {
     bool IsPending { get; }
 
-    /// <summary>Returns the records to write at the start, and those of former handlers that stay for now.</summary>
+    /// <summary>Returns the records to write at startup, and those of former handlers that stay for now.</summary>
     (RecordedHandler[] Own, IEnumerable<RecordedHandler> Kept) Begin(
         HandlerList list, RecordedHandler[] own, RecordedHandler[] before, RecordedHandler[] gone);
 

@@ -113,7 +113,7 @@ internal sealed class JobScheduler(
     public ValueTask<CatgaResult<Unit>> DiscardRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Discard), cancellationToken);
 
-    // This needs no action of its own, which a leader of an earlier release would not know.
+    // This needs no separate action, which a leader of an earlier release would not know.
     public ValueTask<CatgaResult<Unit>> StartRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.RetryNow), cancellationToken);
 

@@ -102,7 +102,7 @@ internal sealed class RepeatedIds(
         _ => null,
     };
 
-    // With the defaults of version 1, an id of the scheduler says that one such command is enough, whatever it
+    // With the version 1 defaults, an id of the scheduler says that one such command is enough, whatever it
     // contains. A name that this process lacks can be an earlier name of that command.
     private bool IsRepeat(JobRun stored, JobRun run) => run.Queue is null && !defaults.TreatsRunsAlike
         ? (FindName(stored) ?? run.Message) == run.Message

@@ -57,7 +57,7 @@ internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns 
             found.AddRange(await store.SearchAsync(part, cancellationToken).ConfigureAwait(false));
         }
 
-        // A run can have changed its state between two reads.
+        // A run may have changed its state between two reads.
         return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Identity));
     }
 

@@ -9,7 +9,7 @@ internal static class JobPlanner
 
     internal const string EndedInTheMiddle = "The process ended while the command ran.";
 
-    /// <summary>The attempts of the runs that are in no queue, with the defaults of version 1.</summary>
+    /// <summary>The attempts of the runs that are in no queue, with the version 1 defaults.</summary>
     internal static readonly AttemptPolicy SchedulerPolicy = AttemptPolicy.Exponential(
         JobSchedule.DefaultAttempts, TimeSpan.FromSeconds(10), TimeSpan.FromDays(365), factor: 6);
 

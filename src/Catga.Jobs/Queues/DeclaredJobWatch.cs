@@ -13,7 +13,7 @@ internal sealed class DeclaredJobWatch(IRunStore store, DeclaredJobs declared)
 
     private Dictionary<(string Name, DateTimeOffset? Due), int> _late = [];
 
-    /// <summary>Compares the jobs with the last look, and returns a sentence about those that stand still.</summary>
+    /// <summary>Compares the jobs with the last look, and returns a sentence about those that are stuck.</summary>
     internal async Task<string?> LookAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         string[] names = [.. declared.Names.Take(MostWatched)];

@@ -123,7 +123,7 @@ internal sealed class QueueHost(
         }
     }
 
-    // The runs of a queue that was renamed would wait for ever. Its limits are not known any more, so one runs at a
+    // The runs of a queue that was renamed would wait forever. Its limits are not known any more, so one runs at a
     // time.
     private void ServeLeftQueue(string queue, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal static class WorkMarks
 
     /// <summary>
     /// Reads the turn of a queue. A change that includes it fails if another process has stored one in the meantime.
-    /// Unlike a lock, it lets a paused process hold up nobody.
+    /// Unlike a lock, it does not let a paused process block others.
     /// </summary>
     internal static Task<WorkMark> FindTurnAsync(
         this IQueueStore store, string queue, CancellationToken cancellationToken) =>

@@ -99,7 +99,7 @@ internal sealed class DeclaredJobs
         return true;
     }
 
-    // A run of this process's schedule can have been due while the schedule of another one was in force.
+    // A run of this process's schedule may have been due while the schedule of another one was in force.
     private async Task<JobRecord> CatchUpAsync(IJobStore store, JobRecord job, CancellationToken cancellationToken)
     {
         if (!_defaults.EachProcessPlans || job.IsPaused

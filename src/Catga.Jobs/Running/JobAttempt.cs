@@ -209,7 +209,7 @@ internal sealed class JobAttempt(
             Task timer = Task.Delay(
                 TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)), clock, cancellationToken);
 
-            // The clock of an application's test can pass the time before the timer exists, and then stand still.
+            // The clock of an application's test can pass the time before the timer exists, and then stop.
             if (clock.GetUtcNow() < run.StartAt)
                 await timer.ConfigureAwait(false);
         }

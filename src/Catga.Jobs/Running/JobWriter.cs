@@ -117,7 +117,7 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
         Error = "The command is too large for one transaction of the store.",
     };
 
-    // The answer to an earlier attempt of the same change can have been lost; the store then has exactly these runs.
+    // The answer to an earlier attempt of the same change may have been lost; the store then has exactly these runs.
     // Or a run exists already, for example because the job was removed and added again: it does not run twice, and the
     // rest of the change is stored. Any other change has been overtaken, and the next look shows what is right.
     private async Task<IReadOnlyList<JobRun>> ResolveAsync(JobChanges change, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Running;
 
-/// <summary>The ends of a loop whose storage has failed. Each is tried alone, so that it holds up no other.</summary>
+/// <summary>The ends of a loop whose storage has failed. Each is tried alone, so that it blocks no other.</summary>
 internal sealed class RefusedEnds(IRunSource source, ActiveRuns process, TimeProvider clock, ILogger logger)
 {
     private const int FailuresBeforeNaming = 3;

@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Running;
 
-/// <summary>Knows how each command, and each handler of an event, runs in the background.</summary>
+/// <summary>Knows how each command, and each event handler, runs in the background.</summary>
 internal sealed class RunRules(
     CommandTargets targets,
     RouteCatalog catalog,
@@ -34,7 +34,7 @@ internal sealed class RunRules(
     private Dictionary<string, RunRule> Commands => field ??= Index(
         targets.All.Where(target => !target.IsInternal), target => target.FormerNames.Prepend(target.Name));
 
-    // The handlers of events are known when the mediator exists, and its creation needs this class.
+    // The event handlers are known when the mediator exists, and its creation needs this class.
     private Dictionary<string, RunRule> Events => field ??= Index(
         services.GetRequiredService<EventTargets>().All.Where(target => target.IsSeparate),
         target => MessageNames.FormerOf(target.Type).Append(MessageNames.Of(target.Type))
@@ -102,7 +102,7 @@ internal sealed class RunRules(
             ? null
             : target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
 
-        // The attribute on the handler of an event was once ignored, so its mistakes must not stop an older program.
+        // The attribute on an event handler was once ignored, so its mistakes must not stop an older program.
         if (own is not null && target.IsEvent && !defaults.ChecksMarkedEvents
             && (store.WhyNoQueues ?? FindMistake(own)) is not null)
             own = null;

@@ -8,7 +8,7 @@ namespace Catga.RabbitMQ.Connecting;
 /// <summary>The connections to the broker, from their beginning to the first error.</summary>
 /// <remarks>
 /// While the broker is short of memory or disk space, it reads nothing from a connection that has published. So the
-/// acknowledgements, which let it free that space, have a connection of their own.
+/// acknowledgements, which let it free that space, have a separate connection.
 /// </remarks>
 internal sealed class BrokerSession : IAsyncDisposable
 {
@@ -82,7 +82,7 @@ internal sealed class BrokerSession : IAsyncDisposable
         Publication publication, bool requiresQueue, CancellationToken cancellationToken) =>
         _publisher.PublishAsync(publication, requiresQueue, cancellationToken);
 
-    /// <summary>Publishes a message on a channel of its own. The session continues after a refusal.</summary>
+    /// <summary>Publishes a message on a dedicated channel. The session continues after a refusal.</summary>
     /// <remarks>
     /// It waits for the confirm: if both sides close the channel at the same time, the client ends the connection.
     /// </remarks>

@@ -5,7 +5,7 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Catga.RabbitMQ.Connecting;
 
-/// <summary>Publishes messages on a channel of its own.</summary>
+/// <summary>Publishes messages on a dedicated channel.</summary>
 /// <remarks>
 /// The broker closes the channel when it refuses a message. Only the next publication opens another one, because the
 /// messages that are being handled would not survive the end of the session.

@@ -11,7 +11,7 @@ internal static class MassTransitNames
     /// <summary>Returns the name of a type, such as <c>Shop:OrderPlaced</c>. Its URN contains the same name.</summary>
     internal static string Of(Type type) => Of(type, readsUrn: true);
 
-    /// <summary>Returns the name that a sender uses which ignores <c>[MessageUrn]</c>, as 19c72f5 does.</summary>
+    /// <summary>Returns the name used by a sender that ignores <c>[MessageUrn]</c>, as Preview 2 does.</summary>
     internal static string WithoutUrn(Type type) => Of(type, readsUrn: false);
 
     private static string Of(Type type, bool readsUrn)

@@ -125,7 +125,7 @@ internal sealed class FailedMessages(
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
 
-        // A caller can leave while the broker holds up a message. The turn lasts until that message has moved.
+        // A caller can cancel while the broker blocks a message. The turn lasts until that message has moved.
         return await UseTurnAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
 
         async Task<T> UseTurnAsync()

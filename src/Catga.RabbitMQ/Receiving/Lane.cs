@@ -16,7 +16,7 @@ internal sealed class Lane : IDisposable
     /// <summary>Applies the options of a queue.</summary>
     /// <param name="queue">The name of the queue.</param>
     /// <param name="options">The options of the service.</param>
-    /// <param name="sharedPlaces">The places of all queues that have no limit of their own.</param>
+    /// <param name="sharedPlaces">The concurrency slots shared by all queues without their own limit.</param>
     internal Lane(string queue, RabbitMqOptions options, SemaphoreSlim sharedPlaces)
     {
         RabbitMqQueueOptions? own = options.Queues.GetValueOrDefault(queue);
@@ -50,7 +50,7 @@ internal sealed class Lane : IDisposable
     /// <summary>How many messages have a place.</summary>
     internal int Running => _limit - _places.CurrentCount;
 
-    /// <summary>Waits for a place. With two steps, a long line in one queue does not hold up others.</summary>
+    /// <summary>Waits for a slot. With two steps, a long line in one queue does not block others.</summary>
     internal async Task EnterAsync(CancellationToken cancellationToken)
     {
         await _places.WaitAsync(cancellationToken).ConfigureAwait(false);

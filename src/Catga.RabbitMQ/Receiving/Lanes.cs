@@ -35,7 +35,7 @@ internal sealed class Lanes(IMessageReceiver receiver, QueueTopology queues, IOp
         {
             ILookup<bool, IncomingMessage> messages = receiver.Messages.ToLookup(each => queues.QueueOf(each) == queue);
 
-            // A slow handler in a queue of its own must not hold up the key for the other handlers of its event.
+            // A slow handler in a separate queue must not block the key for the other handlers of its event.
             bool isApart = options.Value.Queues.ContainsKey(queue)
                 || messages[true].Any(message => messages[false].Any(other => other.Name == message.Name));
             lanes[queue] = new(queue, options.Value, _sharedPlaces)

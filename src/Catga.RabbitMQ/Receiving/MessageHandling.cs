@@ -35,7 +35,7 @@ internal sealed class MessageHandling(
         if (arrival.Verdict > CrashVerdict.Suspect)
             return ReplaceAfterCrash(arrival);
 
-        // All retries return to the queue of the service. There, they must not take the places of its own messages.
+        // All retries return to the queue of the service. There, they must not take the slots of that queue's messages.
         if (arrival.Queue != arrival.Lane.Queue && (lanes.Find(arrival.Queue) is not null
             || await others.ReadsAsync(arrival.Queue, cancellationToken).ConfigureAwait(false)))
         {

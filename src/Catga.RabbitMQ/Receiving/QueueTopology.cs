@@ -16,7 +16,7 @@ namespace Catga.RabbitMQ.Receiving;
 internal sealed class QueueTopology(
     IOptions<RabbitMqOptions> options, IMessageFormat format, OtherApplications others, IHostEnvironment application)
 {
-    // A message that ends the process each time would otherwise return for ever.
+    // A message that ends the process each time would otherwise return forever.
     private const int MaxDeliveries = 20;
 
     private readonly RabbitMqOptions _options = options.Value;

@@ -8,7 +8,7 @@ internal sealed class LostReply
 }
 
 /// <summary>
-/// Kills the leader between the commit and the reply. The transaction is inside of this behavior.
+/// Kills the leader between the commit and the reply. The transaction is inside this behavior.
 /// </summary>
 internal sealed class LostReplyBehavior<TRequest, TResponse>(LostReply lost, TestCluster cluster, HostedNode here)
     : IPipelineBehavior<TRequest, TResponse>

@@ -12,15 +12,16 @@ using Microsoft.Extensions.FileProviders;
 
 namespace Catga.Testing;
 
-/// <summary>Methods that replace parts of an application for its tests.</summary>
+/// <summary>Replaces parts of an application in tests.</summary>
 public static class TestingRegistrationExtensions
 {
     /// <summary>
-    /// Lets a test decide when this node leads. You can call it before or after <c>AddCatgaCluster</c>, or alone.
+    /// Lets a test control when this node is the leader. Call this method before or after <c>AddCatgaCluster</c>, or
+    /// without it.
     /// </summary>
-    /// <param name="services">The services of the application.</param>
-    /// <param name="engine">Makes the node the leader.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The application's services.</param>
+    /// <param name="engine">The engine that controls the node's leadership.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddFakeEngine(this IServiceCollection services, FakeEngine engine)
     {
         ArgumentNullException.ThrowIfNull(engine);
@@ -31,13 +32,12 @@ public static class TestingRegistrationExtensions
     }
 
     /// <summary>
-    /// Records all messages that are published on the message bus, and gives them to the notification handlers of this
-    /// process, or of all nodes after <c>AddMessageBroadcast</c>. Other buses are replaced, so that the tests need no
-    /// broker.
+    /// Records all messages published on the message bus, and delivers them to the notification handlers in this
+    /// process, or on all nodes with <c>AddMessageBroadcast</c>. Replaces other buses, so tests need no broker.
     /// </summary>
-    /// <remarks>The bus is a singleton of the type <see cref="RecordingMessageBus"/>.</remarks>
-    /// <param name="services">The services of the application. Call this method last.</param>
-    /// <returns>The same services.</returns>
+    /// <remarks>The bus is registered as a <see cref="RecordingMessageBus"/> singleton.</remarks>
+    /// <param name="services">The application's services. Call this method last.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddRecordingMessageBus(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
