@@ -1,13 +1,13 @@
 namespace Catga;
 
-/// <summary>The reason why a request has no response: a stable code for programs and a message for people.</summary>
+/// <summary>Describes why a request failed, with a stable code for programs and a message for people.</summary>
 /// <param name="Code">
-/// A stable, lower-case code, such as <c>catga.not_found</c>. Built-in codes: <see cref="CatgaErrorCodes"/>.
+/// A stable, lowercase code, such as <c>catga.not_found</c>. Built-in codes: <see cref="CatgaErrorCodes"/>.
 /// </param>
 /// <param name="Message">A sentence that says what is wrong and, where possible, how to correct it.</param>
 public sealed record CatgaError(string Code, string Message)
 {
-    /// <summary>The errors of each invalid field, by the name of the field.</summary>
+    /// <summary>The errors for each invalid field, keyed by field name.</summary>
     /// <value>Null when there are no details beyond <see cref="Message"/>.</value>
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Details { get; init; }
 
@@ -26,7 +26,7 @@ public sealed record CatgaError(string Code, string Message)
 
     /// <summary>Creates an error for input with one or more invalid fields.</summary>
     /// <param name="details">
-    /// The errors of each field, by the name of the field. List all invalid fields, not only the first.
+    /// The errors for each field, keyed by field name. List all invalid fields, not only the first.
     /// </param>
     /// <returns>An error with the code <see cref="CatgaErrorCodes.Invalid"/>.</returns>
     public static CatgaError Invalid(IReadOnlyDictionary<string, IReadOnlyList<string>> details) =>
@@ -52,8 +52,8 @@ public sealed record CatgaError(string Code, string Message)
     /// <returns>An error with the code <see cref="CatgaErrorCodes.Unavailable"/>.</returns>
     public static CatgaError Unavailable(string message) => new(CatgaErrorCodes.Unavailable, message);
 
-    /// <summary>Creates an error that no retry can cure, so that its message is dead-lettered at once.</summary>
-    /// <remarks>The handler of an event throws it in a <see cref="CatgaException"/>.</remarks>
+    /// <summary>Creates an error that a retry cannot fix, so Catga dead-letters the message immediately.</summary>
+    /// <remarks>An event handler throws this error in a <see cref="CatgaException"/>.</remarks>
     /// <param name="message">What is wrong with the message.</param>
     /// <returns>An error with the code <see cref="CatgaErrorCodes.Permanent"/>.</returns>
     public static CatgaError Permanent(string message) => new(CatgaErrorCodes.Permanent, message);

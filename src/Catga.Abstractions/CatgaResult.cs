@@ -3,7 +3,7 @@ namespace Catga;
 /// <summary>Creates results. The compiler infers the type of the response.</summary>
 public static class CatgaResult
 {
-    /// <summary>Creates the result of a request that was handled and has no response.</summary>
+    /// <summary>Creates a successful result for a request that has no response.</summary>
     /// <returns>A success.</returns>
     public static CatgaResult<Unit> Success() => CatgaResult<Unit>.Success(Unit.Value);
 

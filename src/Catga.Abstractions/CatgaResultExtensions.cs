@@ -2,20 +2,20 @@ using System.Runtime.CompilerServices;
 
 namespace Catga;
 
-/// <summary>Awaits a result for a caller that expects no failure, and needs a <see cref="Task"/>.</summary>
+/// <summary>Awaits results for callers that expect success and need a <see cref="Task"/>.</summary>
 public static class CatgaResultExtensions
 {
     /// <summary>Returns the response of a request.</summary>
     /// <typeparam name="T">The type of the response.</typeparam>
-    /// <param name="sending">What <c>SendAsync</c> or a handler has returned.</param>
+    /// <param name="sending">The task that <c>SendAsync</c> or a handler returned.</param>
     /// <returns>The response.</returns>
-    /// <exception cref="CatgaException">The request has failed.</exception>
+    /// <exception cref="CatgaException">The request failed.</exception>
     public static Task<T> GetValueOrThrowAsync<T>(this ValueTask<CatgaResult<T>> sending) => ReadAsync(sending);
 
     /// <summary>Waits for a request that has no response.</summary>
-    /// <param name="sending">What <c>SendAsync</c> or a handler has returned.</param>
-    /// <returns>A task that ends with the request.</returns>
-    /// <exception cref="CatgaException">The request has failed.</exception>
+    /// <param name="sending">The task that <c>SendAsync</c> or a handler returned.</param>
+    /// <returns>A task that completes when the request completes.</returns>
+    /// <exception cref="CatgaException">The request failed.</exception>
     public static Task ThrowIfFailedAsync(this ValueTask<CatgaResult<Unit>> sending) => ReadAsync(sending);
 
     // An application can have its own extension methods with the signatures above, which would be ambiguous (CS0121).

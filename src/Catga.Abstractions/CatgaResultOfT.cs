@@ -51,7 +51,7 @@ public readonly struct CatgaResult<T> : IEquatable<CatgaResult<T>>
     }
 
     /// <summary>Creates a failed result.</summary>
-    /// <param name="code">A stable, lower-case code, such as <c>shop.out_of_stock</c>.</param>
+    /// <param name="code">A stable, lowercase code, such as <c>shop.out_of_stock</c>.</param>
     /// <param name="message">A sentence that says what is wrong and how to correct it.</param>
     /// <returns>A failure.</returns>
     public static CatgaResult<T> Failure(string code, string message) => Failure(new CatgaError(code, message));

@@ -1,13 +1,13 @@
 namespace Catga;
 
 /// <summary>
-/// Declares how a result type of the application fails. A handler that returns such a failure as its response is
-/// treated like one that returns the <see cref="CatgaError"/>, but its caller gets the response unchanged.
+/// Declares how a custom result type reports failure. Catga treats a handler that responds with such a failure as if it
+/// had returned the <see cref="CatgaError"/>, but the caller receives the response unchanged.
 /// </summary>
 /// <remarks>
-/// Catga recognizes the types of ErrorOr, Ardalis.Result, FluentResults, OneOf and CSharpFunctionalExtensions without
-/// it. Your cases of a <c>OneOf</c>, and your errors in FluentResults or CSharpFunctionalExtensions, can implement it
-/// too. A mapped endpoint answers a success with its property <c>Value</c>, if it has one.
+/// Catga recognizes ErrorOr, Ardalis.Result, FluentResults, OneOf and CSharpFunctionalExtensions types without this
+/// interface. Your <c>OneOf</c> cases and your FluentResults or CSharpFunctionalExtensions errors can also implement
+/// it. On success, a mapped endpoint returns the type's <c>Value</c> property, if it has one.
 /// </remarks>
 public interface IResultType
 {

@@ -1,14 +1,14 @@
 namespace Catga;
 
 /// <summary>
-/// Decides whether the response of a request can be a failure, as described at <see cref="IResultType"/>. On an
-/// assembly, it applies to all requests that are declared there. Either value turns the warnings about this off.
+/// Specifies whether a request's response can represent a failure, as described in <see cref="IResultType"/>. On an
+/// assembly, the attribute applies to all requests declared in it. Either value suppresses the related warnings.
 /// </summary>
 /// <remarks>
-/// Without the attribute, failures are recognized too. But a mapped endpoint then answers a success of ErrorOr,
-/// Ardalis.Result or FluentResults with the whole object, and not only with its value.
+/// Catga also recognizes failures without this attribute. However, a mapped endpoint then returns the whole ErrorOr,
+/// Ardalis.Result or FluentResults object on success, instead of only its value.
 /// </remarks>
-/// <param name="isRecognized">False if each response is a success, whose changes and events are saved.</param>
+/// <param name="isRecognized">False to treat every response as a success and save its changes and events.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct | AttributeTargets.Assembly, Inherited = false)]
 public sealed class RecognizeResultTypeAttribute(bool isRecognized = true) : Attribute
 {

@@ -8,7 +8,7 @@ public enum ResultTypeHttpMode
 
     /// <summary>
     /// Like <see cref="Value"/>, but Ardalis.Result's <c>Created</c> returns 201 with its <c>Location</c>, and its
-    /// <c>NoContent</c> returns 204. Problem details list the codes of ErrorOr in <c>errorCodes</c>.
+    /// <c>NoContent</c> returns 204. Problem details list the ErrorOr codes in <c>errorCodes</c>.
     /// </summary>
     Detailed = 1,
 

@@ -6,16 +6,15 @@ namespace Catga.Behaviors;
 
 /// <summary>The settings of <see cref="RetryAttribute"/> and <see cref="TimeoutAttribute"/>.</summary>
 /// <remarks>
-/// These are the options of Polly. To choose a setting for a single request, compare <c>Context.OperationKey</c> with
-/// the name of its type, for example in <see cref="TimeoutStrategyOptions.TimeoutGenerator"/>.
+/// These are Polly options. To configure a single request type, compare <c>Context.OperationKey</c> with the type name,
+/// for example in <see cref="TimeoutStrategyOptions.TimeoutGenerator"/>.
 /// </remarks>
 public sealed class ResilienceOptions
 {
-    /// <summary>When and how often a request is handled again. The outcome of an attempt is its error.</summary>
+    /// <summary>When and how often a request is retried. The outcome of an attempt is its error.</summary>
     /// <value>
     /// Default: up to 3 retries after an exception, <see cref="CatgaErrorCodes.Unavailable"/> or
-    /// <see cref="CatgaErrorCodes.TimedOut"/>. The first one follows after about 200 ms, and the delay doubles each
-    /// time.
+    /// <see cref="CatgaErrorCodes.TimedOut"/>. The first delay is about 200 ms, and it doubles with each retry.
     /// </value>
     public RetryStrategyOptions<CatgaError?> Retry { get; set; } = new()
     {

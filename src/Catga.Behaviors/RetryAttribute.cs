@@ -5,22 +5,24 @@ using Polly;
 namespace Catga.Behaviors;
 
 /// <summary>
-/// Handles a request again if it failed for a reason that may pass. <see cref="ResilienceOptions.Retry"/> contains the
-/// settings. On an assembly, the attribute applies to all handlers.
+/// Retries a request after a transient failure. <see cref="ResilienceOptions.Retry"/> contains the settings. On an
+/// assembly, the attribute applies to all handlers.
 /// </summary>
 /// <remarks>
-/// With <see cref="TransactionalAttribute"/>, each attempt has its own transaction, so a failed one leaves no changes.
-/// Without it, the handler must be able to run more than once.
+/// With <see cref="TransactionalAttribute"/>, each attempt has its own transaction, so a failed attempt leaves no
+/// changes. Otherwise, the handler must be safe to run more than once.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(RetryBehavior<,>), Order = BehaviorOrder.Retry)]
 public sealed class RetryAttribute : Attribute;
 
-/// <summary>Runs the rest of the chain in a Polly pipeline. <see cref="RetryAttribute"/> adds it to a chain.</summary>
+/// <summary>
+/// Runs the rest of the chain in a Polly pipeline. <see cref="RetryAttribute"/> adds this behavior to a chain.
+/// </summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
-/// <param name="options">The settings; null for the default ones.</param>
-/// <param name="clock">The clock for the delays; null for the clock of the system.</param>
+/// <param name="options">The settings; null for the defaults.</param>
+/// <param name="clock">The clock that measures delays; null for the system clock.</param>
 [Lifetime(ServiceLifetime.Singleton)]
 public sealed class RetryBehavior<TRequest, TResponse>(
     IOptions<ResilienceOptions>? options = null, TimeProvider? clock = null) : IPipelineBehavior<TRequest, TResponse>

@@ -20,12 +20,12 @@ namespace Catga.Behaviors;
 public sealed class TimeoutAttribute : Attribute;
 
 /// <summary>
-/// Runs the rest of the chain in a Polly pipeline. <see cref="TimeoutAttribute"/> adds it to a chain.
+/// Runs the rest of the chain in a Polly pipeline. <see cref="TimeoutAttribute"/> adds this behavior to a chain.
 /// </summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
-/// <param name="options">The settings; null for the default ones.</param>
-/// <param name="clock">The clock; null for the clock of the system.</param>
+/// <param name="options">The settings; null for the defaults.</param>
+/// <param name="clock">The clock; null for the system clock.</param>
 [Lifetime(ServiceLifetime.Singleton)]
 public sealed class TimeoutBehavior<TRequest, TResponse>(
     IOptions<ResilienceOptions>? options = null, TimeProvider? clock = null) : IPipelineBehavior<TRequest, TResponse>

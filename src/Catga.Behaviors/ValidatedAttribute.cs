@@ -3,27 +3,27 @@ using System.Collections.Concurrent;
 namespace Catga.Behaviors;
 
 /// <summary>
-/// Checks the data annotations of a request before it is handled or forwarded. An invalid request is refused with the
-/// error <see cref="CatgaErrorCodes.Invalid"/>. On an assembly, the attribute applies to all handlers.
+/// Validates a request's data annotations before it is handled or forwarded. Catga rejects an invalid request with
+/// <see cref="CatgaErrorCodes.Invalid"/>. On an assembly, the attribute applies to all handlers.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(ValidationBehavior<,>), Order = BehaviorOrder.Validation)]
 public sealed class ValidatedAttribute : Attribute;
 
 /// <summary>
-/// Checks the data annotations of a request. <see cref="ValidatedAttribute"/> adds it to a chain.
+/// Validates a request's data annotations. <see cref="ValidatedAttribute"/> adds this behavior to a chain.
 /// </summary>
 /// <remarks>
 /// <para>
-/// It checks the annotations of the properties, of the parameters of a positional record, and of the class, and it
-/// calls <see cref="System.ComponentModel.DataAnnotations.IValidatableObject"/>. The objects in the properties, lists,
-/// dictionaries and tuples of the request are checked too, by the types that they really have.
-/// <see cref="CatgaError.Details"/> contains the errors of each field. The check ends after 100 errors.
+/// The behavior checks the annotations on properties, positional record parameters and the class, and calls
+/// <see cref="System.ComponentModel.DataAnnotations.IValidatableObject"/>. It also validates the objects in the
+/// request's properties, lists, dictionaries and tuples, using their run-time types. <see cref="CatgaError.Details"/>
+/// contains the errors for each field. Validation stops after 100 errors.
 /// </para>
 /// <para>
-/// The annotations are read once for each type, and objects can refer to each other. A request in which objects or
-/// lists are nested more than 500 levels deep is refused. An object that a getter creates at each call is checked too,
-/// but not the objects that it creates itself, because they may have no end.
+/// Annotations are read once per type, and circular references are allowed. A request is rejected if its objects or
+/// lists are nested more than 500 levels deep. An object that a getter creates on every call is validated, but the
+/// objects that it creates in turn are not, because that sequence could be infinite.
 /// </para>
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>

@@ -4,20 +4,19 @@ using FluentValidation.Results;
 namespace Catga.FluentValidation;
 
 /// <summary>
-/// Checks a request with the validators that are registered for it, before it is handled or forwarded. An invalid
-/// request is refused with the error <see cref="CatgaErrorCodes.Invalid"/>. On an assembly, the attribute applies to
-/// all handlers.
+/// Runs a request's registered validators before it is handled or forwarded. Catga rejects an invalid request with
+/// <see cref="CatgaErrorCodes.Invalid"/>. On an assembly, the attribute applies to all handlers.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(FluentValidationBehavior<,>), Order = BehaviorOrder.Validation)]
 public sealed class FluentValidatedAttribute : Attribute;
 
 /// <summary>
-/// Checks a request with its validators. <see cref="FluentValidatedAttribute"/> adds it to a chain.
+/// Runs a request's validators. <see cref="FluentValidatedAttribute"/> adds this behavior to a chain.
 /// </summary>
 /// <remarks>
-/// All validators run, one after the other, and <see cref="CatgaError.Details"/> contains the errors of each field.
-/// The check ends after 100 errors. A request without validators is passed on directly.
+/// All validators run sequentially, and <see cref="CatgaError.Details"/> contains the errors for each field. Validation
+/// stops after 100 errors. A request without validators passes straight through.
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>

@@ -3,15 +3,15 @@ using OpenTelemetry.Trace;
 
 namespace OpenTelemetry.Metrics;
 
-/// <summary>Adds the metrics of Catga to OpenTelemetry.</summary>
+/// <summary>Adds Catga metrics to OpenTelemetry.</summary>
 public static class CatgaMetricsExtensions
 {
     /// <summary>Records the metrics of the mediator, the outbox, the cluster and the replicated store.</summary>
     /// <remarks>
-    /// With Native AOT, requests are measured only if their handlers or the assembly have the attribute
+    /// With Native AOT, requests are measured only if their handlers or the assembly have
     /// <see cref="TracedAttribute"/>.
     /// </remarks>
-    /// <param name="builder">The builder of the meter provider.</param>
+    /// <param name="builder">The meter provider builder.</param>
     /// <returns>The same builder.</returns>
     public static MeterProviderBuilder AddCatgaInstrumentation(this MeterProviderBuilder builder)
     {

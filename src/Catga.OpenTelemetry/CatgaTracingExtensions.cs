@@ -6,19 +6,18 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace OpenTelemetry.Trace;
 
-/// <summary>Adds the activities of Catga to OpenTelemetry.</summary>
+/// <summary>Adds Catga activities to OpenTelemetry.</summary>
 public static class CatgaTracingExtensions
 {
     /// <summary>
-    /// Records every request, every command that is forwarded to another node, and every message that a notification
-    /// handler gets.
+    /// Traces every request, every command forwarded to another node, and every message delivered to a notification
+    /// handler.
     /// </summary>
     /// <remarks>
-    /// With Native AOT, requests are recorded only if their handlers or the assembly have the attribute
-    /// <see cref="TracedAttribute"/>. The same applies to a provider that was created without the services of the
-    /// application.
+    /// With Native AOT, requests are traced only if their handlers or the assembly have <see cref="TracedAttribute"/>.
+    /// The same applies to a provider that was created without the application's services.
     /// </remarks>
-    /// <param name="builder">The builder of the tracer provider.</param>
+    /// <param name="builder">The tracer provider builder.</param>
     /// <returns>The same builder.</returns>
     public static TracerProviderBuilder AddCatgaInstrumentation(this TracerProviderBuilder builder)
     {

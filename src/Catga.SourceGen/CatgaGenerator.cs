@@ -9,8 +9,8 @@ using Microsoft.CodeAnalysis;
 namespace Catga.SourceGen;
 
 /// <summary>
-/// Writes the chains and the routes of all handlers, the module of the project, and the interceptors for calls of the
-/// mediator. It works in three stages: read, plan, write.
+/// Generates the chains and routes for all handlers, the project's module, and the interceptors for mediator calls. The
+/// generator works in three stages: read, plan and write.
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class CatgaGenerator : IIncrementalGenerator

@@ -15,7 +15,7 @@ internal static class Attributes
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {
-            // A program works without the assembly of another attribute. The check at the start warns of it.
+            // A program works without the assembly of another attribute. The startup check warns about it.
             return null;
         }
     }

@@ -3,19 +3,21 @@ namespace Catga;
 /// <summary>
 /// The order of the built-in behaviors. A behavior with a lower order runs first and wraps the others.
 /// </summary>
-/// <remarks>Your own behaviors have the order 0 unless you choose another one.</remarks>
+/// <remarks>Custom behaviors have order 0 by default.</remarks>
 public static class BehaviorOrder
 {
-    /// <summary>Tracing runs first, so that it also records requests that are forwarded or refused.</summary>
+    /// <summary>Tracing runs first, so that it also records requests that are forwarded or rejected.</summary>
     public const int Tracing = -4000;
 
-    /// <summary>Validation runs before a request is forwarded, so that an invalid one is refused at once.</summary>
+    /// <summary>
+    /// Validation runs before a request is forwarded, so that an invalid one is rejected immediately.
+    /// </summary>
     public const int Validation = -3500;
 
-    /// <summary>Forwarding to the leader. All behaviors with a higher order run on the leader only.</summary>
+    /// <summary>Forwards requests to the leader. All behaviors with a higher order run only on the leader.</summary>
     public const int Forward = -3000;
 
-    /// <summary>Refuses requests on a node that is not the leader.</summary>
+    /// <summary>Rejects requests on a node that is not the leader.</summary>
     public const int LeaderOnly = -2000;
 
     /// <summary>Retries run on the node that handles the request. Each attempt has its own transaction.</summary>
@@ -24,7 +26,9 @@ public static class BehaviorOrder
     /// <summary>The timeout applies to each attempt.</summary>
     public const int Timeout = -1800;
 
-    /// <summary>A handler waits for its key before its transaction begins, and keeps it until that has ended.</summary>
+    /// <summary>
+    /// A handler acquires its key before its transaction begins, and holds it until the transaction ends.
+    /// </summary>
     public const int OneAtATime = -1600;
 
     /// <summary>The transaction contains everything that the inbox, the outbox and the handler write.</summary>
@@ -38,7 +42,7 @@ public static class BehaviorOrder
     /// <summary>The outbox stores messages after the behaviors with a higher order have returned a success.</summary>
     public const int Outbox = -500;
 
-    /// <summary>The check for a cancellation follows the handler and all behaviors with a higher order.</summary>
+    /// <summary>The cancellation check runs after the handler and all behaviors with a higher order.</summary>
     public const int RollBackOnCancellation = -400;
 
     /// <summary>The order of a behavior that does not set one.</summary>

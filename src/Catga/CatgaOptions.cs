@@ -4,9 +4,9 @@ namespace Catga;
 public sealed class CatgaOptions
 {
     /// <summary>
-    /// The version of the defaults. An upgrade of Catga does not change how a program behaves; a higher number here
-    /// does. The page on upgrading lists what each version changes.
+    /// The version of the defaults. Upgrading Catga does not change an application's behavior, but increasing this
+    /// number does. The upgrade guide lists what each version changes.
     /// </summary>
-    /// <value>1 or 2. Default: null, which means 1, and lets the start mention that there are newer defaults.</value>
+    /// <value>1 or 2. Default: null, which means 1 and lets Catga report at startup that newer defaults exist.</value>
     public int? Defaults { get; set; }
 }

@@ -1,13 +1,15 @@
 namespace Catga;
 
-/// <summary>The rules of messages and hosts in which programs differ. All hold in the recommended set-up.</summary>
+/// <summary>
+/// The messaging and hosting rules that differ between applications. All apply in the recommended setup.
+/// </summary>
 /// <param name="AreChosen">The program has said which defaults it wants.</param>
-/// <param name="RefusesUnknownSettings">A misspelt or unreadable setting stops the start.</param>
+/// <param name="RefusesUnknownSettings">A misspelled or unreadable setting fails startup.</param>
 /// <param name="RefusesLateSuccesses">A success after the cancellation of a message counts as interrupted.</param>
 /// <param name="KeepsStackTraces">The error of a failed delivery has its handler and its stack trace.</param>
 /// <param name="HasJitter">The backoff of the outbox has jitter.</param>
 /// <param name="ListsFailedEvents">A test that waits for the background work also gets the failed events.</param>
-/// <param name="EventsGetTransactions">Each handler of an event has its own scope and transaction.</param>
+/// <param name="EventsGetTransactions">Each event handler has its own scope and transaction.</param>
 /// <param name="EventsSkipDecorator">Delivered events do not pass through the application's own mediator.</param>
 /// <param name="TrustsEventAttributes">The attributes of a class apply to its events, without a second guess.</param>
 /// <param name="QueuesMarkedEvents"><c>[Background]</c> applies to each event of its class.</param>

@@ -1,17 +1,19 @@
 namespace Catga;
 
-/// <summary>Says how the outbox and buses deliver events, where earlier releases have done it differently.</summary>
-/// <remarks>While an option is null, the start names it if it matters for the handlers of the program.</remarks>
+/// <summary>Controls aspects of outbox and bus event delivery that differed in earlier releases.</summary>
+/// <remarks>If an option is null and affects the application's handlers, Catga reports it at startup.</remarks>
 public sealed class EventOptions
 {
-    /// <summary>Whether a retry calls all handlers that share a scope, also those that have succeeded.</summary>
+    /// <summary>
+    /// Whether a retry calls all handlers that share a scope, including those that already succeeded.
+    /// </summary>
     /// <value>
-    /// Default: null, which means true if these handlers can pass values to each other, through a service or the event.
-    /// With <c>UseDatabase</c> or <c>UseReplicatedStore</c>, each handler has a scope of its own.
+    /// Default: null, which means true if these handlers can share values through a service or the event. With
+    /// <c>UseDatabase</c> or <c>UseReplicatedStore</c>, each handler has its own scope.
     /// </value>
     public bool? RetriesAllHandlers { get; set; }
 
-    /// <summary>Whether deliveries pass through the application's decorator of <see cref="IMediator"/>.</summary>
+    /// <summary>Whether deliveries pass through the application's <see cref="IMediator"/> decorator.</summary>
     /// <value>Default: null, which means true, or false with <c>UseDatabase</c> or <c>UseReplicatedStore</c>.</value>
     public bool? UsesMediator { get; set; }
 
@@ -19,7 +21,9 @@ public sealed class EventOptions
     /// <value>Default: null, which means true.</value>
     public bool? UsesAttributes { get; set; }
 
-    /// <summary>Whether processes record their handlers, and keep the events for those that only others have.</summary>
-    /// <value>Default: null, which means true with <c>UseDatabase</c>, or with the defaults of version 2.</value>
+    /// <summary>
+    /// Whether processes record their handlers and retain events for handlers that exist only in other processes.
+    /// </summary>
+    /// <value>Default: null, which means true with <c>UseDatabase</c> or the version 2 defaults.</value>
     public bool? RecordsHandlers { get; set; }
 }

@@ -1,14 +1,14 @@
 namespace Catga;
 
 /// <summary>
-/// A number that increases each time a lock or a role gets a new holder. With it, a resource can refuse an old holder
-/// that does not know yet that it was replaced.
+/// A number that increases each time a lock or role gets a new holder. A resource can use it to reject a former holder
+/// that does not yet know that it was replaced.
 /// </summary>
 /// <remarks>
 /// Each new holder gets a greater token than every holder before it. A resource remembers the greatest token it has
-/// seen and refuses writes with a smaller one, even if they arrive late.
+/// seen and rejects writes with a smaller one, even if they arrive late.
 /// </remarks>
-/// <param name="Value">The number. Only the order of two tokens has a meaning, not the distance between them.</param>
+/// <param name="Value">The number. Only the order of two tokens is meaningful, not the difference between them.</param>
 public readonly record struct FencingToken(long Value) : IComparable<FencingToken>
 {
     /// <summary>True when the left token is older than the right one.</summary>

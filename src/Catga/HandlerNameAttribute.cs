@@ -1,11 +1,11 @@
 namespace Catga;
 
-/// <summary>Gives the handler of an event a name that stays when its class is renamed or moved.</summary>
+/// <summary>Gives an event handler a stable name that survives renaming or moving its class.</summary>
 /// <remarks>
-/// Catga remembers under this name that the handler has succeeded. By default, it is the full name of the class. Under
-/// a new name, it counts as another handler, unless <see cref="FormerNames"/> has the old one.
+/// Catga records the handler's successes under this name. The default is the full class name. A handler with a new name
+/// counts as a different handler, unless <see cref="FormerNames"/> contains the old name.
 /// </remarks>
-/// <param name="name">The name. No other handler of the same event may have it.</param>
+/// <param name="name">The name, which must be unique among the event's handlers.</param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class HandlerNameAttribute(string name) : Attribute
 {
@@ -13,9 +13,9 @@ public sealed class HandlerNameAttribute(string name) : Attribute
     public string Name { get; } = name;
 
     /// <summary>
-    /// The names that the handler had before, with the oldest first. A class without this attribute had its full name.
+    /// The handler's previous names, oldest first. A class that did not have this attribute used its full name.
     /// </summary>
-    /// <remarks>Records and runs have the first of these names, so that old and new replicas agree.</remarks>
+    /// <remarks>Records and runs use the first of these names, so that old and new replicas agree.</remarks>
     /// <value>Default: none.</value>
     public string[] FormerNames { get; set; } = [];
 }

@@ -10,7 +10,7 @@ namespace Catga;
 public interface INext<TRequest, TResponse>
 {
     /// <summary>
-    /// Runs the rest of the chain. A behavior can call it several times (to retry) or not at all (to refuse the
+    /// Runs the rest of the chain. A behavior can call it several times (to retry) or not at all (to reject the
     /// request).
     /// </summary>
     /// <param name="request">The request to pass on, usually the one that the behavior received.</param>

@@ -13,7 +13,7 @@ public interface INotificationHandler<TNotification>
 {
     /// <summary>Handles one notification.</summary>
     /// <param name="notification">The notification; never null.</param>
-    /// <param name="cancellationToken">Cancelled when the publisher no longer waits.</param>
+    /// <param name="cancellationToken">Canceled when the publisher stops waiting.</param>
     /// <returns>A task that completes when the notification is handled.</returns>
     ValueTask HandleAsync(TNotification notification, CancellationToken cancellationToken);
 }

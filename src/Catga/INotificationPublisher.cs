@@ -1,7 +1,7 @@
 namespace Catga;
 
 /// <summary>
-/// Decides how the handlers of one notification run: for example one after the other, in parallel, or until one fails.
+/// Decides how the handlers of one notification run: for example sequentially, in parallel, or until one fails.
 /// </summary>
 /// <remarks>
 /// Choose a publisher with <c>AddNotificationPublisher</c>. The default is <see cref="SequentialPublisher"/>. The
@@ -13,7 +13,7 @@ public interface INotificationPublisher
     /// <typeparam name="TNotification">The type of the notification.</typeparam>
     /// <param name="handlers">The handlers, in the order in which they should run. There is at least one.</param>
     /// <param name="notification">The notification.</param>
-    /// <param name="cancellationToken">Cancelled when the handlers should stop.</param>
+    /// <param name="cancellationToken">Canceled when the handlers should stop.</param>
     /// <returns>A task that completes when the handlers have run.</returns>
     ValueTask PublishAsync<TNotification>(
         IReadOnlyList<INotificationHandler<TNotification>> handlers,

@@ -8,7 +8,7 @@ public interface IPublisher
     /// called once.
     /// </summary>
     /// <remarks>
-    /// By default, all handlers run one after the other, and the exceptions that they throw are collected. An
+    /// By default, all handlers run sequentially, and the exceptions that they throw are collected. An
     /// <see cref="INotificationPublisher"/> can change this.
     /// </remarks>
     /// <typeparam name="TNotification">

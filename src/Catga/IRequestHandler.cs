@@ -2,7 +2,7 @@ namespace Catga;
 
 /// <summary>Handles a request. Each request has exactly one handler.</summary>
 /// <remarks>
-/// To refuse a request, return an error: <c>return CatgaError.NotFound("order 7");</c>. An exception that the handler
+/// To reject a request, return an error: <c>return CatgaError.NotFound("order 7");</c>. An exception that the handler
 /// throws reaches the caller of <c>SendAsync</c> unchanged.
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
@@ -12,7 +12,7 @@ public interface IRequestHandler<TRequest, TResponse>
 {
     /// <summary>Handles one request.</summary>
     /// <param name="request">The request; never null.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits for the response.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting for the response.</param>
     /// <returns>The response, or the error that explains why there is none.</returns>
     ValueTask<CatgaResult<TResponse>> HandleAsync(TRequest request, CancellationToken cancellationToken);
 }

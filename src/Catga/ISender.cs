@@ -16,7 +16,7 @@ public interface ISender
     ValueTask<CatgaResult<TResponse>> SendAsync<TResponse>(
         IRequest<TResponse> request, CancellationToken cancellationToken = default);
 
-    /// <summary>Sends a request by its own type. With this method, a request that is a struct is never boxed.</summary>
+    /// <summary>Sends a request as its concrete type, so that a struct request is never boxed.</summary>
     /// <typeparam name="TRequest">The type of the request.</typeparam>
     /// <typeparam name="TResponse">The type of the response.</typeparam>
     /// <param name="request">The request.</param>

@@ -12,7 +12,7 @@ public interface IStreamPipelineBehavior<TRequest, TItem>
     /// <typeparam name="TNext">The struct that the generator wrote for the rest of this chain.</typeparam>
     /// <param name="request">The request.</param>
     /// <param name="next">The rest of the chain.</param>
-    /// <param name="cancellationToken">Cancelled when the caller needs no more items.</param>
+    /// <param name="cancellationToken">Canceled when the caller needs no more items.</param>
     /// <returns>The sequence of items.</returns>
     IAsyncEnumerable<TItem> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, IStreamNext<TRequest, TItem>;

@@ -8,7 +8,7 @@ public interface IStreamRequestHandler<TRequest, TItem>
 {
     /// <summary>Produces the items. No code runs before the caller asks for the first item.</summary>
     /// <param name="request">The request; never null.</param>
-    /// <param name="cancellationToken">Cancelled when the caller needs no more items.</param>
+    /// <param name="cancellationToken">Canceled when the caller needs no more items.</param>
     /// <returns>The sequence of items.</returns>
     IAsyncEnumerable<TItem> HandleAsync(TRequest request, CancellationToken cancellationToken);
 }

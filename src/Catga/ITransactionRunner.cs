@@ -8,15 +8,15 @@ namespace Catga;
 public interface ITransactionRunner
 {
     /// <summary>
-    /// Opens a transaction, calls the handler, and commits if the handler returns a success. Otherwise it undoes all
+    /// Opens a transaction, calls the handler, and commits if the handler succeeds. Otherwise, it rolls back all
     /// changes.
     /// </summary>
     /// <typeparam name="TState">The type of <paramref name="state"/>.</typeparam>
-    /// <typeparam name="TResponse">The response.</typeparam>
+    /// <typeparam name="TResponse">The type of the response.</typeparam>
     /// <param name="requestType">The type of the request.</param>
     /// <param name="handler">Calls the handler. It may be called again after a conflict.</param>
     /// <param name="state">The first argument of <paramref name="handler"/>.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The result of the handler, or the reason why the transaction could not be committed.</returns>
     ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
         Type requestType,

@@ -1,8 +1,7 @@
 namespace Catga;
 
 /// <summary>
-/// The exception that is thrown when a request is sent that has no registered handler. The program is wrong, not its
-/// input.
+/// Thrown when a request has no registered handler. This indicates a bug in the application, not invalid input.
 /// </summary>
 /// <param name="requestType">The type of the request.</param>
 public sealed class MissingHandlerException(Type requestType) : InvalidOperationException(

@@ -1,9 +1,9 @@
 namespace Catga;
 
 /// <summary>
-/// Runs the handler again for a command whose <see cref="IIdentified.MessageId"/> it has seen, in a service that
-/// <c>UseDatabase</c> or <c>UseReplicatedStore</c> has set up. In other programs, the start does not warn of it.
+/// Runs the handler again for a command with a duplicate <see cref="IIdentified.MessageId"/>, in a service set up with
+/// <c>UseDatabase</c> or <c>UseReplicatedStore</c>. In other applications, it suppresses the related startup warning.
 /// </summary>
-/// <remarks>A transaction still recognizes the repeats that Catga itself causes, such as those of a job.</remarks>
+/// <remarks>A transaction still detects the duplicates that Catga itself causes, such as a repeated job run.</remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class NotHandledOnceAttribute : Attribute;

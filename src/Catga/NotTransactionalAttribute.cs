@@ -1,13 +1,13 @@
 namespace Catga;
 
 /// <summary>
-/// Runs the handler of a command or of an event without a transaction, in a service that <c>UseDatabase</c> or
-/// <c>UseReplicatedStore</c> has set up. Use it for a handler that takes long, or that begins transactions itself. In
-/// other programs, the start does not warn that the handler has an outbox and no transaction.
+/// Runs a command handler or event handler without a transaction, in a service set up with <c>UseDatabase</c> or
+/// <c>UseReplicatedStore</c>. Use it for a handler that is long-running or begins its own transactions. In other
+/// applications, it suppresses the startup warning that the handler has an outbox but no transaction.
 /// </summary>
 /// <remarks>
-/// The handler must save its own changes. Its messages and its reply are stored after it has returned, so a crash in
-/// between loses the messages, and lets a repeat run the handler again.
+/// The handler must save its own changes. Its messages and reply are stored after it returns, so a crash in between
+/// loses the messages and lets a duplicate run the handler again.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class NotTransactionalAttribute : Attribute;

@@ -1,8 +1,8 @@
 namespace Catga;
 
 /// <summary>
-/// Says that the data annotations of a handler's request are not for Catga. <c>UseDatabase</c> and
-/// <c>UseReplicatedStore</c> then do not check them, and the start does not warn that nothing does.
+/// Tells Catga to ignore the data annotations on a handler's request. <c>UseDatabase</c> and <c>UseReplicatedStore</c>
+/// do not validate them, and Catga does not warn at startup that they are unchecked.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class NotValidatedAttribute : Attribute;

@@ -5,12 +5,12 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga;
 
 /// <summary>
-/// Lets handlers take turns if their messages have the same key, on all replicas and from any origin. The handler runs
-/// in a transaction, and the next one with this key sees what it has saved.
+/// Runs handlers one at a time if their messages have the same key, across all replicas and origins. The handler runs
+/// in a transaction, and the next handler with the same key sees its changes.
 /// </summary>
 /// <remarks>
-/// Only the values are compared, as text and without regard to case. So the handlers of different commands and events
-/// wait for each other, also if their members have different names.
+/// Only the key values are compared, as case-insensitive text. Handlers for different commands and events therefore
+/// wait for each other, even if their key properties have different names.
 /// </remarks>
 /// <param name="member">The public property of the message that contains the key, such as <c>OrderId</c>.</param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
@@ -22,10 +22,12 @@ public sealed class OneAtATimeAttribute(string member) : Attribute
     public string Member { get; } = member;
 }
 
-/// <summary>Waits until no other handler has the key. <see cref="OneAtATimeAttribute"/> adds it to a chain.</summary>
-/// <typeparam name="TRequest">The request.</typeparam>
-/// <typeparam name="TResponse">The response.</typeparam>
-/// <param name="services">The services of the application.</param>
+/// <summary>
+/// Waits until no other handler holds the key. <see cref="OneAtATimeAttribute"/> adds this behavior to a chain.
+/// </summary>
+/// <typeparam name="TRequest">The type of the request.</typeparam>
+/// <typeparam name="TResponse">The type of the response.</typeparam>
+/// <param name="services">The application's services.</param>
 [Lifetime(ServiceLifetime.Singleton)]
 public sealed class OneAtATimeBehavior<TRequest, TResponse>(IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>

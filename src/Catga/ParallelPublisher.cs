@@ -7,8 +7,8 @@ namespace Catga;
 /// that they throw.
 /// </summary>
 /// <remarks>
-/// The handlers run at the same time only while they await; the publisher starts no threads. All handlers share one
-/// scope. Do not use this publisher with scoped services that allow one user at a time, such as a DbContext.
+/// The handlers run concurrently only while they await; the publisher starts no threads. All handlers share one scope.
+/// Do not use this publisher with scoped services that do not support concurrent use, such as a DbContext.
 /// </remarks>
 public sealed class ParallelPublisher : INotificationPublisher
 {

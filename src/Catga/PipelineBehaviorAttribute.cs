@@ -3,15 +3,15 @@ namespace Catga;
 /// <summary>Adds a behavior to the chain of one or more handlers, at compile time.</summary>
 /// <remarks>
 /// <para>
-/// On a handler, the behavior runs for the requests of that handler. On the assembly, it runs for every handler of the
-/// assembly whose request satisfies the behavior's constraints. You can also put it on an attribute of your own, and
-/// then put that attribute on a handler or on the assembly: an <c>[Audited]</c> attribute can have
+/// On a handler, the behavior runs for that handler's requests. On the assembly, it runs for every handler in the
+/// assembly whose request satisfies the behavior's constraints. You can also put it on a custom attribute, and then put
+/// that attribute on a handler or the assembly. For example, an <c>[Audited]</c> attribute can have
 /// <c>[PipelineBehavior(typeof(AuditBehavior&lt;,&gt;))]</c>.
 /// </para>
 /// <para>
 /// If a behavior is declared more than once for a handler, it runs once, with the order of the most specific
-/// declaration. A declaration on the handler is more specific than one on an attribute, and that is more specific than
-/// one on the assembly.
+/// declaration. A declaration on the handler is more specific than one on an attribute, which is more specific than one
+/// on the assembly.
 /// </para>
 /// </remarks>
 /// <param name="behaviorType">
@@ -30,8 +30,8 @@ public sealed class PipelineBehaviorAttribute(Type behaviorType) : Attribute
     /// </summary>
     /// <value>
     /// Any number. The built-in behaviors use the negative values in <see cref="BehaviorOrder"/>. Default: 0. Behaviors
-    /// with the same order run in this sequence: those of the assembly, of an attribute, of the handler, and those that
-    /// were added at run time. Within each group, they run as written.
+    /// with the same order run in this sequence: those declared on the assembly, on an attribute and on the handler,
+    /// and then those added at run time. Within each group, they run in declaration order.
     /// </value>
     public int Order { get; init; }
 }

@@ -1,15 +1,16 @@
 namespace Catga;
 
 /// <summary>
-/// Rolls a request back if its handler returns a success after its cancellation. Use it on a handler that can stop
-/// early without an exception. The sender gets an <see cref="OperationCanceledException"/>.
+/// Rolls back a request if its handler returns success after cancellation. Use it on a handler that can stop early
+/// without throwing. The sender receives an <see cref="OperationCanceledException"/>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 [PipelineBehavior(typeof(RollBackOnCancellationBehavior<,>), Order = BehaviorOrder.RollBackOnCancellation)]
 public sealed class RollBackOnCancellationAttribute : Attribute;
 
 /// <summary>
-/// Turns a success after a cancellation into an exception. <see cref="RollBackOnCancellationAttribute"/> adds it.
+/// Turns a success after a cancellation into an exception. <see cref="RollBackOnCancellationAttribute"/> adds this
+/// behavior.
 /// </summary>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>

@@ -1,12 +1,12 @@
 namespace Catga;
 
 /// <summary>
-/// Runs all handlers one after the other and collects the exceptions that they throw. This is the default publisher.
+/// Runs all handlers sequentially and collects the exceptions that they throw. This is the default publisher.
 /// </summary>
 /// <remarks>
-/// When the caller cancels and a handler stops because of it, the handlers after it do not start. The caller then gets
-/// an <see cref="OperationCanceledException"/>, unless another handler failed before. Handlers that do not check the
-/// token all run.
+/// If the caller cancels and a handler stops as a result, the remaining handlers do not start. The caller then receives
+/// an <see cref="OperationCanceledException"/>, unless an earlier handler failed. If no handler checks the token, all
+/// of them run.
 /// </remarks>
 public sealed class SequentialPublisher : INotificationPublisher
 {

@@ -1,8 +1,7 @@
 namespace Catga;
 
 /// <summary>
-/// Runs handlers one after the other until one throws. The exception reaches the caller of <c>PublishAsync</c>
-/// unchanged.
+/// Runs handlers sequentially until one throws. The exception reaches the caller of <c>PublishAsync</c> unchanged.
 /// </summary>
 public sealed class StopAtFirstFailurePublisher : INotificationPublisher
 {

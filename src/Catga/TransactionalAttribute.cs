@@ -3,23 +3,25 @@ using Catga.Dispatch;
 namespace Catga;
 
 /// <summary>
-/// Runs the handler in a transaction. Its changes, its messages in the outbox and the reply that the inbox records are
-/// saved together, or not at all. On an assembly, the attribute applies to all handlers of requests. The handler of an
-/// event has its transaction when the outbox or a bus delivers the event, and then takes effect once for each message.
+/// Runs the handler in a transaction. Its changes, outbox messages and inbox reply are saved together or not at all. On
+/// an assembly, the attribute applies to all request handlers. An event handler runs in a transaction when the outbox
+/// or a bus delivers the event, and then takes effect once per message.
 /// </summary>
 /// <remarks>
-/// The changes are saved if the handler returns a success. They are undone if it returns a failure or throws an
-/// exception. After a conflict with another transaction, the handler can run again, so it should change nothing outside
-/// of the transaction. If the handler sends another transactional request, that request has its own transaction in the
-/// replicated store. With Entity Framework Core, both share one.
+/// The changes are committed if the handler succeeds, and rolled back if it returns a failure or throws. The handler
+/// can run again after a conflict with another transaction, so it should change nothing outside the transaction. If the
+/// handler sends another transactional request, that request has its own transaction in the replicated store. With
+/// Entity Framework Core, both requests share one transaction.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(TransactionalBehavior<,>), Order = BehaviorOrder.Transaction)]
 public sealed class TransactionalAttribute : Attribute;
 
-/// <summary>Runs the rest of the chain in a transaction. <see cref="TransactionalAttribute"/> adds it.</summary>
-/// <typeparam name="TRequest">The request.</typeparam>
-/// <typeparam name="TResponse">The response.</typeparam>
+/// <summary>
+/// Runs the rest of the chain in a transaction. <see cref="TransactionalAttribute"/> adds this behavior.
+/// </summary>
+/// <typeparam name="TRequest">The type of the request.</typeparam>
+/// <typeparam name="TResponse">The type of the response.</typeparam>
 [NeedsCall(typeof(ITransactionRunner), NeedsCallAttribute.AnyStore)]
 public sealed class TransactionalBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
 {

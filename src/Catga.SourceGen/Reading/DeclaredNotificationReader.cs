@@ -7,7 +7,7 @@ namespace Catga.SourceGen.Reading;
 
 /// <summary>Finds the notifications that the project declares.</summary>
 /// <remarks>
-/// A handler of a base type also handles them. They then need a registered name, as if they had a handler of their own.
+/// A handler of a base type also handles them. They then need a registered name, as if they had their own handler.
 /// </remarks>
 internal static class DeclaredNotificationReader
 {

@@ -80,7 +80,7 @@ internal static class ModuleWriter
 
     private static string Created(string type) => $"new {type}()";
 
-    // A handler without behaviors needs no classes of its own. Most handlers are like this, and compiling two classes
+    // A handler without behaviors needs no dedicated classes. Most handlers are like this, and compiling two classes
     // for each of them took longer than everything else that the generator does.
     private static string PlainRoute(HandlerModel handler)
     {

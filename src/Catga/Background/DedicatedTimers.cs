@@ -1,6 +1,6 @@
 namespace Catga.Background;
 
-/// <summary>A clock whose timers fire on a thread of their own, so that a busy thread pool cannot delay them.</summary>
+/// <summary>A clock whose timers fire on a dedicated thread, so that a busy thread pool cannot delay them.</summary>
 /// <remarks>A callback delays all other timers of this clock. The thread ends when no timer is left.</remarks>
 /// <param name="clock">A clock that runs in real time.</param>
 internal sealed class DedicatedTimers(TimeProvider clock) : TimeProvider

@@ -1,7 +1,7 @@
 namespace Catga.Background;
 
 /// <summary>Lets Catga store the work of a handler that has finished, whoever has stopped waiting.</summary>
-/// <remarks>The handler can have charged a card. Without its record, the repeat would do that again.</remarks>
+/// <remarks>The handler may already have charged a card. Without its record, a retry would charge it again.</remarks>
 internal sealed class FinishedWork : IDisposable
 {
     // A save can wait for a lock, and the handler of a domain event can hang. The clock of a test can stand.

@@ -1,17 +1,17 @@
 namespace Catga.Cluster;
 
-/// <summary>What happens when a singleton task returns although its node still leads.</summary>
+/// <summary>Specifies what happens when a singleton task returns while its node is still the leader.</summary>
 public enum AfterReturn
 {
     /// <summary>
-    /// The task starts again when a node next becomes the leader. Until then, the log, the health check, a metric and
-    /// the dashboard name it, because no node runs it.
+    /// The task restarts the next time a node becomes the leader. Until then, the log, the health check, a metric and
+    /// the dashboard report that no node is running it.
     /// </summary>
     Report,
 
-    /// <summary>The task starts again after a backoff, as it does after an exception.</summary>
+    /// <summary>The task restarts after a backoff, as it does after an exception.</summary>
     Restart,
 
-    /// <summary>The task has done its work. It starts again when a node next becomes the leader.</summary>
+    /// <summary>The task has finished its work. It restarts the next time a node becomes the leader.</summary>
     Finish,
 }

@@ -1,6 +1,6 @@
 namespace Catga.Cluster;
 
-/// <summary>Creates the errors of the cluster.</summary>
+/// <summary>Creates cluster errors.</summary>
 public static class ClusterErrors
 {
     /// <summary>This node is not the leader. Nothing was done.</summary>
@@ -16,7 +16,7 @@ public static class ClusterErrors
         new(ClusterErrorCodes.NoLeader, $"{why} Nothing was done; try again.");
 
     /// <summary>The command may or may not have been executed.</summary>
-    /// <param name="commandId">The id of the command.</param>
+    /// <param name="commandId">The ID of the command.</param>
     /// <param name="why">The reason, as a complete sentence.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.OutcomeUnknown"/>.</returns>
     public static CatgaError OutcomeUnknown(Guid commandId, string why) =>
@@ -35,15 +35,15 @@ public static class ClusterErrors
         ClusterErrorCodes.UnknownMessage,
         $"This node handles no request named '{name}'. Do all nodes run the same version?");
 
-    /// <summary>Something is larger than a limit. Nothing was done.</summary>
-    /// <param name="what">What is too large.</param>
-    /// <param name="limitBytes">The limit.</param>
+    /// <summary>A size limit was exceeded. Nothing was done.</summary>
+    /// <param name="what">The item that is too large.</param>
+    /// <param name="limitBytes">The limit, in bytes.</param>
     /// <param name="setting">The setting that contains the limit.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.TooLarge"/>.</returns>
     public static CatgaError TooLarge(string what, long limitBytes, string setting) => new(
         ClusterErrorCodes.TooLarge, $"{what} is larger than {limitBytes} bytes, which is the limit of {setting}.");
 
-    /// <summary>A message has the same id as an earlier one, but different content. Nothing was done.</summary>
+    /// <summary>A message has the same ID as an earlier one, but different content. Nothing was done.</summary>
     /// <param name="message">The name of the message.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.IdReused"/>.</returns>
     public static CatgaError IdReused(string message) => new(
@@ -52,7 +52,7 @@ public static class ClusterErrors
         + "A member whose default changes, such as DateTime.UtcNow, also causes this.");
 }
 
-/// <summary>The error codes of the cluster, in addition to <see cref="CatgaErrorCodes"/>. They never change.</summary>
+/// <summary>The cluster error codes, which supplement <see cref="CatgaErrorCodes"/>. They never change.</summary>
 public static class ClusterErrorCodes
 {
     /// <summary>This node is not the leader. Nothing was done.</summary>
@@ -62,19 +62,19 @@ public static class ClusterErrorCodes
     public const string NoLeader = "catga.no_leader";
 
     /// <summary>
-    /// The command may or may not have been executed. Send it again with the same id, or check the data.
+    /// The command may or may not have been executed. Send it again with the same ID, or check the data.
     /// </summary>
     public const string OutcomeUnknown = "catga.outcome_unknown";
 
-    /// <summary>Too many nodes have lost their data, and an operator has to help. Nothing was done.</summary>
+    /// <summary>Too many nodes have lost their data, and an operator must intervene. Nothing was done.</summary>
     public const string StateLost = "catga.state_lost";
 
     /// <summary>The leader has no handler for this message, or for this release of it. Nothing was done.</summary>
     public const string UnknownMessage = "catga.unknown_message";
 
-    /// <summary>The message or its data is larger than a limit. Nothing was done.</summary>
+    /// <summary>The message or its data exceeds a size limit. Nothing was done.</summary>
     public const string TooLarge = "catga.too_large";
 
-    /// <summary>A message has the same id as an earlier one, but different content. Nothing was done.</summary>
+    /// <summary>A message has the same ID as an earlier one, but different content. Nothing was done.</summary>
     public const string IdReused = "catga.id_reused";
 }

@@ -4,27 +4,27 @@ using System.Text.Json.Serialization;
 namespace Catga.Cluster;
 
 /// <summary>A node of the cluster.</summary>
-/// <param name="NodeId">The name of the node; null for a configured address at which no node has answered yet.</param>
+/// <param name="NodeId">The name of the node; null for a configured address at which no node has responded yet.</param>
 /// <param name="Endpoint">The address of the node, such as <c>http://node1:5000</c>.</param>
-/// <param name="Role">What the node does in the cluster.</param>
-/// <param name="IsHealthy">Whether this node is connected with it. Always true for the node itself.</param>
+/// <param name="Role">The node's role in the cluster.</param>
+/// <param name="IsHealthy">Whether the local node is connected to this member. Always true for the local node.</param>
 public sealed record ClusterMember(string? NodeId, string Endpoint, MemberRole Role, bool IsHealthy)
 {
     /// <summary>
-    /// The name of the value in <see cref="Metadata"/> with the address at which clients reach the node, such as
-    /// <c>https://node1.example.com</c>. <c>UseLeaderRedirect</c> sends clients there.
+    /// The <see cref="Metadata"/> key for the address at which clients reach the node, such as
+    /// <c>https://node1.example.com</c>. <c>UseLeaderRedirect</c> redirects clients to this address.
     /// </summary>
     public const string PublicAddressKey = "public-address";
 
-    /// <summary>Names and values that describe the node, from its setting <c>Cluster:Metadata</c>.</summary>
-    /// <value>Empty if the node has never connected to this node.</value>
+    /// <summary>Key-value pairs that describe the node, from its <c>Cluster:Metadata</c> setting.</summary>
+    /// <value>Empty if the member has never connected to the local node.</value>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Whether the node votes in elections and counts in the majority.</summary>
+    /// <summary>Whether the node votes in elections and counts toward the majority.</summary>
     public bool IsVoter => Role is MemberRole.Voter or MemberRole.Standby;
 }
 
-/// <summary>What a member does in the cluster.</summary>
+/// <summary>The role of a cluster member.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<MemberRole>))]
 public enum MemberRole
 {
@@ -40,6 +40,6 @@ public enum MemberRole
     /// <summary>The member votes but never leads.</summary>
     Standby,
 
-    /// <summary>The member receives the data and answers reads, but never votes or leads.</summary>
+    /// <summary>The member receives the data and serves reads, but never votes or leads.</summary>
     Observer,
 }

@@ -1,6 +1,8 @@
 namespace Catga.Cluster;
 
-/// <summary>What this node knows about its cluster at one moment. The properties always match each other.</summary>
+/// <summary>
+/// A snapshot of what this node knows about its cluster. The properties are always consistent with each other.
+/// </summary>
 /// <remarks>
 /// The information may be out of date when you read it, because another node may have become the leader.
 /// </remarks>
@@ -24,16 +26,18 @@ public sealed record ClusterStatus
     /// <summary>Whether this node leads a majority, or follows a leader.</summary>
     public required bool HasQuorum { get; init; }
 
-    /// <summary>Whether this node was elected, but a majority has not confirmed recently that it still leads.</summary>
+    /// <summary>
+    /// Whether this node was elected, but a majority has not recently confirmed that it is still the leader.
+    /// </summary>
     public required bool HasLostQuorum { get; init; }
 
-    /// <summary>Whether so many nodes have lost their data that only an operator can help.</summary>
+    /// <summary>Whether so many nodes have lost their data that an operator must intervene.</summary>
     public required bool IsStateLost { get; init; }
 
     /// <summary>The index of the last log entry that this node knows to be committed.</summary>
     public required long CommitIndex { get; init; }
 
-    /// <summary>The leadership of this node; null when it does not lead.</summary>
+    /// <summary>This node's leadership term; null if it is not the leader.</summary>
     public LeadershipTerm? LeadershipTerm { get; init; }
 
     /// <summary>Which members a new cluster waits for, as a complete sentence; null if it does not wait.</summary>
@@ -55,7 +59,7 @@ public enum ClusterRole
     /// <summary>The node follows a leader, or waits for one.</summary>
     Follower,
 
-    /// <summary>The node asks for votes, or was elected but is not confirmed by a majority at the moment.</summary>
+    /// <summary>The node is requesting votes, or was elected but is not currently confirmed by a majority.</summary>
     Candidate,
 
     /// <summary>The node is the leader.</summary>

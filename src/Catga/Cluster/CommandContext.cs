@@ -8,24 +8,22 @@ public sealed record CommandContext
     /// <summary>The <see cref="Origin"/> of the events that this service delivers to itself.</summary>
     internal const string OutboxOrigin = "outbox";
 
-    /// <summary>The id of the command. It is the same on every attempt.</summary>
-    /// <value>The <see cref="IIdentified.MessageId"/> of the command, or else a new id.</value>
+    /// <summary>The ID of the command. It is the same on every attempt.</summary>
+    /// <value>The command's <see cref="IIdentified.MessageId"/> if it has one; otherwise, a new ID.</value>
     public required Guid CommandId { get; init; }
 
-    /// <summary>How long the sender still waits for the answer.</summary>
+    /// <summary>The remaining time that the sender waits for the response.</summary>
     public required TimeSpan Timeout { get; init; }
 
     /// <summary>
-    /// The name that <see cref="Catga.Inbox.IInboxCaller"/> returned on the node where the command was sent. Clients
-    /// cannot set it. Without that service, it stands for the user who has sent an <c>Idempotency-Key</c>.
+    /// The name that <see cref="Catga.Inbox.IInboxCaller"/> returned on the sending node. Clients cannot set it.
+    /// Without that service, the value identifies the user who sent an <c>Idempotency-Key</c>.
     /// </summary>
-    /// <value>Null when the caller is not known. A custom forwarder has to send this value to the leader.</value>
+    /// <value>Null if the caller is unknown. A custom forwarder must send this value to the leader.</value>
     public string? Caller { get; init; }
 
-    /// <summary>
-    /// Where the command comes from if no client has sent it, such as the name of a schedule or of a queue.
-    /// </summary>
-    /// <value>Null for a command of a client.</value>
+    /// <summary>The source of a command that no client sent, such as a schedule name or queue name.</summary>
+    /// <value>Null for a command from a client.</value>
     public string? Origin { get; init; }
 
     /// <summary>Whether no command before had this id, so that there is no earlier answer to look for.</summary>

@@ -2,20 +2,18 @@ using Catga.Execution;
 
 namespace Catga.Cluster;
 
-/// <summary>The command that the running handler belongs to. A handler can take it in its constructor.</summary>
-/// <remarks>The value follows the flow of the call, so one instance serves the whole container.</remarks>
+/// <summary>Provides the command that the current handler is running for. A handler can inject it.</summary>
+/// <remarks>The value flows with the asynchronous call, so one instance serves the whole container.</remarks>
 public sealed class CommandScope
 {
     private readonly AsyncLocal<HandlerContext?> _context = new();
 
-    /// <summary>
-    /// The id, the deadline and the caller of the command; null if no command of the leader, of a bus or of a job runs.
-    /// </summary>
+    /// <summary>The command's ID, deadline and caller; null unless a leader, bus or job command is running.</summary>
     public CommandContext? Current => Context.Command?.Context;
 
     /// <summary>
-    /// The headers that travel with the running code to the commands and messages that it sends, with the ids of
-    /// <see cref="Messaging.MessageHeaders"/>. Their names ignore case.
+    /// The headers that propagate to the commands and messages that the current code sends, including the IDs in
+    /// <see cref="Messaging.MessageHeaders"/>. Names are case-insensitive.
     /// </summary>
     public IReadOnlyDictionary<string, string> Headers
     {

@@ -2,12 +2,13 @@ using Catga.Background;
 
 namespace Catga.Cluster;
 
-/// <summary>A lock that is held. Dispose it to release it.</summary>
+/// <summary>An acquired distributed lock. Dispose it to release the lock.</summary>
 /// <remarks>
-/// The lock renews itself until it is disposed, and outlives a change of leader unless its own node has stopped
-/// leading. It counts its time on the clock of this node, and less of it than the leader does, so <see cref="IsValid"/>
-/// is false before another caller can get the lock. A process can still be paused between that check and a write.
-/// Therefore the resource should also compare the <see cref="FencingToken"/>: a later holder has a greater one.
+/// The lock renews itself until it is disposed, and survives a leader change unless its own node was the one that lost
+/// leadership. It measures time on this node's clock and expires earlier here than on the leader, so
+/// <see cref="IsValid"/> becomes false before another caller can acquire the lock. A process can still pause between
+/// that check and a write, so the resource should also compare the <see cref="FencingToken"/>, which is greater for
+/// each later holder.
 /// </remarks>
 public sealed class DistributedLock : IAsyncDisposable
 {
@@ -52,13 +53,15 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <summary>The name of the lock.</summary>
     public string Resource { get; }
 
-    /// <summary>A number that is greater than those of all earlier holders, also after a change of leader.</summary>
+    /// <summary>A number that is greater than that of every earlier holder, even after a leader change.</summary>
     public FencingToken FencingToken { get; }
 
-    /// <summary>Cancelled when the lock is lost without having been released. This needs no thread pool.</summary>
+    /// <summary>
+    /// Canceled when the lock is lost before it is released. This does not depend on the thread pool.
+    /// </summary>
     public CancellationToken Lost { get; }
 
-    /// <summary>Whether the lock is held now. Each read compares the clock, so no timer has to fire first.</summary>
+    /// <summary>Whether the lock is currently held. Each read checks the clock instead of relying on a timer.</summary>
     public bool IsValid => TimeLeft > TimeSpan.Zero;
 
     /// <summary>Whether the lock is held, and the answer to its renewal should have arrived by now.</summary>
@@ -77,14 +80,14 @@ public sealed class DistributedLock : IAsyncDisposable
         }
     }
 
-    /// <summary>Tries to get a lock, on any node of the cluster.</summary>
+    /// <summary>Tries to acquire a lock. You can call this method on any node.</summary>
     /// <param name="coordinator">The cluster.</param>
-    /// <param name="resource">What is locked: any name, compared ordinally.</param>
-    /// <param name="timeout">How long to wait while the lock is taken; zero to try once.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
+    /// <param name="resource">The resource to lock. Any name is allowed, and names are compared ordinally.</param>
+    /// <param name="timeout">How long to wait for a lock that is already held; zero to try once.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// The lock, which the caller disposes; null when it did not become free in time. If no leader could grant it, the
-    /// result is null too, and the log says why.
+    /// The lock, which the caller must dispose; null if it did not become available in time. If no leader could grant
+    /// the lock, the result is also null and Catga logs the reason.
     /// </returns>
     public static ValueTask<DistributedLock?> TryAcquireAsync(
         IClusterCoordinator coordinator,
@@ -97,7 +100,7 @@ public sealed class DistributedLock : IAsyncDisposable
     }
 
     /// <summary>Releases the lock. Disposing it again, or after it was lost, does nothing.</summary>
-    /// <returns>A task that completes when the next caller can get the lock.</returns>
+    /// <returns>A task that completes when the next caller can acquire the lock.</returns>
     public async ValueTask DisposeAsync()
     {
         if (_released.IsCancellationRequested)

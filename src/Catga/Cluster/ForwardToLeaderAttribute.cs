@@ -6,25 +6,24 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster;
 
 /// <summary>
-/// Runs the handler on the leader. Other nodes send its requests there and return the leader's answer. On an assembly,
-/// the attribute applies to all of its handlers.
+/// Runs the handler on the leader. Other nodes forward its requests and return the leader's result. On an assembly, the
+/// attribute applies to all handlers in it.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(ForwardToLeaderBehavior<,>), Order = BehaviorOrder.Forward)]
 public sealed class ForwardToLeaderAttribute : Attribute;
 
 /// <summary>
-/// Handles requests on the leader, and sends them there from other nodes. <see cref="ForwardToLeaderAttribute"/> adds
-/// it to a handler, and so does <c>AddForwardToLeaderBehavior</c>.
+/// Handles requests on the leader, and forwards them from other nodes. <see cref="ForwardToLeaderAttribute"/> or
+/// <c>AddForwardToLeaderBehavior</c> adds this behavior to a handler.
 /// </summary>
 /// <remarks>
-/// Behaviors with a higher order run on the leader only. If there is no leader, the request waits for one, at most as
-/// long as the setting <c>Cluster:Forwarding:Timeout</c> says. Then the result is
-/// <see cref="ClusterErrorCodes.NoLeader"/>. If this node stops leading while a transaction runs, the next leader runs
-/// the request, unless the transaction was committed.
+/// Behaviors with a higher order run only on the leader. If there is no leader, the request waits up to
+/// <c>Cluster:Forwarding:Timeout</c> for one, and then fails with <see cref="ClusterErrorCodes.NoLeader"/>. If this
+/// node loses leadership during a transaction, the next leader runs the request, unless the transaction was committed.
 /// </remarks>
-/// <typeparam name="TRequest">The request.</typeparam>
-/// <typeparam name="TResponse">The response.</typeparam>
+/// <typeparam name="TRequest">The type of the request.</typeparam>
+/// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="gate">Decides whether the request may run on this node.</param>
 [Lifetime(ServiceLifetime.Singleton)]
 [NeedsCall(typeof(ClusterGate), NeedsCallAttribute.Cluster, StopsDevelopment = true)]
@@ -32,8 +31,8 @@ public sealed class ForwardToLeaderBehavior<TRequest, TResponse>(ClusterGate gat
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
-    /// <summary>Is called if the application has no cluster.</summary>
-    /// <exception cref="InvalidOperationException">Always: the message names the missing call.</exception>
+    /// <summary>The constructor that is used if the application has no cluster.</summary>
+    /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ForwardToLeaderBehavior()
         : this(ClusterGate.Missing("ForwardToLeader"))

@@ -1,18 +1,18 @@
 namespace Catga.Cluster;
 
-/// <summary>Tells which node has handled a request.</summary>
+/// <summary>Reports which node handled a request.</summary>
 /// <remarks>One instance serves the whole container.</remarks>
 public sealed class HandlingNodes
 {
     private readonly CommandScope _commands;
 
-    /// <summary>Creates an object that no cluster reports to, for tests.</summary>
+    /// <summary>Creates an instance for tests that is not connected to a cluster.</summary>
     public HandlingNodes() => _commands = new();
 
     internal HandlingNodes(CommandScope commands) => _commands = commands;
 
-    /// <summary>Starts to observe the requests that the caller sends from now on.</summary>
-    /// <returns>The result, which is complete when the requests have been answered.</returns>
+    /// <summary>Starts observing the requests that the caller sends after this call.</summary>
+    /// <returns>The trace, which is complete once the requests have returned.</returns>
     public HandlingTrace Watch()
     {
         HandlingTrace trace = new();
@@ -27,13 +27,13 @@ public sealed class HandlingNodes
     }
 }
 
-/// <summary>The node that has handled a request.</summary>
+/// <summary>Identifies the node that handled a request.</summary>
 public sealed class HandlingTrace
 {
     private volatile string? _nodeId;
 
-    /// <summary>The name of the node that handled the last request of the leader.</summary>
-    /// <value>Null when there was no such request, or when it is not known who handled it.</value>
+    /// <summary>The name of the node that handled the last request that required the leader.</summary>
+    /// <value>Null if there was no such request, or if the node is unknown.</value>
     public string? NodeId
     {
         get => _nodeId;

@@ -1,37 +1,41 @@
 namespace Catga.Cluster;
 
-/// <summary>Sends requests to the leader. Register your own class to use something other than HTTP.</summary>
+/// <summary>
+/// Forwards requests to the leader. Register a custom implementation to use a transport other than HTTP.
+/// </summary>
 /// <remarks>
 /// <para>
-/// If this method throws an exception, the sender gets the error <see cref="ClusterErrorCodes.OutcomeUnknown"/>,
-/// because the leader may have run the request. If you know that nothing was done, return an error that says so.
+/// If the forwarder throws, the sender receives <see cref="ClusterErrorCodes.OutcomeUnknown"/>, because the leader may
+/// have run the request. If you know that the request did not run, return an error that says so.
 /// </para>
 /// <para>
-/// A forwarder has to send the request through the mediator of the leader. It is also responsible for retries with the
-/// same command id, for the deadline, and for authentication.
+/// A forwarder must send the request through the leader's mediator. It is also responsible for retrying with the same
+/// command ID, for the deadline, and for authentication.
 /// </para>
 /// </remarks>
 public interface IClusterForwarder
 {
-    /// <summary>Sends a request to the leader and returns its answer.</summary>
-    /// <typeparam name="TRequest">The request.</typeparam>
-    /// <typeparam name="TResponse">The response.</typeparam>
+    /// <summary>Forwards a request to the leader and returns its result.</summary>
+    /// <typeparam name="TRequest">The type of the request.</typeparam>
+    /// <typeparam name="TResponse">The type of the response.</typeparam>
     /// <param name="request">The request.</param>
     /// <param name="leaderEndpoint">The address of the leader, such as <c>http://node1:5000</c>.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
-    /// <returns>The result of the leader.</returns>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The leader's result.</returns>
     Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CancellationToken cancellationToken = default)
         where TRequest : IRequest<TResponse>;
 
-    /// <summary>Does the same with more information about the command. The behavior calls this method.</summary>
-    /// <typeparam name="TRequest">The request.</typeparam>
-    /// <typeparam name="TResponse">The response.</typeparam>
+    /// <summary>
+    /// Forwards a request and its command context to the leader. The forwarding behavior calls this overload.
+    /// </summary>
+    /// <typeparam name="TRequest">The type of the request.</typeparam>
+    /// <typeparam name="TResponse">The type of the response.</typeparam>
     /// <param name="request">The request.</param>
     /// <param name="leaderEndpoint">The address of the leader.</param>
-    /// <param name="context">The id, the deadline and the caller of the command.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
-    /// <returns>The result of the leader.</returns>
+    /// <param name="context">The command's ID, deadline and caller.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The leader's result.</returns>
     Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CommandContext context, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse> =>

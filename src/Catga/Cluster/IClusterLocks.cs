@@ -2,17 +2,17 @@ using Catga.Dispatch;
 
 namespace Catga.Cluster;
 
-/// <summary>Locks that at most one holder in the cluster has.</summary>
+/// <summary>Provides distributed locks, each of which has at most one holder in the cluster.</summary>
 [NeedsCall(typeof(IClusterLocks), NeedsCallAttribute.Cluster)]
 public interface IClusterLocks
 {
-    /// <summary>Tries to get a lock. Callers that wait get it in the order in which they asked.</summary>
-    /// <param name="resource">What is locked: any name, compared ordinally.</param>
-    /// <param name="timeout">How long to wait while the lock is taken; zero to try once.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
+    /// <summary>Tries to acquire a lock. Waiting callers acquire it in the order in which they requested it.</summary>
+    /// <param name="resource">The resource to lock. Any name is allowed, and names are compared ordinally.</param>
+    /// <param name="timeout">How long to wait for a lock that is already held; zero to try once.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// The lock, to be disposed; null when it did not become free in time. If no leader could grant it, the result is
-    /// null too, and the log says why.
+    /// The lock, which the caller must dispose; null if it did not become available in time. If no leader could grant
+    /// the lock, the result is also null and Catga logs the reason.
     /// </returns>
     ValueTask<DistributedLock?> TryAcquireAsync(
         string resource, TimeSpan timeout, CancellationToken cancellationToken = default);

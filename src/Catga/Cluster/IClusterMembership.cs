@@ -2,35 +2,37 @@ using Catga.Dispatch;
 
 namespace Catga.Cluster;
 
-/// <summary>Shows and changes the members of the cluster while it runs. It works on every node.</summary>
+/// <summary>Lists and changes the members of a running cluster. You can use it on any node.</summary>
 [NeedsCall(typeof(IClusterMembership), NeedsCallAttribute.Cluster)]
 public interface IClusterMembership
 {
-    /// <summary>The members that this node knows; before the cluster is formed, the configured ones.</summary>
+    /// <summary>The members known to this node, or the configured members if the cluster has not formed yet.</summary>
     IReadOnlyList<ClusterMember> Members { get; }
 
     /// <summary>Returns the current members, and then the new list after each change.</summary>
     /// <param name="cancellationToken">Ends the sequence with an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>A sequence without an end. After several quick changes, it returns only the newest list.</returns>
+    /// <returns>
+    /// An infinite sequence. After several changes in quick succession, it returns only the latest list.
+    /// </returns>
     IAsyncEnumerable<IReadOnlyList<ClusterMember>> WatchAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Adds a node that is running and does not belong to a cluster. The call returns when the node has received the
-    /// data and votes, or when it has been added as an observer. It succeeds immediately for a node that is a member.
+    /// Adds a running node that does not belong to a cluster. The call returns once the node has received the data and
+    /// is a voter, or has been added as an observer. It succeeds immediately if the node is already a member.
     /// </summary>
     /// <param name="endpoint">The address of the node, such as <c>http://node3:5000</c>.</param>
-    /// <param name="cancellationToken">Ends the wait, but not necessarily the change.</param>
-    /// <returns>A success if the node is a member; otherwise the reason.</returns>
+    /// <param name="cancellationToken">Cancels the wait, but not necessarily the change.</param>
+    /// <returns>A success if the node is a member; otherwise, an error.</returns>
     ValueTask<CatgaResult<Unit>> AddAsync(string endpoint, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Removes a member, which may be running or not. A removed node refuses commands until you stop it.
+    /// Removes a member, whether or not it is running. A removed node rejects commands until you stop it.
     /// </summary>
     /// <param name="nodeId">The name of the member.</param>
-    /// <param name="cancellationToken">Ends the wait, but not necessarily the change.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not necessarily the change.</param>
     /// <returns>
-    /// A success if the node is no longer a member; <see cref="CatgaErrorCodes.NotFound"/> if there is no member with
-    /// this name; otherwise the reason.
+    /// A success if the node is no longer a member; <see cref="CatgaErrorCodes.NotFound"/> if no member has this name;
+    /// otherwise, another error.
     /// </returns>
     ValueTask<CatgaResult<Unit>> RemoveAsync(string nodeId, CancellationToken cancellationToken = default);
 }

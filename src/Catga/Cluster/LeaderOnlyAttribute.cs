@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster;
 
 /// <summary>
-/// Runs the handler on the leader. Other nodes refuse its requests with the error
+/// Runs the handler on the leader. Other nodes reject its requests with the error
 /// <see cref="ClusterErrorCodes.NotLeader"/>. On an assembly, the attribute applies to all of its handlers.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
@@ -14,25 +14,25 @@ namespace Catga.Cluster;
 public sealed class LeaderOnlyAttribute : Attribute;
 
 /// <summary>
-/// Accepts requests on the leader only. <see cref="LeaderOnlyAttribute"/> adds it to a handler, and so does
-/// <c>AddLeaderOnlyBehavior</c>.
+/// Accepts requests only on the leader. <see cref="LeaderOnlyAttribute"/> or <c>AddLeaderOnlyBehavior</c> adds this
+/// behavior to a handler.
 /// </summary>
 /// <remarks>
-/// The handler's cancellation token is cancelled when this node stops leading. If that happens before the handler has
-/// returned, the result is <see cref="ClusterErrorCodes.OutcomeUnknown"/>, whatever the handler returns. Only a
-/// transaction knows better: its command is answered if it was committed, and refused if it has changed nothing.
-/// Exceptions of the handler reach the caller unchanged.
+/// The handler's cancellation token is canceled when this node loses leadership. If that happens before the handler
+/// returns, the result is <see cref="ClusterErrorCodes.OutcomeUnknown"/>, regardless of what the handler returns. With
+/// a transaction, the outcome can be known: the command returns its result if it was committed, and is rejected if it
+/// changed nothing. Handler exceptions reach the caller unchanged.
 /// </remarks>
-/// <typeparam name="TRequest">The request.</typeparam>
-/// <typeparam name="TResponse">The response.</typeparam>
+/// <typeparam name="TRequest">The type of the request.</typeparam>
+/// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="gate">Decides whether the request may run on this node.</param>
 [Lifetime(ServiceLifetime.Singleton)]
 [NeedsCall(typeof(ClusterGate), NeedsCallAttribute.Cluster, StopsDevelopment = true)]
 public sealed class LeaderOnlyBehavior<TRequest, TResponse>(ClusterGate gate) : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
-    /// <summary>Is called if the application has no cluster.</summary>
-    /// <exception cref="InvalidOperationException">Always: the message names the missing call.</exception>
+    /// <summary>The constructor that is used if the application has no cluster.</summary>
+    /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public LeaderOnlyBehavior()
         : this(ClusterGate.Missing("LeaderOnly"))

@@ -2,31 +2,29 @@ using Catga.Dispatch;
 
 namespace Catga.Cluster;
 
-/// <summary>
-/// The leadership under which the running handler was admitted. A handler can take it in its constructor.
-/// </summary>
-/// <remarks>The value follows the flow of the call, so one instance serves the whole container.</remarks>
+/// <summary>Provides the leadership term in which the current handler was admitted. A handler can inject it.</summary>
+/// <remarks>The value flows with the asynchronous call, so one instance serves the whole container.</remarks>
 [NeedsCall(typeof(LeadershipScope), NeedsCallAttribute.Cluster)]
 public sealed class LeadershipScope
 {
     private readonly CommandScope _commands;
 
-    /// <summary>Creates a scope that only <see cref="Enter"/> changes, for tests.</summary>
+    /// <summary>Creates a scope for tests, which changes only through <see cref="Enter"/>.</summary>
     public LeadershipScope() => _commands = new();
 
     internal LeadershipScope(CommandScope commands) => _commands = commands;
 
-    /// <summary>The leadership; null outside of handlers and tasks that run on the leader only.</summary>
+    /// <summary>The leadership term; null outside leader-only handlers and tasks.</summary>
     public LeadershipTerm? LeadershipTerm => _commands.Leadership;
 
-    /// <summary>A token with which other systems can refuse a former leader.</summary>
-    /// <exception cref="InvalidOperationException">The handler does not run on the leader only.</exception>
+    /// <summary>A token that other systems can use to reject a former leader.</summary>
+    /// <exception cref="InvalidOperationException">The handler is not restricted to the leader.</exception>
     public FencingToken FencingToken => (LeadershipTerm ?? throw new InvalidOperationException(
         "There is no fencing token here. Mark the handler [LeaderOnly] or [ForwardToLeader].")).FencingToken;
 
-    /// <summary>Makes a leadership the current one until the result is disposed.</summary>
-    /// <param name="leadershipTerm">The leadership.</param>
-    /// <returns>Dispose it to restore the previous value.</returns>
+    /// <summary>Sets the current leadership term until the returned object is disposed.</summary>
+    /// <param name="leadershipTerm">The leadership term.</param>
+    /// <returns>An object that restores the previous value when disposed.</returns>
     public IDisposable Enter(LeadershipTerm leadershipTerm)
     {
         ArgumentNullException.ThrowIfNull(leadershipTerm);

@@ -2,16 +2,16 @@ using System.Collections.Concurrent;
 
 namespace Catga.Cluster;
 
-/// <summary>A period in which this node leads. When it has ended, the node can only begin a new one.</summary>
+/// <summary>A period during which this node is the leader. Once it ends, it cannot be resumed.</summary>
 /// <remarks>
-/// <see cref="Lost"/> stops the work of the leader, but a process can be paused just before it writes. Storage that
-/// must refuse a former leader should therefore compare the <see cref="FencingToken"/> in the transaction that writes.
+/// <see cref="Lost"/> stops the leader's work, but a process can pause just before it writes. Storage that must reject
+/// a former leader should therefore compare the <see cref="FencingToken"/> in the same transaction as the write.
 /// </remarks>
 public sealed class LeadershipTerm
 {
-    /// <summary>Creates a leadership, for tests.</summary>
+    /// <summary>Creates a leadership term for tests.</summary>
     /// <param name="term">The term in which the node leads.</param>
-    /// <param name="cancellationToken">Cancelled when the leadership ends.</param>
+    /// <param name="cancellationToken">Canceled when the leadership ends.</param>
     public LeadershipTerm(long term, CancellationToken cancellationToken)
     {
         Term = term;
@@ -23,23 +23,23 @@ public sealed class LeadershipTerm
     public long Term { get; }
 
     /// <summary>
-    /// A number with which other systems can refuse a former leader. Later leaders have greater ones.
+    /// A token that other systems can use to reject a former leader. Later leaders have greater tokens.
     /// </summary>
     /// <exception cref="InvalidOperationException">
-    /// The engine of this cluster has no fencing tokens. The message gives the reason.
+    /// The cluster engine does not provide fencing tokens. The message explains why.
     /// </exception>
     public FencingToken FencingToken =>
         FencingRefusal is null ? new(Term) : throw new InvalidOperationException(FencingRefusal);
 
     /// <summary>
-    /// Cancelled when this node stops leading, also if no other node leads yet. If the node leads again in the same
-    /// term within a few milliseconds, no other node has led, and the leadership goes on.
+    /// Canceled when this node loses leadership, even if no other node is the leader yet. If the node regains
+    /// leadership in the same term within a few milliseconds, no other node has led and the leadership continues.
     /// </summary>
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Cancelled when this node is about to hand leadership over, and at the latest with <see cref="Lost"/>. Background
-    /// tasks should then finish.
+    /// Canceled when this node is about to transfer leadership, and no later than <see cref="Lost"/>. Background tasks
+    /// should then finish.
     /// </summary>
     public CancellationToken Ending => Work.Ending;
 
@@ -64,8 +64,8 @@ public sealed class LeadershipTerm
     /// <summary>The running work of the leader.</summary>
     internal LeadershipWork Work { get; }
 
-    /// <summary>Delays handing leadership over while some work runs, up to a limit.</summary>
-    /// <returns>Dispose it when the work is done.</returns>
+    /// <summary>Delays a leadership transfer, up to a limit, while work is in progress.</summary>
+    /// <returns>An object to dispose when the work is done.</returns>
     public IDisposable DelayHandOver() => Work.Enter();
 
     /// <summary>Whether this node still leads at a moment after the call began.</summary>

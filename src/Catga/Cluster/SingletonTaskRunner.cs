@@ -6,17 +6,17 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Cluster;
 
 /// <summary>
-/// A background task that runs on the leader only. Derive from this class, and register it with
+/// A background task that runs only on the leader. Derive from this class, and register it with
 /// <c>AddSingletonTask</c>.
 /// </summary>
 /// <remarks>
 /// <para>
-/// The task starts when this node becomes the leader. It is cancelled when the node stops leading, and never runs twice
-/// at the same time on one node. If it throws an exception, it starts again after a pause, which grows up to 30 times
-/// the check interval. <see cref="AfterReturn"/> says what happens if it returns.
+/// The task starts when this node becomes the leader and is canceled when the node loses leadership. It never runs
+/// concurrently with itself on one node. If it throws, it restarts after a backoff of up to 30 times the check
+/// interval. <see cref="AfterReturn"/> specifies what happens if it returns.
 /// </para>
 /// <para>
-/// After a change of leader, the task may run on two nodes until the old one has ended. To protect data from the old
+/// After a leader change, the task may run on two nodes until the old instance ends. To protect data from the former
 /// leader, use the <see cref="FencingToken"/>.
 /// </para>
 /// </remarks>
@@ -30,9 +30,9 @@ public abstract class SingletonTaskRunner : BackgroundService
     private LeadershipTerm? _leadershipTerm;
 
     /// <summary>Creates the task.</summary>
-    /// <param name="coordinator">Tells when this node leads.</param>
-    /// <param name="logger">The log, which the task can use as <c>_logger</c>.</param>
-    /// <param name="checkInterval">The delay before a failed task starts again; more than zero. Default: 1 s.</param>
+    /// <param name="coordinator">Reports when this node is the leader.</param>
+    /// <param name="logger">The logger, which is available to the task as <c>_logger</c>.</param>
+    /// <param name="checkInterval">The delay before a failed task restarts; greater than zero. Default: 1 s.</param>
     /// <param name="clock">Measures the backoff. Default: the system clock.</param>
     protected SingletonTaskRunner(
         IClusterCoordinator coordinator, ILogger logger, TimeSpan? checkInterval = null, TimeProvider? clock = null)
@@ -52,29 +52,31 @@ public abstract class SingletonTaskRunner : BackgroundService
     /// <summary>The name of the task in the log.</summary>
     protected abstract string TaskName { get; }
 
-    /// <summary>What happens if the task returns although this node still leads.</summary>
+    /// <summary>What happens if the task returns while this node is still the leader.</summary>
     /// <value>Default: <see cref="AfterReturn.Report"/>.</value>
     protected virtual AfterReturn AfterReturn => AfterReturn.Report;
 
-    /// <summary>The log.</summary>
+    /// <summary>The logger.</summary>
     [SuppressMessage("Naming", "CA1707", Justification = "Tasks of applications write to _logger.")]
     [SuppressMessage("Style", "IDE1006", Justification = "Tasks of applications write to _logger.")]
     protected ILogger _logger { get; }
 
-    /// <summary>A number with which other systems can refuse a former leader.</summary>
+    /// <summary>A token that other systems can use to reject a former leader.</summary>
     /// <exception cref="InvalidOperationException">The task is not running.</exception>
     protected FencingToken FencingToken => LeadershipTerm.FencingToken;
 
-    /// <summary>The leadership under which the task runs.</summary>
+    /// <summary>The leadership term in which the task runs.</summary>
     /// <exception cref="InvalidOperationException">The task is not running.</exception>
     protected LeadershipTerm LeadershipTerm =>
         _leadershipTerm ?? throw new InvalidOperationException($"The singleton task {TaskName} is not running.");
 
-    /// <summary>Does the work of the leader.</summary>
+    /// <summary>Performs the leader's work.</summary>
     /// <param name="cancellationToken">
-    /// Cancelled when this node stops leading, is about to hand leadership over, or stops.
+    /// Canceled when this node loses leadership, is about to transfer it, or shuts down.
     /// </param>
-    /// <returns>A task that ends soon after the cancellation. It cannot start again on this node before that.</returns>
+    /// <returns>
+    /// A task that completes soon after cancellation. The work cannot restart on this node until then.
+    /// </returns>
     protected abstract Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc/>

@@ -30,7 +30,7 @@ internal sealed record ArrivedEvent(
     IReadOnlyDictionary<string, string> Headers,
     INotification Event) : ArrivedMessage(Envelope, Delivery, Headers)
 {
-    /// <summary>Whether some handlers can have succeeded with it before.</summary>
+    /// <summary>Whether some handlers may already have handled it successfully.</summary>
     internal required bool MayBeRepeat { get; init; }
 
     /// <summary>Whether the next attempt can be made by another process.</summary>

@@ -6,7 +6,7 @@ namespace Catga.Delivering;
 
 /// <summary>One handler of one event. It has its own id for each message, and is sent like a command.</summary>
 /// <param name="Name">The name of the event, <see cref="Separator"/>, and the name of the handler.</param>
-/// <param name="Route">All handlers of the event.</param>
+/// <param name="Route">All of the event's handlers.</param>
 /// <param name="Subscriptions">The handler, or several that must run together.</param>
 internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<NotificationSubscription> Subscriptions)
     : CommandTarget(
@@ -23,7 +23,7 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
     /// <summary>Whether the handler asks to get the event through a queue.</summary>
     internal bool IsBackground { get; init; }
 
-    /// <summary>Whether the handler has a scope of its own. Otherwise, it shares one with its neighbours.</summary>
+    /// <summary>Whether the handler has its own scope. Otherwise, it shares one with its neighbors.</summary>
     internal bool IsSeparate { get; init; }
 
     /// <summary>Whether the handlers are called by a publisher, which the application may have replaced.</summary>

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Delivering;
 
-/// <summary>Decides for each handler of an event how it is delivered, by its attributes and by the set-up.</summary>
+/// <summary>Decides how an event is delivered to each handler, based on its attributes and the setup.</summary>
 internal sealed class EventTargets(
     RouteCatalog catalog,
     MediatorRoot mediator,
@@ -45,7 +45,7 @@ internal sealed class EventTargets(
         return end > 0 ? Array.Find(Of(name[..end]), target => target.IsSeparate && target.Name == name) : null;
     }
 
-    /// <summary>Lists the handlers of an event, in their order.</summary>
+    /// <summary>Lists an event's handlers in order.</summary>
     /// <param name="eventType">The event.</param>
     /// <param name="isForEachNode">
     /// Whether each node gets the event. A transaction, which takes effect once, is then never the default.
@@ -54,7 +54,7 @@ internal sealed class EventTargets(
         (eventType, defaults.EventsGetTransactions && !isForEachNode),
         static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
-    /// <summary>Lists the handlers of the event with a name; none if this process knows no such event.</summary>
+    /// <summary>Lists the named event's handlers; none if this process does not know the event.</summary>
     internal EventTarget[] Of(string name) =>
         registry.TryGetType(name, out Type? type) && type.IsAssignableTo(typeof(INotification)) ? Of(type) : [];
 

@@ -6,10 +6,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Delivering;
 
-/// <summary>Finds out whether one handler of an event can leave something in memory for the next one.</summary>
+/// <summary>Determines whether one event handler can leave state in memory for the next one.</summary>
 /// <remarks>
-/// A retry that skips the first handler would lose that. So the answer is yes in each case of doubt. A context of
-/// Entity Framework counts only if it has values of its own, because <see cref="SharedScope"/> sees its changes.
+/// A retry that skips the first handler would lose that state, so the answer is yes when in doubt. An Entity Framework
+/// context counts only if it has its own values, because <see cref="SharedScope"/> sees its changes.
 /// </remarks>
 internal sealed class HandlerCoupling(IServiceCollection services)
 {

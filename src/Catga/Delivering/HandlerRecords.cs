@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Delivering;
 
-/// <summary>Remembers in the inbox which handlers of an event have succeeded, when another one fails.</summary>
+/// <summary>Records in the inbox which event handlers have succeeded, when another one fails.</summary>
 /// <remarks>
 /// Nothing is written while all handlers succeed. A transaction has its own record, which also covers a crash.
 /// </remarks>

@@ -128,7 +128,7 @@ internal sealed class MessageReceiver(
         if (target.Type == declared)
             return target.FromBus is null ? null : own;
 
-        // The content has named a derived type, whose handlers have no binding of their own.
+        // The content specified a derived type, whose handlers have no separate binding.
         FromBusAttribute? ofMessage = Attributes.Find<FromBusAttribute>(declared);
         return (target.FromBus is null ? null : own)
             ?? Entries[name].FirstOrDefault(entry => ofMessage is not null && entry.Queue == ofMessage.Queue);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Delivering;
 
-/// <summary>The scope of those handlers of an event that have none of their own.</summary>
+/// <summary>The scope for event handlers that do not have their own.</summary>
 /// <remarks>
 /// One of them can save what another one has changed, so a handler counts as done only when nothing is left to save.
 /// After a failure, the next handler gets a new scope, because it must not save what the failed one has left.

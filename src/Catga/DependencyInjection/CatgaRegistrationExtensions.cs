@@ -104,10 +104,12 @@ public static class CatgaRegistrationExtensions
         return services;
     }
 
-    /// <summary>Resolves each handler when its behaviors call it, as MediatR does, and not before they run.</summary>
+    /// <summary>
+    /// Resolves each handler when its behaviors call it, as MediatR does, instead of before they run.
+    /// </summary>
     /// <remarks>
-    /// The constructor of a handler then sees what a behavior has set in its scope, such as a tenant. A retry gets a
-    /// new transient handler. Delegates connect the chains, which is slower than the generated code.
+    /// The handler's constructor then sees values that a behavior set in the scope, such as a tenant. Each retry gets a
+    /// new transient handler. The chains are connected by delegates, which are slower than the generated code.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
@@ -212,7 +214,7 @@ public static class CatgaRegistrationExtensions
         return services;
     }
 
-    /// <summary>Sets how the handlers of a notification run.</summary>
+    /// <summary>Sets how notification handlers run.</summary>
     /// <typeparam name="TPublisher">The type of the publisher. It is registered as a singleton.</typeparam>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>

@@ -7,17 +7,17 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga;
 
-/// <summary>Methods that let values such as a tenant travel from a request to everything that it causes.</summary>
-/// <remarks>At most 32 headers travel, with 8 KiB together.</remarks>
+/// <summary>Methods that propagate values, such as a tenant, from a request to all the work that it causes.</summary>
+/// <remarks>Catga propagates at most 32 headers, with a total size of 8 KiB.</remarks>
 public static class ContextRegistrationExtensions
 {
     /// <summary>
-    /// Names headers that pass from a received message to the commands and messages that its handlers send.
+    /// Adds headers to propagate from a received message to the commands and messages that its handlers send.
     /// </summary>
-    /// <param name="services">The services.</param>
-    /// <param name="names">The names, such as <c>x-tenant-id</c>. They ignore case.</param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="ArgumentException">A name is not valid, or is reserved.</exception>
+    /// <param name="services">The service collection.</param>
+    /// <param name="names">The case-insensitive header names, such as <c>x-tenant-id</c>.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">A name is invalid or reserved.</exception>
     public static IServiceCollection AddContextHeaders(this IServiceCollection services, params string[] names)
     {
         ArgumentNullException.ThrowIfNull(names);
@@ -33,10 +33,10 @@ public static class ContextRegistrationExtensions
         return services;
     }
 
-    /// <summary>Registers a hook that writes values of a scope into headers, and restores them for handlers.</summary>
-    /// <typeparam name="THook">The hook. Each scope has its own.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <summary>Registers a hook that writes scoped values to headers and restores them for handlers.</summary>
+    /// <typeparam name="THook">The type of the hook. Each scope has its own instance.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     [RequiresDynamicCode(OpenBehavior.NeedsJit)]
     [RequiresUnreferencedCode(OpenBehavior.NeedsJit)]
     public static IServiceCollection AddContextHook<

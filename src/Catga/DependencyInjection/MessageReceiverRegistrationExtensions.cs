@@ -14,15 +14,15 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster;
 
-/// <summary>Registers what a bus needs to deliver messages in this process.</summary>
+/// <summary>Methods that register the services that a bus needs to deliver messages in this process.</summary>
 public static class MessageReceiverRegistrationExtensions
 {
     /// <summary>
-    /// Registers <see cref="IMessageReceiver"/> and <see cref="ICommandReceiver"/>. In a cluster, the leader handles
-    /// the commands that need it.
+    /// Registers <see cref="IMessageReceiver"/> and <see cref="ICommandReceiver"/>. In a cluster, commands that require
+    /// the leader run there.
     /// </summary>
-    /// <param name="services">The services.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddMessageReceiver(this IServiceCollection services)
     {
         services.AddCommandExecutor();

@@ -9,12 +9,10 @@ using Microsoft.Extensions.Options;
 
 namespace Catga;
 
-/// <summary>Methods that register what is needed to send messages to other processes and to receive them.</summary>
+/// <summary>Methods that register the services for exchanging messages with other processes.</summary>
 public static class MessagingRegistrationExtensions
 {
-    /// <summary>
-    /// Registers the names and the serializer of messages. Every bus and every outbox calls this method.
-    /// </summary>
+    /// <summary>Registers the message names and serializer. Every bus and outbox calls this method.</summary>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddMessaging(this IServiceCollection services)

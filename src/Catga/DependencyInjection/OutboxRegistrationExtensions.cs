@@ -15,8 +15,8 @@ namespace Catga;
 public static class OutboxRegistrationExtensions
 {
     /// <summary>
-    /// Registers what every outbox needs, whatever its store: <see cref="IOutbox"/> and a relay. The relay does not run
-    /// by itself.
+    /// Registers the services that every outbox needs, regardless of its store: <see cref="IOutbox"/> and a relay. The
+    /// relay does not start automatically.
     /// </summary>
     /// <remarks>
     /// Packages that contain an <see cref="IOutboxStore"/> call this method. The application must register a bus.
@@ -47,8 +47,8 @@ public static class OutboxRegistrationExtensions
     /// </summary>
     /// <remarks>
     /// The messages are lost when the process ends. They are not part of any transaction, and other processes cannot
-    /// see them. While the process runs, each message is published at least once, failed publications are repeated, and
-    /// messages with the same key keep their order.
+    /// see them. While the process runs, each message is published at least once, failed attempts are retried, and
+    /// messages with the same key stay in order.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>

@@ -6,9 +6,9 @@ namespace Catga.Dispatch;
 /// <summary>Runs a call of the mediator that was bound at compile time. Only generated code uses this class.</summary>
 /// <remarks>
 /// <para>
-/// If the receiver is the library's own mediator, and the message has exactly the type that the call names, the call
-/// goes directly to the chain of that type. Otherwise (for a mock, a decorator, a derived message or null) it goes to a
-/// chain that makes the original call.
+/// If the receiver is Catga's own mediator and the message has exactly the type specified in the call, the call goes
+/// directly to that type's chain. Otherwise (for a mock, a decorator, a derived message or null), it goes to a chain
+/// that makes the original call.
 /// </para>
 /// <para>
 /// Each method first finds a chain and then has a single return statement, so that the JIT can inline it. With two
@@ -23,7 +23,7 @@ public static class BoundCall
     /// <typeparam name="TResponse">The type of the response.</typeparam>
     /// <param name="sender">The receiver of the call.</param>
     /// <param name="request">The request. Its type is <typeparamref name="TRequest"/> or a derived type.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer needs the response.</param>
+    /// <param name="cancellationToken">Canceled when the caller no longer needs the response.</param>
     /// <returns>The response, or an error.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
@@ -37,7 +37,7 @@ public static class BoundCall
     /// <typeparam name="TResponse">The type of the response.</typeparam>
     /// <param name="sender">The receiver of the call.</param>
     /// <param name="request">The request.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer needs the response.</param>
+    /// <param name="cancellationToken">Canceled when the caller no longer needs the response.</param>
     /// <returns>The response, or an error.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ValueTask<CatgaResult<TResponse>> SendTypedAsync<TRequest, TResponse>(
@@ -50,7 +50,7 @@ public static class BoundCall
     /// <typeparam name="TItem">The type of the items.</typeparam>
     /// <param name="sender">The receiver of the call.</param>
     /// <param name="request">The request. Its type is <typeparamref name="TRequest"/> or a derived type.</param>
-    /// <param name="cancellationToken">Cancelled when the caller needs no more items.</param>
+    /// <param name="cancellationToken">Canceled when the caller needs no more items.</param>
     /// <returns>The sequence of items.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static IAsyncEnumerable<TItem> StreamAsync<TRequest, TItem>(
@@ -63,7 +63,7 @@ public static class BoundCall
     /// <typeparam name="TNotification">The type of the notification, as written in the call.</typeparam>
     /// <param name="publisher">The receiver of the call.</param>
     /// <param name="notification">The notification.</param>
-    /// <param name="cancellationToken">Cancelled when the handlers should stop.</param>
+    /// <param name="cancellationToken">Canceled when the handlers should stop.</param>
     /// <returns>A task that completes when the handlers have run.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ValueTask PublishAsync<TNotification>(

@@ -6,8 +6,7 @@ namespace Catga.Dispatch;
 internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime lifetime)
 {
     /// <summary>
-    /// The type of the messages. It differs from the type of the route when a request has no handler of its own, but
-    /// its base class has one.
+    /// The type of the messages. It differs from the route's type when only the request's base class has a handler.
     /// </summary>
     internal Type MessageType { get; } = messageType;
 

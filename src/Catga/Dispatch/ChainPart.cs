@@ -5,7 +5,7 @@ namespace Catga.Dispatch;
 
 /// <summary>A class that is part of a chain (a handler or a behavior), and its service lifetime.</summary>
 /// <param name="type">
-/// The class. It is registered as a service of its own type, unless the application has already registered it.
+/// The class. It is registered under its own type, unless the application has already registered it.
 /// </param>
 /// <param name="lifetime">The service lifetime.</param>
 public class ChainPart(

@@ -1,6 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>The chain of a request that has no handler of its own, but has a base class with a handler.</summary>
+/// <summary>The chain of a request that is handled by its base class's handler.</summary>
 internal sealed class DerivedRequestChain<TRequest, TResponse>(RequestChain<TResponse> chain)
     : RequestChain<TRequest, TResponse>
     where TRequest : IRequest<TResponse>

@@ -1,8 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// The chain of a stream request that has no handler of its own, but has a base class with a handler.
-/// </summary>
+/// <summary>The chain of a stream request that is handled by its base class's handler.</summary>
 internal sealed class DerivedStreamChain<TRequest, TItem>(StreamChain<TItem> chain) : StreamChain<TRequest, TItem>
     where TRequest : IStreamRequest<TItem>
 {

@@ -1,6 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>Learns that a scope has created the handlers of an event, which can leave changes unsaved.</summary>
+/// <summary>Is notified when a scope creates event handlers, which can leave changes unsaved.</summary>
 internal interface IPublicationWatch
 {
     void Watch(Type eventType);

@@ -169,7 +169,7 @@ internal sealed class Mediator : IMediator
         ? CreateDecoratedChain(bound)
         : CreateUsualChain(bound);
 
-    // This is a method of its own, so that only its callers allocate the closure.
+    // This is a separate method, so that only its callers allocate the closure.
     private Chain CreateDecoratedChain(BoundRoute bound) => ((NotificationRoute)bound.Route)
         .CreateDecoratedChain(_root.Decoration!, _services, () => CreateUsualChain(bound));
 

@@ -33,7 +33,7 @@ internal sealed class MediatorRoot
     /// <summary>The container's own mediator. It stores the chains that live as long as the container.</summary>
     internal Mediator Mediator { get; }
 
-    /// <summary>Null unless the application has registered an <see cref="IMediator"/> of its own.</summary>
+    /// <summary>Null unless the application has registered a custom <see cref="IMediator"/>.</summary>
     internal MediatorDecoration? Decoration { get; }
 
     /// <summary>True for the container's own services, and false for those of a scope.</summary>

@@ -1,8 +1,8 @@
 namespace Catga.Dispatch;
 
 /// <summary>
-/// Names the method that registers what a behavior, an attribute of handlers or a service needs. If the application
-/// does not call it, the check at the start says so instead of naming the missing service.
+/// Names the method that registers what a behavior, a handler attribute or a service needs. If the application does not
+/// call it, the startup check reports that instead of the missing service.
 /// </summary>
 /// <param name="service">A service that the method registers.</param>
 /// <param name="call">The method, such as <c>AddCatgaCluster()</c>.</param>

@@ -5,7 +5,7 @@ public abstract class NotificationChain : Chain
 {
     /// <summary>Publishes a notification that the caller knows only by its interface.</summary>
     /// <param name="notification">The notification. It must have the type that this chain handles.</param>
-    /// <param name="cancellationToken">Cancelled when the handlers should stop.</param>
+    /// <param name="cancellationToken">Canceled when the handlers should stop.</param>
     /// <returns>A task that completes when all handlers have run.</returns>
     public abstract ValueTask PublishUntypedAsync(INotification notification, CancellationToken cancellationToken);
 }
@@ -17,7 +17,7 @@ public abstract class NotificationChain<TNotification> : NotificationChain
 {
     /// <summary>Calls every handler of this chain.</summary>
     /// <param name="notification">The notification.</param>
-    /// <param name="cancellationToken">Cancelled when the handlers should stop.</param>
+    /// <param name="cancellationToken">Canceled when the handlers should stop.</param>
     /// <returns>A task that completes when all handlers have run.</returns>
     public abstract ValueTask PublishAsync(TNotification notification, CancellationToken cancellationToken);
 

@@ -83,7 +83,7 @@ public class NotificationRoute<TNotification> : NotificationRoute
     /// <summary>Creates the chain that the generator wrote.</summary>
     /// <param name="instances">The instances of <see cref="GeneratedHandlers"/>, in the same order.</param>
     /// <param name="handlers">The same handlers, as handlers of this notification type.</param>
-    /// <returns>The chain, or null when the generator wrote none.</returns>
+    /// <returns>The chain, or null when none was generated.</returns>
     protected virtual NotificationChain<TNotification>? CreateGeneratedChain(
         IReadOnlyList<object> instances, IReadOnlyList<INotificationHandler<TNotification>> handlers) => null;
 

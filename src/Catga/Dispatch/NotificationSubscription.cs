@@ -20,8 +20,8 @@ public abstract class NotificationSubscription
     public Type NotificationType { get; }
 
     /// <summary>
-    /// The class of the handler; null when it stands for the handlers that the application registered under the handler
-    /// interface.
+    /// The handler class; null if the subscription represents the handlers that the application registered under the
+    /// handler interface.
     /// </summary>
     public ChainPart? Handler { get; }
 

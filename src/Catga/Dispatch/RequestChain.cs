@@ -24,7 +24,7 @@ public abstract class RequestChain<TRequest, TResponse> : RequestChain<TResponse
 {
     /// <summary>Sends a request through the behaviors to the handler.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer needs the response.</param>
+    /// <param name="cancellationToken">Canceled when the caller no longer needs the response.</param>
     /// <returns>The response, or an error.</returns>
     public abstract ValueTask<CatgaResult<TResponse>> SendAsync(TRequest request, CancellationToken cancellationToken);
 

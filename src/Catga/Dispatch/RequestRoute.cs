@@ -43,7 +43,7 @@ public class RequestRoute<TRequest, TResponse>(
     /// Creates the chain that the generator wrote. Generated routes with behaviors override this method.
     /// </summary>
     /// <param name="services">Provides the handler and the behaviors.</param>
-    /// <returns>The chain, or null when the generator wrote none.</returns>
+    /// <returns>The chain, or null when none was generated.</returns>
     protected virtual RequestChain<TRequest, TResponse>? CreateGeneratedChain(IServiceProvider services) => null;
 
     private protected override Chain? CreateCompiledChain(IServiceProvider services) => CreateGeneratedChain(services);

@@ -20,7 +20,7 @@ public abstract class StreamChain<TRequest, TItem> : StreamChain<TItem>
 {
     /// <summary>Starts the sequence of items that the behaviors and the handler produce.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="cancellationToken">Cancelled when the caller needs no more items.</param>
+    /// <param name="cancellationToken">Canceled when the caller needs no more items.</param>
     /// <returns>The sequence of items.</returns>
     public abstract IAsyncEnumerable<TItem> Stream(TRequest request, CancellationToken cancellationToken);
 

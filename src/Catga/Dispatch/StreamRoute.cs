@@ -37,7 +37,7 @@ public class StreamRoute<TRequest, TItem>(string messageName, ChainPart handler,
     /// Creates the chain that the generator wrote. Generated routes with behaviors override this method.
     /// </summary>
     /// <param name="services">Provides the handler and the behaviors.</param>
-    /// <returns>The chain, or null when the generator wrote none.</returns>
+    /// <returns>The chain, or null when none was generated.</returns>
     protected virtual StreamChain<TRequest, TItem>? CreateGeneratedChain(IServiceProvider services) => null;
 
     private protected override Chain? CreateCompiledChain(IServiceProvider services) => CreateGeneratedChain(services);

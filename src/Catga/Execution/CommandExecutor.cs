@@ -15,7 +15,7 @@ internal sealed class CommandExecutor(
     LateSuccesses? late = null,
     CoreDefaults? defaults = null)
 {
-    /// <summary>Runs a command that was received, in a scope of its own and within its time limit.</summary>
+    /// <summary>Runs a received command in its own scope and within its time limit.</summary>
     /// <param name="received">The command.</param>
     /// <param name="send">Sends the command with the services of the scope.</param>
     /// <param name="cancellationToken">Cancelled when the origin stops. Only then does the method throw.</param>

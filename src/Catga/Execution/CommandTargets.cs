@@ -32,7 +32,7 @@ internal sealed class CommandTargets
     internal CommandTarget? Find(string name) =>
         _byName.GetValueOrDefault(name) ?? _byFormerName[name].FirstOrDefault();
 
-    /// <summary>Finds a request, or one handler of an event.</summary>
+    /// <summary>Finds a request or a single event handler.</summary>
     internal CommandTarget? FindForwarded(string name) => Find(name) ?? _events?.Find(name);
 
     internal CommandTarget? Find(Type type) => _byType.GetValueOrDefault(type);
@@ -100,7 +100,7 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
 
     internal bool IsHandledOnce { get; init; }
 
-    /// <summary>Whether the target is one handler of an event.</summary>
+    /// <summary>Whether the target is a single event handler.</summary>
     internal virtual bool IsEvent => false;
 
     /// <summary>Whether the request is one of Catga itself.</summary>

@@ -2,7 +2,7 @@ using Catga.Cluster;
 
 namespace Catga.Execution;
 
-/// <summary>Has the leader run one handler of an event, as if the event were a command for it.</summary>
+/// <summary>Runs one event handler on the leader, as if the event were a command for that handler.</summary>
 internal interface IEventForwarder
 {
     ValueTask<CatgaResult<Unit>> SendAsync(

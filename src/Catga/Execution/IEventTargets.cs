@@ -1,6 +1,6 @@
 namespace Catga.Execution;
 
-/// <summary>Finds the handler of an event that another node names.</summary>
+/// <summary>Finds the event handler that another node specifies.</summary>
 internal interface IEventTargets
 {
     CommandTarget? Find(string name);

@@ -90,7 +90,7 @@ internal sealed class RunningCommand(
 /// <summary>How far a command is. This decides what its sender learns if the node stops leading.</summary>
 internal enum CommandProgress
 {
-    /// <summary>The command was admitted. Without a transaction, its handler can have changed anything.</summary>
+    /// <summary>The command was admitted. Without a transaction, its handler may have changed anything.</summary>
     Admitted,
 
     /// <summary>A transaction holds the changes of the handler back, so the command can run again.</summary>

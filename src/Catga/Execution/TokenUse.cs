@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace Catga.Execution;
 
-/// <summary>Finds out whether a handler can have noticed its cancellation. In each case of doubt, it can.</summary>
+/// <summary>Determines whether a handler may have observed its cancellation. Assumes so when in doubt.</summary>
 /// <remarks>
 /// A handler that has left its loop returns the same success as one that has finished. But one that never reads its
 /// token has always finished.

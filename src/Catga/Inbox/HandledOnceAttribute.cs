@@ -1,8 +1,8 @@
 namespace Catga.Inbox;
 
 /// <summary>
-/// Handles a repeated request only once: a repeat gets the reply of the first one. The request must implement
-/// <see cref="IIdentified"/>. Use the attribute on a handler, or on the assembly for all requests that have an id.
+/// Handles a request only once, and returns the original reply to duplicates. The request must implement
+/// <see cref="IIdentified"/>. Use the attribute on a handler, or on the assembly for all requests that have an ID.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(InboxBehavior<,>), Order = BehaviorOrder.Inbox)]

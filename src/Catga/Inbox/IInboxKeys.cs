@@ -1,11 +1,11 @@
 namespace Catga.Inbox;
 
-/// <summary>Adds to the key of a message the values that a store compares in addition to the message id.</summary>
+/// <summary>Completes a message key with the values that a store compares in addition to the message ID.</summary>
 public interface IInboxKeys
 {
     /// <summary>Adds the caller and the digest to a key.</summary>
     /// <typeparam name="TRequest">The type of the message.</typeparam>
-    /// <param name="key">The key with the name and the id of the message.</param>
+    /// <param name="key">The key with the name and the ID of the message.</param>
     /// <param name="request">The message.</param>
     /// <returns>The same key with <see cref="InboxKey.Caller"/> and <see cref="InboxKey.Digest"/>.</returns>
     InboxKey Complete<TRequest>(InboxKey key, TRequest request);

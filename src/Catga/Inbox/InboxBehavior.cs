@@ -4,30 +4,30 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Inbox;
 
 /// <summary>
-/// Handles each message only once and returns the recorded reply to repeats. <see cref="HandledOnceAttribute"/> adds it
-/// to a chain.
+/// Handles each message only once and returns the recorded reply to duplicates. <see cref="HandledOnceAttribute"/> adds
+/// this behavior to a chain.
 /// </summary>
 /// <remarks>
 /// <para>
-/// While the first message is being handled, repeats wait for its reply. Successes and most refusals are recorded. A
-/// repeat runs the handler again after an exception, a cancellation, or one of the errors
+/// While the first message is being handled, duplicates wait for its reply. Successes and most failures are recorded. A
+/// duplicate runs the handler again after an exception, a cancellation, or one of the errors
 /// <see cref="CatgaErrorCodes.Unavailable"/>, <see cref="CatgaErrorCodes.TimedOut"/>,
 /// <see cref="CatgaErrorCodes.Unauthorized"/>, <see cref="CatgaErrorCodes.Forbidden"/> and
-/// <see cref="CatgaErrorCodes.Uninitialized"/>, because these say nothing about the message itself. The same applies
-/// to a missing leader and to an unknown outcome in a cluster, and to each refusal during the delivery of a message
-/// from the outbox or a bus, whose retries must reach the handler.
+/// <see cref="CatgaErrorCodes.Uninitialized"/>, because these say nothing about the message itself. The same applies to
+/// a missing leader or an unknown outcome in a cluster, and to any failure while a message is delivered from the outbox
+/// or a bus, because its retries must reach the handler.
 /// </para>
 /// <para>
-/// Two messages with the same type and the same id count as the same message. Their contents and their callers are
-/// compared only if the store provides an <see cref="IInboxKeys"/>, as the replicated store does. A handler must not
-/// send its own message again with the same id, because it would wait for itself forever.
+/// Two messages with the same type and ID count as the same message. Their content and callers are compared only if the
+/// store provides an <see cref="IInboxKeys"/>, as the replicated store does. A handler must not resend its own message
+/// with the same ID, because it would wait for itself forever.
 /// </para>
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="store">Stores the replies.</param>
-/// <param name="logger">Logs repeated messages.</param>
-/// <param name="keys">Adds the values that the store compares in addition to the id; null when there are none.</param>
+/// <param name="logger">Logs duplicate messages.</param>
+/// <param name="keys">Adds the values that the store compares in addition to the ID; null when there are none.</param>
 [NeedsCall(typeof(IInboxStore), NeedsCallAttribute.AnyStore)]
 public sealed class InboxBehavior<TRequest, TResponse>(
     IInboxStore store, ILogger<InboxBehavior<TRequest, TResponse>>? logger = null, IInboxKeys? keys = null)

@@ -2,21 +2,20 @@ using System.Runtime.InteropServices;
 
 namespace Catga.Inbox;
 
-/// <summary>Identifies a message by its name, its id and its caller. The digest is not compared.</summary>
+/// <summary>Identifies a message by its name, its ID and its caller. The digest is not compared.</summary>
 /// <param name="MessageName">
-/// The name that identifies the message outside this process. Messages with different names can have the same id.
+/// The name that identifies the message outside this process. Messages with different names can have the same ID.
 /// </param>
-/// <param name="MessageId">The id that the sender chose.</param>
+/// <param name="MessageId">The ID that the sender chose.</param>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct InboxKey(string MessageName, Guid MessageId)
 {
-    /// <summary>The name of the caller. Messages of different callers can have the same id.</summary>
+    /// <summary>The name of the caller. Messages from different callers can have the same ID.</summary>
     /// <value>Null when the store does not compare callers. Default: null.</value>
     public string? Caller { get; init; }
 
     /// <summary>
-    /// A digest of the content of the message. With it, a store can refuse a message that has the id of another one but
-    /// a different content.
+    /// A digest of the message content, which lets a store reject a message that reuses an ID with different content.
     /// </summary>
     /// <value>Empty when the store does not compare contents. Default: empty.</value>
     public ReadOnlyMemory<byte> Digest { get; init; }

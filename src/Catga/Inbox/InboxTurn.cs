@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Catga.Inbox;
 
-/// <summary>Says whether the caller must handle a message, or contains the reply that was recorded before.</summary>
+/// <summary>Indicates that the caller must handle a message, or contains the previously recorded reply.</summary>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct InboxTurn<TResponse>

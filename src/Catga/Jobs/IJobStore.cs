@@ -7,66 +7,69 @@ namespace Catga.Jobs;
 public interface IJobStore
 {
     /// <summary>
-    /// Whether the caller is in a transaction of this store. <see cref="SaveAsync"/> then belongs to the transaction.
+    /// Whether the caller is in a transaction on this store. If so, <see cref="SaveAsync"/> is part of that
+    /// transaction.
     /// </summary>
     bool IsInTransaction { get; }
 
-    /// <summary>Reads jobs in the order of their names.</summary>
-    /// <param name="after">Only jobs with a later name are read; null to start with the first one.</param>
+    /// <summary>Reads jobs, ordered by name.</summary>
+    /// <param name="after">Reads only jobs whose names sort after this one; null to start with the first job.</param>
     /// <param name="max">The maximum number of jobs; at least 1.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The jobs.</returns>
     ValueTask<IReadOnlyList<JobRecord>> ReadJobsAsync(
         string? after, int max, CancellationToken cancellationToken = default);
 
-    /// <summary>Finds jobs by their names.</summary>
+    /// <summary>Finds jobs by name.</summary>
     /// <param name="names">The names.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The jobs that exist, in any order.</returns>
     ValueTask<IReadOnlyList<JobRecord>> FindJobsAsync(
         IReadOnlyCollection<string> names, CancellationToken cancellationToken = default);
 
     /// <summary>Finds the jobs whose next run is due first.</summary>
     /// <param name="max">The maximum number of jobs; at least 1.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>Jobs that have a next run, in the order of that time.</returns>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The jobs that have a next run, ordered by its due time.</returns>
     ValueTask<IReadOnlyList<JobRecord>> FindNextJobsAsync(int max, CancellationToken cancellationToken = default);
 
-    /// <summary>Finds runs by their ids.</summary>
-    /// <param name="ids">The ids.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <summary>Finds runs by ID.</summary>
+    /// <param name="ids">The IDs.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs that exist, in any order.</returns>
     ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
         IReadOnlyCollection<Guid> ids, CancellationToken cancellationToken = default);
 
-    /// <summary>Finds runs by their state.</summary>
+    /// <summary>Finds runs by state.</summary>
     /// <param name="state">The state.</param>
     /// <param name="max">The maximum number of runs; at least 1.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>The runs in the order of <see cref="JobRun.StartAt"/>.</returns>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The runs, ordered by <see cref="JobRun.StartAt"/>.</returns>
     ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
         JobRunState state, int max, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the newest runs of a job.</summary>
-    /// <param name="job">The name of the job; empty for the delayed commands that are in no queue.</param>
+    /// <param name="job">The name of the job; empty for delayed commands that are not in a queue.</param>
     /// <param name="max">The maximum number of runs; at least 1.</param>
-    /// <param name="until">Later runs are not read, such as delayed commands that wait; null to read all.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>The runs, with the one that was due last at the beginning.</returns>
+    /// <param name="until">
+    /// Excludes runs after this time, such as waiting delayed commands; null to read all runs.
+    /// </param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The runs, latest due time first.</returns>
     ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(
         string job, int max, DateTimeOffset? until = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Stores all changes, or none if one of the records was changed in the meantime.</summary>
+    /// <summary>Stores all changes, or none if one of the records was modified concurrently.</summary>
     /// <param name="changes">The changes.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// Whether the changes were stored. Each record then has the next <see cref="JobRecord.Version"/>. With false,
-    /// nothing was stored, because a record has another version, exists already, or does not exist any more.
+    /// True if the changes were stored, in which case each record has the next <see cref="JobRecord.Version"/>. False
+    /// if nothing was stored because a record has a different version, already exists or no longer exists.
     /// </returns>
     ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Changes of jobs and runs that belong together.</summary>
+/// <summary>A set of job and run changes that are stored together.</summary>
 public sealed record JobChanges
 {
     /// <summary>The jobs to add (with version 0) or to replace.</summary>

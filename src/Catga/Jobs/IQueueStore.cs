@@ -8,7 +8,7 @@ namespace Catga.Jobs;
 /// </remarks>
 internal interface IQueueStore
 {
-    /// <summary>Whether the transaction of a handler holds up all other writers, and so also the heartbeat.</summary>
+    /// <summary>Whether a handler's transaction blocks all other writers, including the heartbeat.</summary>
     bool WaitsForHandlers => false;
 
     /// <summary>Stores the heartbeats; null if they are changes like all others.</summary>

@@ -1,12 +1,12 @@
 namespace Catga.Jobs;
 
-/// <summary>A command with a schedule, as a store keeps it.</summary>
+/// <summary>The stored form of a job, which is a command with a schedule.</summary>
 public sealed record JobRecord
 {
     /// <summary>The unique name of the job.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The name of the command, as <see cref="MessageNameAttribute"/> gives it.</summary>
+    /// <summary>The name of the command. See <see cref="MessageNameAttribute"/>.</summary>
     public required string Message { get; init; }
 
     /// <summary>The command as JSON.</summary>
@@ -15,11 +15,11 @@ public sealed record JobRecord
     /// <summary>A cron expression, or an interval such as <c>00:00:30</c>.</summary>
     public required string Schedule { get; init; }
 
-    /// <summary>The IANA name of the time zone of the cron expression.</summary>
+    /// <summary>The IANA time zone name for the cron expression.</summary>
     /// <value>Default: <c>UTC</c>.</value>
     public string TimeZone { get; init; } = "UTC";
 
-    /// <summary>Whether the job was created at run time. Otherwise, the code of the application declares it.</summary>
+    /// <summary>Whether the job was created at run time instead of being declared in application code.</summary>
     public bool IsCreatedAtRunTime { get; init; }
 
     /// <summary>Whether an operator has paused the job.</summary>
@@ -29,21 +29,23 @@ public sealed record JobRecord
     /// <value>Null while the job is paused, or if its schedule has ended.</value>
     public DateTimeOffset? NextRun { get; init; }
 
-    /// <summary>The id of the newest run; null if there was none.</summary>
+    /// <summary>The ID of the newest run; null if there was none.</summary>
     public Guid? LastRunId { get; init; }
 
     /// <summary>How late a run may start. A later run is recorded as missed.</summary>
     /// <value>Default: 1 hour.</value>
     public TimeSpan CatchUpWithin { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Whether all missed runs are made up for, at most the last 100, and not only the newest one.</summary>
+    /// <summary>Whether to catch up on all missed runs, up to the last 100, instead of only the latest one.</summary>
     public bool RunsAllMissed { get; init; }
 
-    /// <summary>How often a failed run is attempted in total.</summary>
+    /// <summary>The maximum number of attempts for each run, including the first.</summary>
     /// <value>Default: 3.</value>
     public int MaxAttempts { get; init; } = 3;
 
-    /// <summary>The number of changes of this record. A store refuses a change that is based on an older one.</summary>
+    /// <summary>
+    /// The number of times this record has changed. A store rejects a change based on an older version.
+    /// </summary>
     /// <value>0 for a record that is not stored yet.</value>
     public long Version { get; init; }
 }

@@ -2,7 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace Catga.Jobs;
 
-/// <summary>Stored work: a run of a job, a delayed or enqueued command, or an event for one handler.</summary>
+/// <summary>
+/// A stored unit of background work: a job run, a delayed or enqueued command, or an event for one handler.
+/// </summary>
 public sealed record JobRun
 {
     /// <summary>
@@ -13,16 +15,14 @@ public sealed record JobRun
     /// <summary>The header that has the id of the message which a run delivers.</summary>
     internal const string MessageIdHeader = "catga-run-message-id";
 
-    /// <summary>
-    /// The id of the run. Every node calculates the same one from the job and the time when it is due.
-    /// </summary>
+    /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }
 
     /// <summary>The name of the job.</summary>
-    /// <value>Empty for a command that was delayed or enqueued, which belongs to no job.</value>
+    /// <value>Empty for a delayed or enqueued command, which does not belong to a job.</value>
     public required string Job { get; init; }
 
-    /// <summary>The name of the command; or that of the event, <c>#</c>, and that of its handler.</summary>
+    /// <summary>The command name, or the event name and handler name separated by <c>#</c>.</summary>
     public required string Message { get; init; }
 
     /// <summary>The command as JSON.</summary>
@@ -31,21 +31,23 @@ public sealed record JobRun
     /// <summary>When the run was due.</summary>
     public required DateTimeOffset DueAt { get; init; }
 
-    /// <summary>The earliest time of the next attempt. After the end, it gives the order of the history.</summary>
+    /// <summary>
+    /// The earliest time of the next attempt. After the run ends, this value determines its position in the history.
+    /// </summary>
     public required DateTimeOffset StartAt { get; init; }
 
-    /// <summary>What has become of the run.</summary>
+    /// <summary>The state of the run.</summary>
     public JobRunState State { get; init; }
 
-    /// <summary>How often an attempt was begun. The number is stored before the handler runs.</summary>
+    /// <summary>The number of attempts that have started. It is stored before the handler runs.</summary>
     public int Starts { get; init; }
 
     /// <summary>How many attempts have failed with an error.</summary>
     public int Failures { get; init; }
 
     /// <summary>
-    /// The commit index of the cluster before the first attempt. The replicated store has recorded every answer to this
-    /// run after it.
+    /// The cluster's commit index before the first attempt. Any reply to this run is recorded in the replicated store
+    /// after this index.
     /// </summary>
     /// <value>0 if there was no attempt, or if there is no cluster.</value>
     public long CommitIndex { get; init; }
@@ -59,10 +61,12 @@ public sealed record JobRun
     /// <summary>When the run ended; null while it has not ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Why the last attempt failed, or why the run did not take place; null if there is no reason.</summary>
+    /// <summary>Why the last attempt failed, or why the run was not executed; null if there is no reason.</summary>
     public string? Error { get; init; }
 
-    /// <summary>The number of changes of this record. A store refuses a change that is based on an older one.</summary>
+    /// <summary>
+    /// The number of times this record has changed. A store rejects a change based on an older version.
+    /// </summary>
     /// <value>0 for a record that is not stored yet.</value>
     public long Version { get; init; }
 
@@ -71,36 +75,38 @@ public sealed record JobRun
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Queue { get; init; }
 
-    /// <summary>A digest of the key. Runs of a queue with the same key take turns.</summary>
-    /// <value>Null if the run waits for no other one.</value>
+    /// <summary>A digest of the key. Runs with the same queue and key execute one at a time.</summary>
+    /// <value>Null if the run does not wait for other runs.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Key { get; init; }
 
-    /// <summary>Whether it is the turn of this run. It keeps its key between its attempts.</summary>
+    /// <summary>Whether this run holds its key. A run keeps the key between attempts.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsKey { get; init; }
 
-    /// <summary>Whether the run waits for another one with the same key.</summary>
+    /// <summary>Whether the run is waiting for another run with the same key.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsBlocked { get; init; }
 
-    /// <summary>Whether the caller has chosen the id. A queue remembers such a run for a while after its end.</summary>
+    /// <summary>Whether the caller chose the ID. A queue retains such a run for a while after it ends.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOwnId { get; init; }
 
-    /// <summary>The process that has taken the run from its queue last. Each start of a process has a new id.</summary>
+    /// <summary>
+    /// The process that last took the run from its queue. A process gets a new ID each time it starts.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Worker { get; init; }
 
-    /// <summary>The caller who has enqueued the command; null if that is not known.</summary>
+    /// <summary>The caller that enqueued the command; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Caller { get; init; }
 
-    /// <summary>The headers that travel with the command; null if there are none.</summary>
+    /// <summary>The headers propagated with the command; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
-    /// <summary>The W3C id of the activity that has enqueued the command, or of the attempt that has failed.</summary>
+    /// <summary>The W3C ID of the activity that enqueued the command, or of the failed attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? TraceParent { get; init; }
 
@@ -108,11 +114,13 @@ public sealed record JobRun
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? StackTrace { get; init; }
 
-    /// <summary>What the running handler has reported last. Only the methods that find runs fill it in.</summary>
+    /// <summary>
+    /// The progress that the running handler last reported. Only the methods that find runs populate it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RunProgress? Progress { get; init; }
 
-    /// <summary>The id under which a tracing system has the run; null if it has no trace.</summary>
+    /// <summary>The run's trace ID; null if it has no trace.</summary>
     [JsonIgnore]
     public string? TraceId => TraceParent?.Split('-') is [_, var id, ..] ? id : null;
 
@@ -142,32 +150,32 @@ public sealed record JobRun
     };
 }
 
-/// <summary>How far a handler is with its work.</summary>
+/// <summary>The progress of a handler.</summary>
 /// <param name="Percent">0 to 100.</param>
-/// <param name="Text">What the handler does at the moment; null if it does not say.</param>
+/// <param name="Text">What the handler is currently doing; null if it did not provide a description.</param>
 public sealed record RunProgress(int Percent, string? Text);
 
 /// <summary>The state of a run.</summary>
 public enum JobRunState
 {
-    /// <summary>The run waits for its time, or for its next attempt.</summary>
+    /// <summary>The run is waiting for its due time or its next attempt.</summary>
     Waiting,
 
-    /// <summary>The handler runs, or its node has ended without an answer.</summary>
+    /// <summary>The handler is running, or its node stopped without reporting a result.</summary>
     Running,
 
-    /// <summary>The handler has returned a success.</summary>
+    /// <summary>The handler succeeded.</summary>
     Succeeded,
 
-    /// <summary>The last attempt has failed.</summary>
+    /// <summary>The last attempt failed.</summary>
     Failed,
 
-    /// <summary>The previous run of the job had not ended, or an equal command was waiting.</summary>
+    /// <summary>The job's previous run had not ended, or an identical command was waiting.</summary>
     Skipped,
 
     /// <summary>No node could start the run in time.</summary>
     Missed,
 
-    /// <summary>The run was cancelled or stopped.</summary>
+    /// <summary>The run was canceled or stopped.</summary>
     Cancelled,
 }

@@ -4,30 +4,30 @@ using System.Text.Encodings.Web;
 
 namespace Catga.Jobs;
 
-/// <summary>Describes the runs to find. A run must meet all conditions that have a value.</summary>
+/// <summary>Search criteria for runs. A run must match every criterion that has a value.</summary>
 public sealed record RunSearch
 {
-    /// <summary>The id of the run.</summary>
+    /// <summary>The ID of the run.</summary>
     public Guid? Id { get; init; }
 
     /// <summary>The state of the runs.</summary>
     public JobRunState? State { get; init; }
 
-    /// <summary>Whether the runs wait for another attempt after a failure.</summary>
+    /// <summary>Whether the runs are waiting for a retry after a failure.</summary>
     public bool? IsRetried { get; init; }
 
-    /// <summary>The name of the queue; empty for the jobs and delayed commands that are in no queue.</summary>
+    /// <summary>The queue name; empty for jobs and delayed commands that are not in a queue.</summary>
     public string? Queue { get; init; }
 
-    /// <summary>The whole name of the command, or of the job.</summary>
+    /// <summary>The exact command name or job name.</summary>
     public string? Name { get; init; }
 
     /// <summary>
-    /// A part of the name, the content or the error, such as the number of a customer. Case is ignored.
+    /// Text to find in the name, content or error, such as a customer number. The search is case-insensitive.
     /// </summary>
     public string? Text { get; init; }
 
-    /// <summary>How many runs are left out at the beginning, to get the next page.</summary>
+    /// <summary>The number of runs to skip, for paging.</summary>
     /// <value>0 to 10,000. Default: 0.</value>
     public int Skip { get; init; }
 

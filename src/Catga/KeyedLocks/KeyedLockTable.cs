@@ -37,7 +37,7 @@ internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
         HandlerContext around = commands.Context;
         HeldKey? outer = around.Turn is { HasEnded: false } running ? running : null;
 
-        // Two handlers that hold something could wait for each other for ever. A database notices that, and the
+        // Two handlers that hold something could wait for each other forever. A database notices that, and the
         // replicated store repeats one of their transactions.
         TaskCompletionSource? own = outer is null && around.Transaction is null
             ? new(TaskCreationOptions.RunContinuationsAsynchronously)

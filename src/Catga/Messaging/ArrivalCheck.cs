@@ -34,7 +34,7 @@ internal sealed class ArrivalCheck
         if (isFixed && state is { Refusal: null, IsCertain: true, RunsOwnCode: false })
             return;
 
-        // If the JSON has the whole value, a change can be intended, or the readers have types of their own.
+        // If the JSON has the whole value, a change can be intended, or the readers have their own types.
         ArrivalCheck check = new(contract, state, copying) { Warn = state.IsCertain ? warn : null };
         Action<object>? first = contract.OnSerializing;
         contract.OnSerializing = first + check.Check;

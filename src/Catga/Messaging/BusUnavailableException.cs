@@ -1,8 +1,8 @@
 namespace Catga.Messaging;
 
 /// <summary>
-/// The exception of a bus that cannot send anything at the moment. The outbox then keeps the message, however long that
-/// takes. After other exceptions, it gives the message up in the end.
+/// Thrown by a bus that is temporarily unable to send any message. The outbox then keeps the message for as long as
+/// necessary. After other exceptions, it eventually dead-letters the message.
 /// </summary>
 /// <param name="message">Why the bus cannot send.</param>
 /// <param name="cause">The exception that was thrown by the connection, if any.</param>

@@ -13,7 +13,7 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
 
     private static readonly string[] Ids = [MessageHeaders.CorrelationId, MessageHeaders.ConversationId];
 
-    // Brokers and tracing give these names a meaning of their own.
+    // Brokers and tracing give these names a special meaning.
     private static readonly string[] ReservedPrefixes = ["catga-", "MT-", "x-first-death", "x-last-death"];
     private static readonly string[] ReservedNames =
         ["CC", "BCC", "traceparent", "tracestate", "x-death", "x-delivery-count"];

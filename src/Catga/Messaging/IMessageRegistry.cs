@@ -20,7 +20,7 @@ public interface IMessageRegistry
     /// <param name="messageType">The type of the message.</param>
     /// <returns>The name that identifies the message outside this process.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The type is not registered. The message of the exception says how to register it.
+    /// The type is not registered. The exception message explains how to register it.
     /// </exception>
     string GetName(Type messageType);
 

@@ -9,7 +9,7 @@ internal interface IUnsavedChanges
     /// <summary>Returns a function that takes back the unsaved changes of entities that have none now.</summary>
     Action PrepareDiscard();
 
-    /// <summary>Reports the changes that the handlers of an event have left, because its scope ends now.</summary>
+    /// <summary>Reports the changes that event handlers left unsaved when the event's scope ends.</summary>
     /// <exception cref="InvalidOperationException">There are such changes, and the service refuses that.</exception>
     void CheckEvent(Type eventType);
 }

@@ -3,7 +3,7 @@ namespace Catga.Messaging;
 /// <summary>A message that is sent between processes: its content and the metadata that the receiver needs.</summary>
 public record MessageEnvelope
 {
-    /// <summary>The id of the message. It is the same for every delivery.</summary>
+    /// <summary>The ID of the message. It is the same for every delivery.</summary>
     public required Guid Id { get; init; }
 
     /// <summary>The registered name of the message. See <see cref="MessageNameAttribute"/>.</summary>
@@ -26,12 +26,10 @@ public record MessageEnvelope
     /// <value>Null when there was no activity.</value>
     public string? TraceParent { get; init; }
 
-    /// <summary>Additional data of the tracing system, in the format of the W3C <c>tracestate</c> header.</summary>
+    /// <summary>Vendor-specific trace data, in the format of the W3C <c>tracestate</c> header.</summary>
     public string? TraceState { get; init; }
 
-    /// <summary>
-    /// Additional values of the message. <see cref="MessageHeaders"/> contains the names that Catga itself uses.
-    /// </summary>
+    /// <summary>The message headers. <see cref="MessageHeaders"/> contains the names that Catga uses.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = MessageHeaders.None;
 
     /// <summary>Copies the headers of this envelope and adds one.</summary>

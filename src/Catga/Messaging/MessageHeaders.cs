@@ -6,18 +6,18 @@ namespace Catga.Messaging;
 public static class MessageHeaders
 {
     /// <summary>
-    /// The value is <c>true</c> when the message may have been published before. The receiver should then check the id.
+    /// The value is <c>true</c> when the message may have been published before. The receiver should then check the ID.
     /// </summary>
     public const string Redelivered = "catga-redelivered";
 
-    /// <summary>The value is <c>true</c> when the message was a dead letter that someone published again.</summary>
+    /// <summary>The value is <c>true</c> when the message is a replayed dead letter.</summary>
     public const string Replayed = "catga-replayed";
 
-    /// <summary>An id that a client or another service has chosen for a piece of work. It always travels on.</summary>
+    /// <summary>An ID that a client or another service assigned to an operation. It is always propagated.</summary>
     public const string CorrelationId = "catga-correlation-id";
 
     /// <summary>
-    /// The id that all messages share which one request or one first message has caused. It always travels on.
+    /// The ID shared by all messages that result from one request or initial message. It is always propagated.
     /// </summary>
     public const string ConversationId = "catga-conversation-id";
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 namespace Catga.Messaging;
 
 /// <summary>
-/// Converts messages to JSON and back. It also works in programs that are trimmed or compiled ahead of time.
+/// Converts messages to JSON and back. It also works in applications that are trimmed or compiled ahead of time.
 /// </summary>
 public sealed class MessageSerializer
 {
@@ -29,7 +29,8 @@ public sealed class MessageSerializer
     /// <param name="message">The message.</param>
     /// <returns>The JSON, in UTF-8.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The JSON options do not contain the type, the message is too large, or a value in it would not arrive as it is.
+    /// The JSON options do not contain the type, the message is too large, or one of its values would not survive a
+    /// round trip.
     /// </exception>
     public byte[] Serialize(object message)
     {

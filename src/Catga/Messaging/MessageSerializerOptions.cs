@@ -11,10 +11,11 @@ public sealed class MessageSerializerOptions
     private int? _maxPayloadBytes;
 
     /// <summary>
-    /// The JSON options. If your program is trimmed or compiled ahead of time, add your source-generated contexts here.
+    /// The JSON options. If your application is trimmed or compiled ahead of time, add your source-generated contexts
+    /// here.
     /// </summary>
     /// <value>
-    /// Default: camel-case names, and reflection where the program allows it. To add a context, call
+    /// Default: camel-case names, and reflection where the application allows it. To add a context, call
     /// <c>Json.TypeInfoResolverChain.Insert(0, MyContext.Default)</c>.
     /// </value>
     public JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
@@ -24,7 +25,7 @@ public sealed class MessageSerializerOptions
     };
 
     /// <summary>The maximum size of a serialized message in bytes, for sending and for receiving.</summary>
-    /// <value>1 to 1,073,741,824. Default: 1,048,576 (1 MiB), or the higher limit of the broker.</value>
+    /// <value>1 to 1,073,741,824. Default: 1,048,576 (1 MiB), or the broker's limit if that is higher.</value>
     public int MaxPayloadBytes
     {
         get => _maxPayloadBytes ?? int.Clamp(BusLimit, 1024 * 1024, 1024 * 1024 * 1024);
@@ -32,10 +33,12 @@ public sealed class MessageSerializerOptions
     }
 
     /// <summary>
-    /// Whether a message of a bus is refused if it lacks a member that has no default value, if it has null for a
-    /// member that is not nullable, or a value whose meaning is open, such as a number that its enum lacks.
+    /// Whether Catga rejects a bus message that lacks a member with no default value, has null for a non-nullable
+    /// member, or has an ambiguous value, such as an undefined enum number.
     /// </summary>
-    /// <value>Default: false, which means a warning. <c>UseDatabase</c> and <c>UseReplicatedStore</c> set it.</value>
+    /// <value>
+    /// Default: false, which logs a warning. <c>UseDatabase</c> and <c>UseReplicatedStore</c> set it to true.
+    /// </value>
     public bool RefusesIncompleteMessages
     {
         get;
@@ -49,11 +52,11 @@ public sealed class MessageSerializerOptions
     internal int BusLimit { get; set; }
 
     /// <summary>
-    /// Whether published messages have the member names of their types, such as <c>OrderId</c>, instead of
-    /// <c>orderId</c>. Services that read JSON with the default options of .NET need this.
+    /// Whether published messages use member names as declared, such as <c>OrderId</c> instead of <c>orderId</c>.
+    /// Services that read JSON with the default .NET options need this.
     /// </summary>
     /// <value>
-    /// Default: false. You can change it at any time, because this library reads both. It does not apply to commands
+    /// Default: false. You can change it at any time, because Catga reads both forms. It does not apply to commands
     /// that are forwarded in a cluster, or to stored values.
     /// </value>
     public bool UsesDeclaredNames { get; set; }

@@ -3,11 +3,11 @@ using System.Diagnostics;
 namespace Catga.Messaging;
 
 /// <summary>
-/// Creates the envelopes of messages, with a new id, the registered name, the serialized content and the current trace.
+/// Creates the envelopes of messages, with a new ID, the registered name, the serialized content and the current trace.
 /// </summary>
 /// <param name="registry">The registered messages.</param>
 /// <param name="serializer">Serializes the content.</param>
-/// <param name="clock">Provides the time that is part of each id.</param>
+/// <param name="clock">Provides the time that is part of each ID.</param>
 public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer serializer, TimeProvider clock)
 {
     /// <summary>Returns the headers that travel with the running code.</summary>
@@ -16,7 +16,7 @@ public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer s
     /// <summary>Creates the envelope of a message. Later changes to the message do not change the envelope.</summary>
     /// <param name="message">The message.</param>
     /// <param name="key">Messages with the same key keep their order; null when the order does not matter.</param>
-    /// <returns>The envelope. Its id is a UUID of version 7.</returns>
+    /// <returns>The envelope. Its ID is a version 7 UUID.</returns>
     /// <exception cref="InvalidOperationException">
     /// The message is not registered, cannot be serialized, or is too large.
     /// </exception>

@@ -29,7 +29,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
 
     /// <summary>Adds the rule to JSON options, unless they have it or are already in use.</summary>
     /// <param name="json">The options.</param>
-    /// <param name="warn">Reports a member that the code of its own type changes; null to refuse such a value.</param>
+    /// <param name="warn">Reports a member that its declaring type's code changes; null to reject such a value.</param>
     internal static void AddTo(JsonSerializerOptions json, Action<Type, string>? warn = null)
     {
         if (json.IsReadOnly || json.TypeInfoResolver is null || json.TypeInfoResolverChain.Any(IsRoundTrip))

@@ -37,7 +37,7 @@ internal sealed class StoredMember
     /// <summary>Whether the compiler or a setter connects the member with its value, and not only a name.</summary>
     internal bool IsCertain { get; }
 
-    /// <summary>Returns a method that sets the member; null when the member has no value of its own.</summary>
+    /// <summary>Returns a method that sets the member; null when the member does not store its own value.</summary>
     internal Action<object, object?>? FindSetter()
     {
         if (_property is { SetMethod: not null } property)

@@ -1,8 +1,7 @@
 namespace Catga.Messaging;
 
 /// <summary>
-/// The exception for a message that cannot be delivered in this process. Trying again does not help until the
-/// application changes.
+/// Thrown when a message cannot be delivered in this process. A retry cannot succeed until the application changes.
 /// </summary>
 public sealed class UndeliverableMessageException : InvalidOperationException
 {
@@ -17,10 +16,10 @@ public sealed class UndeliverableMessageException : InvalidOperationException
         MessageId = envelope.Id;
     }
 
-    /// <summary>The name in the envelope of the message.</summary>
+    /// <summary>The message name from the envelope.</summary>
     public string MessageName { get; }
 
-    /// <summary>The id of the message.</summary>
+    /// <summary>The ID of the message.</summary>
     public Guid MessageId { get; }
 
     /// <summary>Whether this process does not know the name. During an update, another replica may know it.</summary>

@@ -19,10 +19,10 @@ public interface IOutbox
     /// matter.
     /// </param>
     /// <param name="delay">
-    /// How long to wait after the message was stored, measured by the clock of the store. Must not be negative.
-    /// Default: zero. Other messages with the same key do not wait for a delayed message.
+    /// How long to wait after the message was stored, measured by the store's clock. Must not be negative. Default:
+    /// zero. Other messages with the same key do not wait for a delayed message.
     /// </param>
-    /// <returns>The id of the message. It is the same for every delivery.</returns>
+    /// <returns>The ID of the message. It is the same for every delivery.</returns>
     /// <exception cref="InvalidOperationException">
     /// No handler with an outbox is running, or the notification is not registered, cannot be serialized, or is too
     /// large.

@@ -1,8 +1,8 @@
 namespace Catga.Outbox;
 
 /// <summary>
-/// Shows operators the state of an outbox, and lets them decide about messages that could not be published. Every
-/// outbox of Catga registers it.
+/// Lets operators inspect an outbox and replay or discard messages that could not be published. Every Catga outbox
+/// registers this service.
 /// </summary>
 /// <remarks>
 /// In a cluster with the replicated store, only the leader can replay and discard messages. On other nodes, these
@@ -13,23 +13,23 @@ public interface IOutboxOperations : IOutboxDeadLetters
     private const int BatchSize = 100;
 
     /// <summary>Reads the state of the outbox, as this node knows it.</summary>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>The state. A database has to count its messages for it.</returns>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The state. A database store must count its messages to provide it.</returns>
     ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Removes a dead letter, which is then never published.</summary>
-    /// <param name="messageId">The id of the message.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <summary>Removes a dead letter without publishing it.</summary>
+    /// <param name="messageId">The ID of the message.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// A success, or <see cref="CatgaErrorCodes.NotFound"/> when there is no dead letter with this id.
+    /// A success, or <see cref="CatgaErrorCodes.NotFound"/> when there is no dead letter with this ID.
     /// </returns>
     ValueTask<CatgaResult<Unit>> DiscardAsync(Guid messageId, CancellationToken cancellationToken = default);
 
-    /// <summary>Publishes all dead letters again, starting with the oldest one.</summary>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <summary>Republishes all dead letters, oldest first.</summary>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// The number of messages; or the first error of <see cref="IOutboxDeadLetters.ReplayAsync"/>, after which the
-    /// other messages are still dead letters.
+    /// The number of replayed messages, or the first error from <see cref="IOutboxDeadLetters.ReplayAsync"/>. After an
+    /// error, the remaining messages stay dead letters.
     /// </returns>
     async ValueTask<CatgaResult<int>> ReplayAllAsync(CancellationToken cancellationToken = default)
     {
@@ -48,7 +48,7 @@ public interface IOutboxOperations : IOutboxDeadLetters
                 CatgaResult<Unit> result = await ReplayAsync(messageId, cancellationToken).ConfigureAwait(false);
                 if (result.IsSuccess)
                     replayed++;
-                else if (result.Error.Code != CatgaErrorCodes.NotFound) // Somebody else can have been faster.
+                else if (result.Error.Code != CatgaErrorCodes.NotFound) // Another caller may have been faster.
                     return result.Error;
             }
         }

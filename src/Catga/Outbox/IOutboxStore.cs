@@ -24,24 +24,24 @@ public interface IOutboxStore
     /// If the caller uses a transaction that the store knows, the messages are stored in that transaction. Otherwise,
     /// they are stored immediately.
     /// </remarks>
-    /// <param name="messages">The messages, in order. Their ids must be new.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting before the messages are stored.</param>
+    /// <param name="messages">The messages, in order. Their IDs must be new.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting before the messages are stored.</param>
     /// <returns>
     /// A success, or the reason why nothing was stored: <see cref="CatgaErrorCodes.Unavailable"/> when the store is
     /// full.
     /// </returns>
-    /// <exception cref="ArgumentException">An id is already in the store, or occurs twice in the list.</exception>
+    /// <exception cref="ArgumentException">An ID is already in the store, or occurs twice in the list.</exception>
     ValueTask<CatgaResult<Unit>> AppendAsync(
         IReadOnlyList<EnqueuedMessage> messages, CancellationToken cancellationToken = default);
 
-    /// <summary>Gets the next messages to publish. Replaces relays with older tokens.</summary>
+    /// <summary>Claims the next messages to publish, and fences out relays with older tokens.</summary>
     /// <remarks>
     /// A relay must complete or fail the messages of one claim before it claims again. Messages that were claimed but
-    /// not completed are returned again, with the header for redelivered messages.
+    /// not completed are returned again, with the redelivered header.
     /// </remarks>
     /// <param name="token">The fencing token of the relay.</param>
     /// <param name="max">The maximum number of messages; at least 1.</param>
-    /// <param name="cancellationToken">Cancelled when the relay stops.</param>
+    /// <param name="cancellationToken">Canceled when the relay stops.</param>
     /// <returns>
     /// The messages in the order in which they were stored, or an empty list when none is due. An error when a newer
     /// token has replaced this one.
@@ -49,11 +49,11 @@ public interface IOutboxStore
     ValueTask<CatgaResult<IReadOnlyList<OutboxMessage>>> ClaimAsync(
         FencingToken token, int max, CancellationToken cancellationToken = default);
 
-    /// <summary>Removes messages that were published from the store.</summary>
+    /// <summary>Removes published messages from the store.</summary>
     /// <param name="token">The token with which the messages were claimed.</param>
-    /// <param name="messageIds">The ids of the messages. Ids that are no longer in the store are ignored.</param>
+    /// <param name="messageIds">The IDs of the messages. IDs that are no longer in the store are ignored.</param>
     /// <param name="cancellationToken">
-    /// Cancelled when the relay stops waiting. The messages may then be published again.
+    /// Canceled when the relay stops waiting. The messages may then be published again.
     /// </param>
     /// <returns>A success, or an error when a newer token has replaced this one.</returns>
     ValueTask<CatgaResult<Unit>> CompleteAsync(
@@ -65,17 +65,17 @@ public interface IOutboxStore
     /// The messages that failed, with the reasons. Messages that are no longer in the store are ignored.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancelled when the relay stops waiting. The messages may then be published again.
+    /// Canceled when the relay stops waiting. The messages may then be published again.
     /// </param>
     /// <returns>A success, or an error when a newer token has replaced this one.</returns>
     ValueTask<CatgaResult<Unit>> FailAsync(
         FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Waits until there is a message to claim. The method does not poll: a change of the store ends the wait.
+    /// Waits until there is a message to claim. The method does not poll; a change in the store ends the wait.
     /// </summary>
     /// <param name="token">The fencing token of the relay.</param>
-    /// <param name="cancellationToken">Cancelled when the relay stops.</param>
+    /// <param name="cancellationToken">Canceled when the relay stops.</param>
     /// <returns>
     /// A success when there is a message to claim, or an error when a newer token has replaced this one.
     /// </returns>
@@ -85,21 +85,21 @@ public interface IOutboxStore
     /// Reads the messages that can be claimed now, without claiming them. Several callers can read the same messages.
     /// </summary>
     /// <remarks>
-    /// Use this method for your own relay, and make sure that it runs only once in the cluster. Catga's relay uses
+    /// Use this method for a custom relay, and make sure that only one instance runs in the cluster. Catga's relay uses
     /// <see cref="ClaimAsync"/>.
     /// </remarks>
     /// <param name="max">The maximum number of messages; at least 1.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The messages in the order in which they were stored.</returns>
     ValueTask<IReadOnlyList<OutboxMessage>> GetPendingAsync(int max, CancellationToken cancellationToken = default);
 
-    /// <summary>Removes a message that was published from the store.</summary>
+    /// <summary>Removes a published message from the store.</summary>
     /// <remarks>
-    /// This method checks no fencing token, so an old relay is not refused. Catga's relay uses
+    /// This method does not check a fencing token, so it does not reject a former relay. Catga's relay uses
     /// <see cref="CompleteAsync"/>.
     /// </remarks>
-    /// <param name="messageId">The id of the message. An id that is no longer in the store is ignored.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="messageId">The ID of the message. An ID that is no longer in the store is ignored.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>A task that completes when the message is removed.</returns>
     ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default);
 }

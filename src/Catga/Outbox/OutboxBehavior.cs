@@ -4,12 +4,12 @@ using Catga.Dispatch;
 namespace Catga.Outbox;
 
 /// <summary>
-/// Stores the messages of a handler after the handler has succeeded. <see cref="UsesOutboxAttribute"/> adds it to a
-/// chain.
+/// Stores the messages of a handler after the handler has succeeded. <see cref="UsesOutboxAttribute"/> adds this
+/// behavior to a chain.
 /// </summary>
 /// <remarks>
 /// <para>
-/// When a handler returns a failure, throws or is cancelled, its messages are discarded. If a handler sends another
+/// When a handler returns a failure, throws or is canceled, its messages are discarded. If a handler sends another
 /// request, the handler of that request has its own outbox: its messages are stored when it succeeds, even if the first
 /// handler fails later.
 /// </para>

@@ -11,7 +11,7 @@ namespace Catga.Outbox;
 /// <remarks>
 /// Code that controls a transaction, such as a unit of work or a DbContext, can take the messages with
 /// <see cref="TakeMessages"/> and store them in its transaction. <see cref="OutboxBehavior{TRequest, TResponse}"/>
-/// stores the messages that nobody has taken.
+/// stores any remaining messages.
 /// </remarks>
 public sealed class OutboxBuffer : IOutbox
 {

@@ -4,7 +4,7 @@ using Catga.Messaging;
 namespace Catga.Outbox;
 
 /// <summary>
-/// A stored message: the envelope and the state of its publication. All times come from the clock of the store.
+/// A stored message: the envelope and the state of its publication. All times come from the store's clock.
 /// </summary>
 public sealed record OutboxMessage : MessageEnvelope
 {
@@ -27,9 +27,9 @@ public sealed record OutboxMessage : MessageEnvelope
     public int Attempts { get; init; }
 
     /// <summary>
-    /// Whether this is certainly the first publication of the message, and no other message has the same id.
+    /// Whether this is certainly the first publication of the message, and no other message has the same ID.
     /// </summary>
-    /// <value>False when that is not known. Default: false.</value>
+    /// <value>False when that is unknown. Default: false.</value>
     public bool IsFirst { get; init; }
 
     /// <summary>Why the last attempt failed; null when none has failed.</summary>

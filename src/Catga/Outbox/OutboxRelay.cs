@@ -7,10 +7,10 @@ namespace Catga.Outbox;
 
 /// <summary>Publishes the messages of the outbox to the bus. Each message is published at least once.</summary>
 /// <remarks>
-/// Messages with different keys are published in parallel, and messages with the same key one after the other. A
-/// message that fails delays only the messages with the same key. With Catga's stores, neither retries nor a backlog of
-/// one key or one name hold up the other messages. If the process crashes after a message was published but before the
-/// store knows it, the message is published again with the same id.
+/// Messages with different keys are published in parallel, and messages with the same key sequentially. A failed
+/// message delays only messages with the same key. With Catga's stores, neither retries nor a backlog for one key or
+/// name block other messages. If the process crashes after publishing a message but before the store records that, the
+/// message is published again with the same ID.
 /// </remarks>
 /// <param name="store">Stores the messages.</param>
 /// <param name="bus">Receives the messages.</param>
@@ -49,11 +49,11 @@ public sealed class OutboxRelay(
     /// The fencing token of the relay. It must be newer than the token of every earlier relay.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancelled when the relay stops. Messages that are already published are still reported to the store.
+    /// Canceled when the relay stops. Messages that are already published are still reported to the store.
     /// </param>
     /// <returns>
-    /// The reason why the relay cannot continue: <see cref="CatgaErrorCodes.Fenced"/> when another relay has taken
-    /// over, or another error of the store.
+    /// The reason why the relay cannot continue: <see cref="CatgaErrorCodes.Fenced"/> if another relay has taken over,
+    /// or another store error.
     /// </returns>
     public async ValueTask<CatgaError> RunAsync(FencingToken token, CancellationToken cancellationToken = default)
     {
@@ -108,15 +108,15 @@ public sealed class OutboxRelay(
     }
 
     /// <summary>
-    /// Claims the messages that are due, publishes them, and reports the outcome to the store. Use this method for a
-    /// loop of your own; <see cref="RunAsync(FencingToken, CancellationToken)"/> is faster, because it does not wait
-    /// for the slowest message.
+    /// Claims the messages that are due, publishes them, and reports the outcome to the store. Use this method in a
+    /// custom loop. <see cref="RunAsync(FencingToken, CancellationToken)"/> is faster, because it does not wait for the
+    /// slowest message.
     /// </summary>
     /// <param name="token">
     /// The fencing token of the relay. It must be newer than the token of every earlier relay.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancelled when the relay stops. Messages that are already published are still reported to the store.
+    /// Canceled when the relay stops. Messages that are already published are still reported to the store.
     /// </param>
     /// <returns>
     /// The number of messages by outcome, or <see cref="CatgaErrorCodes.Fenced"/> when another relay has taken over. In

@@ -1,12 +1,12 @@
 namespace Catga.Outbox;
 
-/// <summary>Options of the outbox relay.</summary>
+/// <summary>Options for the outbox relay.</summary>
 public sealed class OutboxRelayOptions
 {
     /// <summary>
-    /// How many messages the relay can have at once: those that it publishes, and those that it must still remove from
-    /// the store. After a crash, up to this many messages can be published twice. While a backlog fills this number,
-    /// the relay fetches about as many again from behind it.
+    /// The maximum number of in-flight messages, which the relay is publishing or has yet to remove from the store.
+    /// After a crash, up to this many messages can be published twice. While a backlog fills this limit, the relay
+    /// fetches about as many additional messages from behind the backlog.
     /// </summary>
     /// <value>1 to 10,000. Default: 1,000.</value>
     public int BatchSize { get; set; } = 1_000;
@@ -16,8 +16,8 @@ public sealed class OutboxRelayOptions
     public int Parallelism { get; set; } = 64;
 
     /// <summary>
-    /// How long a message can wait for others while many are committed, so that a broker stores them together. It
-    /// applies to messages without a key that the process of the relay stores in a database.
+    /// How long a message can wait to be batched with others while many are being committed, so that the broker stores
+    /// them together. Applies to messages without a key that the relay's own process stores in a database.
     /// </summary>
     /// <value>Zero to 1 s. Default: zero, or 50 ms for messages that go to RabbitMQ.</value>
     public TimeSpan Linger { get; set; }
@@ -27,7 +27,7 @@ public sealed class OutboxRelayOptions
     public int MaxAttempts { get; set; } = 20;
 
     /// <summary>How long to wait after the first failed attempt. The time doubles after each further failure.</summary>
-    /// <value>More than zero. Default: 1 s.</value>
+    /// <value>Greater than zero. Default: 1 s.</value>
     public TimeSpan FirstRetryDelay { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum time to wait after a failed attempt.</summary>
@@ -35,9 +35,9 @@ public sealed class OutboxRelayOptions
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// How long one publication, or one report to the store, can take before it is cancelled and counts as failed. A
-    /// bus or a store that ignores its cancellation token can still block the relay for longer.
+    /// How long one publication, or one report to the store, can take before it is canceled and counts as failed. A bus
+    /// or a store that ignores its cancellation token can still block the relay for longer.
     /// </summary>
-    /// <value>More than zero, at most 1 day. Default: 30 s.</value>
+    /// <value>Greater than zero, at most 1 day. Default: 30 s.</value>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 }

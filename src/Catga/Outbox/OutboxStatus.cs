@@ -6,7 +6,7 @@ public sealed record OutboxStatus
     /// <summary>How many messages are not published yet, including those that are delayed or have failed.</summary>
     public required int Pending { get; init; }
 
-    /// <summary>How many messages could not be published and are not tried again.</summary>
+    /// <summary>The number of messages that could not be published and are no longer retried.</summary>
     public required int Dead { get; init; }
 
     /// <summary>How many messages were published since the store was created.</summary>
@@ -17,7 +17,7 @@ public sealed record OutboxStatus
     public TimeSpan? OldestAge { get; init; }
 
     /// <summary>
-    /// Whether messages wait and nothing publishes them, because the application calls neither
+    /// Whether messages are pending but nothing publishes them, because the application calls neither
     /// <c>AddOutboxProcessor</c> nor <c>AddOutboxRelay</c>.
     /// </summary>
     public bool HasNoSender { get; init; }

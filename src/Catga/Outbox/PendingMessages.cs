@@ -7,8 +7,8 @@ namespace Catga.Outbox;
 /// It is not thread-safe.
 /// </summary>
 /// <remarks>
-/// Each key has its own line, and a message without a key is a line of its own. If the first message of a line has
-/// failed and must wait, the whole line is passed over, however long it is.
+/// Each key has its own line, and a message without a key forms a separate line. If the first message in a line has
+/// failed and must wait, the whole line is skipped, however long it is.
 /// </remarks>
 internal sealed class PendingMessages
 {

@@ -36,7 +36,7 @@ internal sealed class RelayLookAhead(
             : _waiting;
     }
 
-    /// <summary>Adds the next messages outside of the crowd to the queue, and plans the next look.</summary>
+    /// <summary>Adds the next messages outside the crowd to the queue, and plans the next look.</summary>
     /// <returns>False, or the error of the store.</returns>
     internal async ValueTask<CatgaResult<bool>> LookAsync(CancellationToken cancellationToken)
     {

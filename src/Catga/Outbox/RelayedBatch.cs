@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Catga.Outbox;
 
 /// <summary>
-/// The number of messages in a claimed batch, by outcome. Messages that are in no other number are returned by the next
-/// claim.
+/// The number of messages in a claimed batch, by outcome. Claimed messages that are not counted under any outcome are
+/// returned by the next claim.
 /// </summary>
 /// <param name="Claimed">The number of claimed messages; zero when none was due.</param>
 /// <param name="Published">The number of messages that were published and removed from the store.</param>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Starting;
 
-/// <summary>Something that this process does. The log lists all parts at the start.</summary>
+/// <summary>Something that this process does. Catga logs all parts at startup.</summary>
 /// <param name="Kind">What the part is for. A process has at most one of each kind.</param>
 /// <param name="Describe">Says in a few words how the process does it.</param>
 internal sealed record ProcessPart(PartKind Kind, Func<IServiceProvider, string> Describe)

@@ -1,6 +1,6 @@
 namespace Catga.Starting;
 
-/// <summary>Collects what the checks at the start find. Each text names a cause and its remedy.</summary>
+/// <summary>Collects the findings of the startup checks. Each text states a cause and its remedy.</summary>
 /// <param name="parts">What this process does.</param>
 /// <param name="setup">The one call that has set up the service; null if there is none.</param>
 internal sealed class StartReport(IReadOnlyCollection<ProcessPart> parts, ServiceSetup? setup)

@@ -29,7 +29,7 @@ public static class CatgaTelemetry
     public const string OutboxDead = "catga.outbox.dead";
 
     /// <summary>
-    /// Histogram: the duration of each attempt of a handler with a message of the outbox or of a bus, in seconds, by
+    /// Histogram: the duration of each handler attempt for an outbox or bus message, in seconds, by
     /// <see cref="MessageName"/>, <see cref="HandlerName"/>, <see cref="DeliveryOrigin"/>, <see cref="Outcome"/> and
     /// <see cref="ErrorType"/>.
     /// </summary>
@@ -44,25 +44,27 @@ public static class CatgaTelemetry
     /// </summary>
     public const string RunDuration = "catga.run.duration";
 
-    /// <summary>Histogram: how many seconds runs were due before they began, by <see cref="QueueName"/>.</summary>
+    /// <summary>
+    /// Histogram: the time from when a run was due until it started, in seconds, by <see cref="QueueName"/>.
+    /// </summary>
     public const string RunWaitingTime = "catga.run.waiting_time";
 
     /// <summary>
-    /// Counter: runs that have failed permanently, and runs of jobs that were skipped or missed, by
-    /// <see cref="QueueName"/>, <see cref="RequestName"/> and <see cref="RunState"/>.
+    /// Counter: runs that failed permanently, and job runs that were skipped or missed, by <see cref="QueueName"/>,
+    /// <see cref="RequestName"/> and <see cref="RunState"/>.
     /// </summary>
     public const string RunGivenUp = "catga.run.given_up";
 
     /// <summary>Gauge: the runs in a queue, by <see cref="QueueName"/> and <see cref="RunState"/>.</summary>
     public const string QueueLength = "catga.queue.length";
 
-    /// <summary>Gauge: for how many seconds the next run has been due, by <see cref="QueueName"/>.</summary>
+    /// <summary>Gauge: how long the next run has been due, in seconds, by <see cref="QueueName"/>.</summary>
     public const string QueueDelay = "catga.queue.delay";
 
-    /// <summary>Tag: the name of a queue of runs, or <c>(scheduler)</c> for runs that are in no queue.</summary>
+    /// <summary>Tag: the name of a run queue, or <c>(scheduler)</c> for runs that are not in a queue.</summary>
     public const string QueueName = "catga.queue.name";
 
-    /// <summary>Tag: the state of runs in lower case, such as <c>due</c>, <c>retried</c> or <c>failed</c>.</summary>
+    /// <summary>Tag: the run state in lowercase, such as <c>due</c>, <c>retried</c> or <c>failed</c>.</summary>
     public const string RunState = "catga.run.state";
 
     /// <summary>Tag: the class of a handler.</summary>
@@ -71,7 +73,7 @@ public static class CatgaTelemetry
     /// <summary>Tag: where a message comes from, such as <c>outbox</c> or <c>queue billing</c>.</summary>
     public const string DeliveryOrigin = "catga.delivery.origin";
 
-    /// <summary>Gauge: for how many seconds work has been due without moving, by <see cref="WorkName"/>.</summary>
+    /// <summary>Gauge: how long work has been due without progress, in seconds, by <see cref="WorkName"/>.</summary>
     public const string WorkStandstill = "catga.work.standstill";
 
     /// <summary>
@@ -89,7 +91,7 @@ public static class CatgaTelemetry
     /// <summary>Tag: the error code of a failed result, or the type of an exception. Not set on success.</summary>
     public const string ErrorType = "error.type";
 
-    /// <summary>Tag: the id of a message on a bus.</summary>
+    /// <summary>Tag: the ID of a message on a bus.</summary>
     public const string MessageId = "messaging.message.id";
 
     /// <summary>Tag: the name of a message on a bus.</summary>
@@ -101,6 +103,8 @@ public static class CatgaTelemetry
     /// <summary>Tag: the name of the operation on a message. The value is <c>process</c>.</summary>
     public const string MessagingOperationName = "messaging.operation.name";
 
-    /// <summary>Tag: the kind of the operation on a message. The value is <c>process</c> when it was handled.</summary>
+    /// <summary>
+    /// Tag: the type of operation on a message. The value is <c>process</c> when the message was handled.
+    /// </summary>
     public const string MessagingOperation = "messaging.operation.type";
 }

@@ -4,7 +4,7 @@ using Catga.Dispatch;
 namespace Catga.Telemetry;
 
 /// <summary>
-/// Records an activity and the duration of each request. <see cref="TracedAttribute"/> adds it to a chain.
+/// Records an activity and the duration of each request. <see cref="TracedAttribute"/> adds this behavior to a chain.
 /// </summary>
 /// <remarks>
 /// Results, exceptions and cancellation pass through unchanged. When there is no listener, the request is passed on

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Cluster.Leadership;
 
 /// <summary>Decides whether a request runs on this node or on the leader, and runs it.</summary>
-/// <remarks>The behaviors of the cluster's attributes use it. Applications have no reason to.</remarks>
+/// <remarks>The behaviors behind the cluster attributes use this class. Application code does not need it.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterGate
 {

@@ -4,8 +4,8 @@ namespace Catga.Jobs.Entries;
 
 /// <summary>The keys of jobs and runs, and of the small entries that serve as their indexes.</summary>
 /// <remarks>
-/// The replicated store hides these keys from applications, and nodes of every version can apply them. The runs of
-/// queues have keys of their own, because a leader of an earlier release would repeat the work of living replicas.
+/// The replicated store hides these keys from applications, and nodes of every version can apply them. Queued runs have
+/// separate keys, because a leader of an earlier release would repeat the work of live replicas.
 /// </remarks>
 internal static class JobKeys
 {
