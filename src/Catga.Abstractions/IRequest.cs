@@ -8,5 +8,5 @@ namespace Catga;
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 public interface IRequest<TResponse>;
 
-/// <summary>A message that is handled exactly once and returns no value. Its response is <see cref="Unit"/>.</summary>
+/// <summary>A request that has one handler and returns no value. Its response is <see cref="Unit"/>.</summary>
 public interface IRequest : IRequest<Unit>;
