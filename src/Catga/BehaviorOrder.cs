@@ -42,8 +42,8 @@ public static class BehaviorOrder
     /// <summary>The outbox stores messages after the behaviors with a higher order have returned a success.</summary>
     public const int Outbox = -500;
 
-    /// <summary>The cancellation check runs after the handler and all behaviors with a higher order.</summary>
-    public const int RollBackOnCancellation = -400;
+    /// <summary>The cancellation check runs directly around the handler, so both see the same token.</summary>
+    public const int RollBackOnCancellation = int.MaxValue;
 
     /// <summary>The order of a behavior that does not set one.</summary>
     public const int Default = 0;

@@ -58,6 +58,9 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
         }
     }
 
+    /// <summary>Lets <see cref="RestoreRequest"/> keep what a behavior assigns from now on.</summary>
+    internal void NoteFailedRequest() => _contexts.ForEach(static each => each.NoteFailure());
+
     /// <summary>Gives the untracked entities in the command their former keys, values and events.</summary>
     internal void RestoreRequest() => _contexts.ForEach(static each => each.RestoreCarried());
 

@@ -7,23 +7,32 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>The outcomes of this scan are released, so do not extend it. Attributes override it.</remarks>
 internal sealed class CancellationPolicy(RouteCatalog catalog, HandlerReach reach, ContextRules rules)
 {
-    internal bool MayBeIncomplete(Type message, CancellationToken cancellationToken)
+    internal bool MayHaveNoticed(Type message, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested && ReadersOf(message).Any();
+
+    internal bool MayBeIncomplete(Type message, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested && ReadersOf(message).Any(MayStopEarly);
+
+    /// <summary>Decides for a reply that the inbox stores, and warns if the answer is an assumption.</summary>
+    internal bool MayBeIncomplete(string recordedName, CancellationToken cancellationToken)
     {
-        Type[] readers = cancellationToken.IsCancellationRequested
-            ? [.. reach.HandlersOf(message).Where(handler => TokenUse.MayRead(handler, message))]
-            : [];
-        if (Array.Exists(readers, MayStopEarly))
+        if (!cancellationToken.IsCancellationRequested)
+            return false;
+
+        Type[] messages =
+        [
+            .. catalog.Routes.Select(route => route.MessageType)
+                .Where(message => MessageNames.RecordedOf(message) == recordedName && ReadersOf(message).Any()),
+        ];
+        if (Array.Exists(messages, message => MayBeIncomplete(message, cancellationToken)))
             return true;
 
-        if (readers.Length > 0)
-            ContextLog.AssumesFinished(rules.Warnings, message.Name);
+        Array.ForEach(messages, message => ContextLog.AssumesFinished(rules.Warnings, message.Name));
         return false;
     }
 
-    internal bool MayBeIncomplete(string recordedName, CancellationToken cancellationToken) =>
-        cancellationToken.IsCancellationRequested && catalog.Routes.Any(route =>
-            MessageNames.RecordedOf(route.MessageType) == recordedName
-            && MayBeIncomplete(route.MessageType, cancellationToken));
+    private IEnumerable<Type> ReadersOf(Type message) =>
+        reach.HandlersOf(message).Where(handler => TokenUse.MayRead(handler, message));
 
     // Code that only passes its token on ends with an exception, or has finished.
     private bool MayStopEarly(Type handler) =>

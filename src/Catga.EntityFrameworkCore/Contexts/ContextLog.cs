@@ -145,9 +145,9 @@ internal static partial class ContextLog
     internal static partial void IgnoresFailedEvent(ILogger logger, Exception failure, string request);
 
     [LoggerMessage(EventId = 4839, Level = LogLevel.Warning,
-        Message = "The handler of {Request} failed, but a behavior returned a success, so the changes of the failed "
-            + "attempt are committed. Catga needs a savepoint to undo them. For a nested command, set Catga:Defaults "
-            + "to 2. On SQL Server, turn off MultipleActiveResultSets")]
+        Message = "The handler of {Request} did not succeed, but a behavior returned a success, so the changes of the "
+            + "failed attempt are committed. Await each call of next before you continue. For a nested command, set "
+            + "Catga:Defaults to 2. On SQL Server, turn off MultipleActiveResultSets")]
     internal static partial void CommitsFailedAttempt(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4840, Level = LogLevel.Warning,

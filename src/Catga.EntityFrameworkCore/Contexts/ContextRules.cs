@@ -69,9 +69,11 @@ internal sealed class ContextRules(
         string problem = $"A change of a {entity.Name} is not saved, because the rollback of {request.Name} has "
             + "detached its entry. Load an entity that a service keeps before the send, or load it again. Resolve a "
             + "conflict in the handler, or send the command again.";
+
+        // A behavior that retries can swallow the exception.
+        ContextLog.ChangedDetached(logger, problem);
         if (isCertain && defaults.RestoresEntities && WatchesUnsavedChanges)
             throw new InvalidOperationException(problem);
-        ContextLog.ChangedDetached(logger, problem);
     }
 
     internal void NameInnerBehaviors(string behaviors) => ContextLog.RunInside(logger, behaviors);

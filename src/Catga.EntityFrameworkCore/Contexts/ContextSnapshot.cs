@@ -56,6 +56,12 @@ internal sealed class ContextSnapshot : IDisposable
         return [.. arrivals.Select(each => (each.Entry, each.Origin))];
     }
 
+    internal void NoteFailure()
+    {
+        foreach (ObjectSnapshot entity in _carried.Values)
+            entity.NoteFailure();
+    }
+
     internal void RestoreCarried()
     {
         foreach (ObjectSnapshot entity in _carried.Values)

@@ -33,8 +33,10 @@ internal sealed class DroppedEntities(ContextRules rules)
             bool isLost = origin == EntryOrigin.Conflict
                 ? entry.IsResolved
                 : !isTracked && (entry.HasOtherValues || entry.HasOtherRelations);
-            if (isLost || isTracked)
+            if (isTracked || (isLost && origin != EntryOrigin.Query))
                 _dropped.Remove(entity);
+            else if (isLost)
+                _dropped.AddOrUpdate(entity, new(new(entry.Entry), request, origin));
             if (isLost)
                 rules.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);
         }

@@ -27,7 +27,7 @@ internal sealed class EntryValues
         ];
     }
 
-    internal EntityEntry Entry { get; }
+    internal EntityEntry Entry { get; private set; }
 
     internal IEntityType Type => Entry.Metadata;
 
@@ -37,7 +37,7 @@ internal sealed class EntryValues
         !each.Items.SequenceEqual(ItemsOf(each.Navigation), ReferenceEqualityComparer.Instance));
 
     /// <summary>Whether the application has given the entry new original values, and still wants to write it.</summary>
-    internal bool IsResolved => HasOtherOriginals && (Entry.State == EntityState.Deleted
+    internal bool IsResolved => HasOtherOriginals && (Entry.State is EntityState.Deleted or EntityState.Modified
         || _values.Any(each => Differ(each.Property, CurrentOf(each.Property), OriginalOf(each.Property))));
 
     private bool HasOtherOriginals =>
@@ -49,8 +49,13 @@ internal sealed class EntryValues
 
     /// <summary>Whether a save would write the same as at that moment, with no rollback since.</summary>
     internal bool IsSame(TrackedEntries now) =>
-        ReferenceEquals(now.FindNewest(Entry)?.AsUpdateEntry(), Entry.AsUpdateEntry())
-        && Entry.State == _state && !HasOtherValues && !HasOtherOriginals;
+        IsTracked(now) && Entry.State == _state && !HasOtherValues && !HasOtherOriginals;
+
+    internal bool IsTracked(TrackedEntries now) =>
+        ReferenceEquals(now.FindNewest(Entry)?.AsUpdateEntry(), Entry.AsUpdateEntry());
+
+    /// <summary>Continues with the entry that an undo has created for the entity.</summary>
+    internal void Follow(TrackedEntries now) => Entry = now.FindNewest(Entry) ?? Entry;
 
     /// <summary>Gives an entity that is no longer tracked the values with which it was loaded.</summary>
     internal void Reset()

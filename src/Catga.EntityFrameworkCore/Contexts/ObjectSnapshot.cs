@@ -14,6 +14,7 @@ internal sealed class ObjectSnapshot
     private readonly object?[] _values;
     private readonly (IEnumerable Collection, object?[] Items)[] _collections;
     private readonly ObjectSnapshot[] _parts;
+    private object?[]? _afterFailure;
 
     internal ObjectSnapshot(object target, ITypeBase type)
     {
@@ -53,10 +54,17 @@ internal sealed class ObjectSnapshot
         }
     }
 
+    /// <summary>Lets <see cref="Restore"/> skip the fields that change from now on.</summary>
+    internal void NoteFailure() => _afterFailure = Array.ConvertAll(_fields, field => field.GetValue(_target));
+
     internal void Restore()
     {
         for (int index = 0; index < _fields.Length; index++)
-            _fields[index].SetValue(_target, _values[index]);
+        {
+            if (_afterFailure is null || Equals(_afterFailure[index], _fields[index].GetValue(_target)))
+                _fields[index].SetValue(_target, _values[index]);
+        }
+
         RestoreCollections();
         Array.ForEach(_parts, static part => part.Restore());
     }

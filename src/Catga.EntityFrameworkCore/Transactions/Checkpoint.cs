@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -6,40 +7,48 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>A point to which a unit of work can return: its rows, entities, messages, replies and actions.</summary>
 /// <param name="work">The unit of work.</param>
 /// <param name="request">The type of the request.</param>
-/// <param name="isAttempt">
-/// True below the behaviors of a command, whose own end releases the savepoint. False for a nested command.
+/// <param name="attempt">
+/// The attempt below the behaviors of a command, whose own end releases the savepoint. Null for a nested command.
 /// </param>
-internal sealed class Checkpoint(UnitOfWork work, Type request, bool isAttempt)
+internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt)
 {
+    private readonly bool _isPartOfCommit = work.IsEnding;
     private Savepoint? _savepoint;
 
-    internal CallerState Entities { get; } = work.CreateSnapshot(request);
+    internal CallerState Entities { get; } = work.CreateSnapshot(request, attempt?.Request);
 
     /// <summary>Called if the unit of work returns to this checkpoint.</summary>
     internal Action? OnUndone { get; set; }
+
+    private bool IsAttempt => attempt is not null;
 
     /// <summary>Runs a handler, and returns to the checkpoint if it throws an exception or returns an error.</summary>
     internal async Task<CatgaResult<TResponse>> RunAsync<TResponse>(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
-        if (!isAttempt)
+        if (!IsAttempt)
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
         foreach (DbContext context in work.Others.Members)
             Entities.Keep(context);
         work.Others.Joined += Entities.Keep;
-        UnitOfWork.Position position = work.Enter(request);
+        UnitOfWork.Position position = work.Enter(request, IsAttempt);
         (bool hasFailed, Exception? failure) = (false, null);
         try
         {
             // An attempt runs even if it is cancelled, and does not take a connection before its handler needs one.
-            await work.WhenStartedAsync(() => SetAsync(isAttempt ? CancellationToken.None : cancellationToken))
+            await work.WhenStartedAsync(() => SetAsync(IsAttempt ? CancellationToken.None : cancellationToken))
                 .ConfigureAwait(false);
             hasFailed = true;
             CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
             if (result.FindError(request) is not null)
                 return result;
 
-            if (!isAttempt)
+            if (IsAttempt)
+            {
+                // A behavior can give the handler another token, as a timeout does.
+                work.NoteCancellation(request, cancellationToken);
+            }
+            else
             {
                 await work.RequireAsync(cancellationToken).ConfigureAwait(false);
                 await _savepoint!.ReleaseAsync().ConfigureAwait(false);
@@ -72,16 +81,20 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, bool isAttempt)
             return;
 
         await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
-        _savepoint = await Savepoint.CreateAsync(work.Context, mayWait: isAttempt, cancellationToken)
+        _savepoint = await Savepoint.CreateAsync(work.Context, mayWait: IsAttempt, cancellationToken)
             .ConfigureAwait(false);
     }
 
     private bool CanUndo()
     {
         // A behavior can stop waiting for its handler, and the context then belongs to the caller again.
-        if (work.State is UnitOfWorkState.Committing or UnitOfWorkState.Ended)
+        if (work.State is UnitOfWorkState.Committing or UnitOfWorkState.Ended
+            || (IsAttempt && work.IsEnding && !_isPartOfCommit))
+        {
             return false;
-        if (_savepoint is not null || !work.Boundary.HasBegun)
+        }
+
+        if ((_savepoint is not null || !work.Boundary.HasBegun) && attempt is not { Overlaps: true })
             return true;
 
         work.NoteKeptAttempt(request);
@@ -92,8 +105,8 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, bool isAttempt)
     {
         try
         {
-            OnUndone?.Invoke();
             Entities.Restore(failure);
+            OnUndone?.Invoke();
             await (_savepoint?.RollBackAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         }
         catch (Exception refusal)

@@ -38,12 +38,13 @@ internal sealed class CommitPipeline(
     /// <summary>Returns null if the transaction is committed.</summary>
     internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
+        work.BeginEnd();
         work.NoteSuccess(work.Request, cancellationToken);
-        using FinishedWork finished = parts.Finish(work.WasCancelled, cancellationToken);
+        using FinishedWork finished = parts.Finish(work.IncompleteRequest is not null, cancellationToken);
         try
         {
             // The last save would notice the cancellation, but Catga has saved the changes of nested commands before.
-            if (work is { WasCancelled: true, Nested.Exist: true })
+            if (work is { IncompleteRequest: not null, Nested.Exist: true })
                 cancellationToken.ThrowIfCancellationRequested();
             await SaveEntitiesAsync(finished.Token).ConfigureAwait(false);
             if (work.Others.Saves.Keys is { Exist: true } keys)
@@ -59,7 +60,7 @@ internal sealed class CommitPipeline(
         catch (OperationCanceledException) when (finished.Token.IsCancellationRequested
             && parts.Commands.Leadership?.Lost.IsCancellationRequested != true)
         {
-            ContextLog.IsBrokenOff(parts.Warnings, work.Request.Name);
+            ContextLog.IsBrokenOff(parts.Warnings, (work.IncompleteRequest ?? work.Request).Name);
             cancellationToken.ThrowIfCancellationRequested();
             throw;
         }
@@ -171,8 +172,10 @@ internal sealed class CommitPipeline(
         // A correct program can continue in these cases, so none is rolled back.
         if (work.KeptAttempt is { } kept)
             ContextLog.CommitsFailedAttempt(parts.Warnings, kept.Name);
-        if (work is { WasCancelled: true, Others.Saves.Count: > 0 })
-            ContextLog.CommitsBrokenOffWork(parts.Warnings, work.Request.Name);
+        if (work is { IncompleteRequest: { } incomplete, Others.Saves.Count: > 0 })
+            ContextLog.CommitsBrokenOffWork(parts.Warnings, incomplete.Name);
+        if (work is { IncompleteRequest: null, CanceledRequest: { } canceled })
+            ContextLog.AssumesFinished(parts.Warnings, canceled.Name);
         if (work.EventFailure is { } caught)
             ContextLog.IgnoresFailedEvent(parts.Warnings, caught, work.Request.Name);
         return null;

@@ -85,6 +85,34 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
     /// <summary>Follows a rollback, which replaces all entries and can undo the last save.</summary>
     internal void Forget() => _saved = null;
 
+    /// <summary>Returns an action that hides an undone attempt, so that it does not cause a save later.</summary>
+    /// <param name="before">What <see cref="BeginAsync"/> has returned for the commands that are running.</param>
+    internal Action CreateSavepoint(IEnumerable<EntryValues> before)
+    {
+        (EntityEntry[] left, bool hasUnfinished, bool exist) = ([.. _left], _hasUnfinished, Exist);
+        EntryValues[][] contexts =
+        [
+            .. from each in before
+               group each by each.Entry.Context into entries
+               let tracked = entries.Where(IsTrackedIn(new(entries.Key))).ToArray()
+               where tracked.Length > 0
+               select tracked,
+        ];
+        return () =>
+        {
+            (_hasUnfinished, Exist) = (hasUnfinished, exist);
+            _left.Clear();
+            _left.AddRange(left);
+            foreach (EntryValues[] entries in contexts)
+            {
+                TrackedEntries now = new(entries[0].Entry.Context);
+                Array.ForEach(entries, each => each.Follow(now));
+            }
+        };
+
+        static Func<EntryValues, bool> IsTrackedIn(TrackedEntries now) => each => each.IsTracked(now);
+    }
+
     private void Warn(Type sender, string effect)
     {
         if (parts.Options.SavesNestedCommands is null)

@@ -68,10 +68,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     }
 
     public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
-        Type requestType,
-        object request,
+        Attempt attempt,
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
-        Action? onUndone,
         CancellationToken cancellationToken)
     {
         // Nested commands without savepoints can run in parallel, so none of them can be undone alone.
@@ -86,7 +84,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             finally
             {
                 if (!result.IsSuccess)
-                    work?.NoteKeptAttempt(requestType);
+                    work?.NoteKeptAttempt(attempt.RequestType);
             }
         }
 
@@ -94,9 +92,12 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         Sender command = _sender.Value!;
         command.Undone?.RestoreRequest();
         command.Undone = null;
-        Checkpoint checkpoint = new(work, requestType, isAttempt: true);
-        checkpoint.Entities.Request = request;
-        checkpoint.OnUndone = onUndone + (() => command.Undone = checkpoint.Entities);
+        Checkpoint checkpoint = new(work, attempt.RequestType, attempt);
+        checkpoint.OnUndone = attempt.DiscardMessages + work.Nested.CreateSavepoint(command.Unsaved) + (() =>
+        {
+            command.Undone = checkpoint.Entities;
+            command.Undone.NoteFailedRequest();
+        });
         return await checkpoint.RunAsync(handler, cancellationToken).ConfigureAwait(false);
     }
 
@@ -164,8 +165,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         EntryValues[]? before = SavesNested && parts.Reach.UsesContext(requestType)
             ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
+        _sender.Value!.Before = before ?? [];
         int replies = outer.Replies.Count;
-        CatgaResult<TResponse> result = await new Checkpoint(outer, requestType, isAttempt: false).RunAsync(
+        CatgaResult<TResponse> result = await new Checkpoint(outer, requestType, attempt: null).RunAsync(
             async token =>
             {
                 await KeyLock.TakeAsync(outer, parts.Commands, requestType, token).ConfigureAwait(false);
@@ -179,6 +181,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         }
 
         outer.NoteSuccess(requestType, cancellationToken);
+        if (!SavesNested)
+            outer.Others.Saves.Keys.NoteResponse(requestType, result.Value);
         if (before is not null)
         {
             bool savesNow = before.Length == 0 || outer.Replies.Count > replies;
@@ -201,6 +205,11 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
 
         /// <summary>The entities from before the last attempt of the handler, if it was undone.</summary>
         internal CallerState? Undone { get; set; }
+
+        /// <summary>The entries that were unsaved when the nested command began.</summary>
+        internal EntryValues[] Before { get; set; } = [];
+
+        internal IEnumerable<EntryValues> Unsaved => Before.Concat(outer?.Unsaved ?? []);
 
         /// <summary>Work that a handler has left running belongs to the sender of that handler.</summary>
         internal Sender Running => Task.IsCompleted ? outer!.Running : this;

@@ -26,6 +26,7 @@ internal sealed class UnitOfWork(
     private Exception? _lastDatabaseError;
     private Action<bool>? _onEnded;
     private Func<Task>? _onStarted;
+    private Type? _runningAttempt;
     private bool _hasWritten;
     private bool _hasEvents;
 
@@ -56,8 +57,14 @@ internal sealed class UnitOfWork(
     /// <summary>What the handlers have given to <see cref="IAfterCommit"/>.</summary>
     internal List<Func<Task>> Actions { get; } = [];
 
-    /// <summary>Whether a handler may have returned its success because of a cancellation.</summary>
-    internal bool WasCancelled { get; private set; }
+    /// <summary>Whether the handler and its behaviors have returned, and the commit is being prepared.</summary>
+    internal bool IsEnding { get; private set; }
+
+    /// <summary>A request whose handler uses its token, and has succeeded after a cancellation.</summary>
+    internal Type? CanceledRequest { get; private set; }
+
+    /// <summary>A request whose handler may have returned its success because of a cancellation.</summary>
+    internal Type? IncompleteRequest { get; private set; }
 
     /// <summary>A context outside the transaction through which the handler has changed rows.</summary>
     internal Type? WrittenOutside { get; private set; }
@@ -157,8 +164,17 @@ internal sealed class UnitOfWork(
             _onEnded?.Invoke(isCommitted);
     }
 
-    internal void NoteSuccess(Type handled, CancellationToken cancellationToken) =>
-        WasCancelled |= parts.Cancellations.MayBeIncomplete(handled, cancellationToken);
+    internal void NoteSuccess(Type handled, CancellationToken cancellationToken)
+    {
+        NoteCancellation(handled, cancellationToken);
+        IncompleteRequest ??= parts.Cancellations.MayBeIncomplete(handled, cancellationToken) ? handled : null;
+    }
+
+    internal void NoteCancellation(Type handled, CancellationToken cancellationToken) =>
+        CanceledRequest ??= parts.Cancellations.MayHaveNoticed(handled, cancellationToken) ? handled : null;
+
+    /// <summary>Follows the success of the command. An attempt that a behavior has left running stays.</summary>
+    internal void BeginEnd() => (IsEnding, KeptAttempt) = (true, KeptAttempt ?? _runningAttempt);
 
     internal void NoteFailure(Type nested) => FailedRequest ??= nested;
 
@@ -220,18 +236,19 @@ internal sealed class UnitOfWork(
     }
 
     /// <summary>Makes a nested request the innermost one, and returns what its checkpoint must restore.</summary>
-    internal Position Enter(Type nested)
+    internal Position Enter(Type nested, bool isAttempt)
     {
-        Position position =
-            new(Request, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest, KeptAttempt);
-        Request = nested;
+        Position position = new(
+            Request, _runningAttempt, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest,
+            KeptAttempt);
+        (Request, _runningAttempt) = (nested, isAttempt ? nested : _runningAttempt);
         return position;
     }
 
     /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
     internal void Leave(Position position, bool isUndone)
     {
-        (Request, _onStarted) = (position.Request, null);
+        (Request, _runningAttempt, _onStarted) = (position.Request, position.Attempt, null);
         if (!isUndone)
             return;
 
@@ -242,8 +259,12 @@ internal sealed class UnitOfWork(
         (EventFailure, FailedRequest, KeptAttempt) = (position.EventFailure, position.FailedRequest, position.Kept);
     }
 
-    internal CallerState CreateSnapshot(Type nested) =>
-        new(isKept: true, nested, services.GetRequiredService<ScopeContexts>(), parts.Contexts) { IsInner = true };
+    internal CallerState CreateSnapshot(Type nested, object? retried) =>
+        new(isKept: true, nested, services.GetRequiredService<ScopeContexts>(), parts.Contexts)
+        {
+            IsInner = true,
+            Request = retried,
+        };
 
     /// <summary>Keeps the messages so far out of a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
@@ -301,5 +322,12 @@ internal sealed class UnitOfWork(
     }
 
     internal readonly record struct Position(
-        Type Request, int Messages, int Replies, int Actions, Exception? EventFailure, Type? FailedRequest, Type? Kept);
+        Type Request,
+        Type? Attempt,
+        int Messages,
+        int Replies,
+        int Actions,
+        Exception? EventFailure,
+        Type? FailedRequest,
+        Type? Kept);
 }

@@ -44,23 +44,22 @@ internal sealed class HandlerTransactions(
     }
 
     public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
-        Type requestType,
-        object request,
+        Attempt attempt,
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
-        Action? onUndone,
         CancellationToken cancellationToken)
     {
-        Action? undo = current.Transaction?.CreateSavepoint() + onUndone;
+        Action? undo = current.Transaction?.CreateSavepoint() + attempt.DiscardMessages;
         try
         {
             CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
-            if (result.FindError(requestType) is null)
+            if (result.FindError(attempt.RequestType) is null)
                 undo = null;
             return result;
         }
         finally
         {
-            undo?.Invoke();
+            if (!attempt.Overlaps)
+                undo?.Invoke();
         }
     }
 

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.Dispatch;
-using Catga.Execution;
 using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -13,44 +12,51 @@ namespace Catga.Outbox;
 internal sealed class AttemptBehavior<TRequest, TResponse>(
     IAttemptRunner attempts, CommandScope commands, Pitfalls? pitfalls = null) : IPipelineBehavior<TRequest, TResponse>
 {
-    private (HandlerContext? Context, object? Request) _lastSuccess;
+    private readonly List<Attempt> _running = [];
+    private readonly AsyncLocal<Attempt?> _outer = new();
+    private Attempt? _lastSuccess;
 
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        (HandlerContext context, object boxed) = (commands.Context, request!);
-        if (ReferenceEquals(_lastSuccess.Context, context) && ReferenceEquals(_lastSuccess.Request, boxed))
+        Attempt attempt = new(typeof(TRequest), request!, commands.Context, _outer.Value);
+        _outer.Value = attempt;
+        try
         {
-            pitfalls?.Warn($"A behavior runs the handler of {typeof(TRequest).Name} again after it has succeeded, so "
-                + "its changes are made twice in one transaction. To retry after the failure of another behavior, give "
-                + "the retry an order below BehaviorOrder.Transaction.");
+            if (Begin(attempt))
+            {
+                pitfalls?.Warn($"A behavior runs the handler of {typeof(TRequest).Name} again while it is running or "
+                    + "after it has succeeded, so its changes can be made twice in one transaction. Give that behavior "
+                    + "an order below BehaviorOrder.Transaction.");
+            }
+
+            CatgaResult<TResponse> result = attempt.Overlaps
+                ? await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false)
+                : await attempts.RunAsync(attempt, token => next.InvokeAsync(request, token), cancellationToken)
+                    .ConfigureAwait(false);
+            _lastSuccess = result.FindError(typeof(TRequest)) is null ? attempt : null;
+            return result;
         }
-
-        Action? discardMessages = (context.OutboxSession as OutboxSession)?.CreateSavepoint(typeof(TRequest));
-        CatgaResult<TResponse> result = await attempts.RunAsync(
-            typeof(TRequest), boxed, token => next.InvokeAsync(request, token), discardMessages, cancellationToken)
-            .ConfigureAwait(false);
-        _lastSuccess = result.FindError(typeof(TRequest)) is null ? (context, boxed) : default;
-        return result;
+        finally
+        {
+            lock (_running)
+                _running.Remove(attempt);
+        }
     }
-}
 
-/// <summary>Runs a handler in the current transaction of a store, and undoes its changes if it fails.</summary>
-internal interface IAttemptRunner
-{
-    /// <summary>Runs one attempt.</summary>
-    /// <param name="requestType">The type of the request.</param>
-    /// <param name="request">The request, which can carry entities.</param>
-    /// <param name="handler">Calls the handler.</param>
-    /// <param name="onUndone">Called if the changes were undone.</param>
-    /// <param name="cancellationToken">The token of the handler.</param>
-    ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
-        Type requestType,
-        object request,
-        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
-        Action? onUndone,
-        CancellationToken cancellationToken);
+    /// <summary>Returns whether the attempt repeats one that has not failed.</summary>
+    private bool Begin(Attempt attempt)
+    {
+        lock (_running)
+        {
+            List<Attempt> others = _running.FindAll(attempt.IsSibling);
+            others.ForEach(other => other.Overlaps = attempt.Overlaps = true);
+            _running.Add(attempt);
+            return others.Append(_lastSuccess).Any(
+                other => other is not null && attempt.IsSibling(other) && other.Request == attempt.Request);
+        }
+    }
 }
 
 /// <summary>Adds the behavior where the application has behaviors inside a transaction.</summary>

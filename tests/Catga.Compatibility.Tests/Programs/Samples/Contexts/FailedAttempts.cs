@@ -83,12 +83,12 @@ foreach ((string server, int defaults) in new[] { ("SQLite", 1), ("SQLite", 2), 
     await app.StopAsync();
 }
 
-Assert.Equal(0, Logged("Warning", "again after it has succeeded"));
+Assert.Equal(0, Logged("Warning", "or after it has succeeded"));
 await cases.RunAsync("A handler that runs again after its success", async () =>
 {
     await using Request request = new(await Ledger.StartAsync(NewSqlite(), defaults: 2));
     Assert.True(await request.SendAsync(new Twice()));
-    Assert.Equal(1, Logged("Warning", "Twice again after it has succeeded"));
+    Assert.Equal(1, Logged("Warning", "handler of Twice again"));
 });
 
 static Retried Transfer(Request request) => new(attempt => DebitAsync(request, attempt));
