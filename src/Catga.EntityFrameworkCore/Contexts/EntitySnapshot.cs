@@ -1,6 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Update;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
@@ -20,13 +21,14 @@ internal sealed class EntitySnapshot
     {
         (_entity, _type, _state) = (entry.Entity, entry.Metadata, entry.State);
         _object = new(_entity, _type);
-        _values = [.. _type.GetFlattenedProperties().Select(entry.Property).Select(each => new Value(
-            each.Metadata,
-            each.Metadata.GetValueComparer().Snapshot(each.CurrentValue),
-            entry.AsUpdateEntry().CanHaveOriginalValue(each.Metadata) ? each.OriginalValue : null,
-            each.IsTemporary,
-            each.IsModified,
-            IsInTracker: each.Metadata.IsShadowProperty() && !TrackerInternals.IsUnknown(entry, each.Metadata)))];
+        IUpdateEntry tracked = entry.AsUpdateEntry();
+        _values = [.. _type.GetFlattenedProperties().Select(property => new Value(
+            property,
+            property.GetValueComparer().Snapshot(tracked.GetCurrentValue(property)),
+            tracked.CanHaveOriginalValue(property) ? tracked.GetOriginalValue(property) : null,
+            tracked.HasTemporaryValue(property),
+            tracked.IsModified(property),
+            IsInTracker: property.IsShadowProperty() && !TrackerInternals.IsUnknown(entry, property)))];
         _loaded = [.. Navigations.Where(navigation => entry.Navigation(navigation).IsLoaded)];
         _modifiedCollections = [.. entry.ComplexCollections.Where(one => one.IsModified).Select(one => one.Metadata)];
     }
