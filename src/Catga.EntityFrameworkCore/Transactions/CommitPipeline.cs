@@ -40,11 +40,11 @@ internal sealed class CommitPipeline(
     {
         work.BeginEnd();
         work.NoteSuccess(work.Request, cancellationToken);
-        using FinishedWork finished = parts.Finish(work.IncompleteRequest is not null, cancellationToken);
+        using FinishedWork finished = parts.Finish(work.MayBeIncomplete, cancellationToken);
         try
         {
             // The last save would notice the cancellation, but Catga has saved the changes of nested commands before.
-            if (work is { IncompleteRequest: not null, Nested.Exist: true })
+            if (work is { MayBeIncomplete: true, Nested.Exist: true })
                 cancellationToken.ThrowIfCancellationRequested();
             await SaveEntitiesAsync(finished.Token).ConfigureAwait(false);
             if (work.Others.Saves.Keys is { Exist: true } keys)
@@ -60,7 +60,7 @@ internal sealed class CommitPipeline(
         catch (OperationCanceledException) when (finished.Token.IsCancellationRequested
             && parts.Commands.Leadership?.Lost.IsCancellationRequested != true)
         {
-            ContextLog.IsBrokenOff(parts.Warnings, (work.IncompleteRequest ?? work.Request).Name);
+            ContextLog.IsBrokenOff(parts.Warnings, work.Request.Name);
             cancellationToken.ThrowIfCancellationRequested();
             throw;
         }
@@ -172,9 +172,9 @@ internal sealed class CommitPipeline(
         // A correct program can continue in these cases, so none is rolled back.
         if (work.KeptAttempt is { } kept)
             ContextLog.CommitsFailedAttempt(parts.Warnings, kept.Name);
-        if (work is { IncompleteRequest: { } incomplete, Others.Saves.Count: > 0 })
-            ContextLog.CommitsBrokenOffWork(parts.Warnings, incomplete.Name);
-        if (work is { IncompleteRequest: null, CanceledRequest: { } canceled })
+        if (work is { MayBeIncomplete: true, Others.Saves.Count: > 0 })
+            ContextLog.CommitsBrokenOffWork(parts.Warnings, work.Request.Name);
+        if (work is { MayBeIncomplete: false, CanceledRequest: { } canceled })
             ContextLog.AssumesFinished(parts.Warnings, canceled.Name);
         if (work.EventFailure is { } caught)
             ContextLog.IgnoresFailedEvent(parts.Warnings, caught, work.Request.Name);

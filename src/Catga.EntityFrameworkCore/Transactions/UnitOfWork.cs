@@ -63,8 +63,8 @@ internal sealed class UnitOfWork(
     /// <summary>A request whose handler uses its token, and has succeeded after a cancellation.</summary>
     internal Type? CanceledRequest { get; private set; }
 
-    /// <summary>A request whose handler may have returned its success because of a cancellation.</summary>
-    internal Type? IncompleteRequest { get; private set; }
+    /// <summary>Whether a handler may have returned its success because of a cancellation.</summary>
+    internal bool MayBeIncomplete { get; private set; }
 
     /// <summary>A context outside the transaction through which the handler has changed rows.</summary>
     internal Type? WrittenOutside { get; private set; }
@@ -167,7 +167,7 @@ internal sealed class UnitOfWork(
     internal void NoteSuccess(Type handled, CancellationToken cancellationToken)
     {
         NoteCancellation(handled, cancellationToken);
-        IncompleteRequest ??= parts.Cancellations.MayBeIncomplete(handled, cancellationToken) ? handled : null;
+        MayBeIncomplete |= parts.Cancellations.MayBeIncomplete(handled, cancellationToken);
     }
 
     internal void NoteCancellation(Type handled, CancellationToken cancellationToken) =>
