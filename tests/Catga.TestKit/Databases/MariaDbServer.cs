@@ -37,6 +37,7 @@ public sealed class MariaDbServer(string folder) : IAsyncDisposable
 
     public async Task StartAsync()
     {
+        Assert.SkipUnless(IsInstalled, "MariaDB is not installed. eng/install servers installs it on Debian.");
         string[] own = MySql is null
             ? ["--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"]
             : ["--initialize-insecure"];

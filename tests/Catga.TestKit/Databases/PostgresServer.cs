@@ -17,6 +17,7 @@ public sealed class PostgresServer(string folder) : IAsyncDisposable
 
     public async Task StartAsync()
     {
+        Assert.SkipUnless(IsInstalled, "PostgreSQL is not installed. eng/install servers installs it on Debian.");
         string programs = FindPrograms()!;
 
         // The server refuses to run as root.
