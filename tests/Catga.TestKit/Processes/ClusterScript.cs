@@ -62,6 +62,10 @@ public sealed class ClusterScript : IAsyncDisposable
         string options = "",
         string marker = "cluster:run")
     {
+#if DEBUG
+        // The scripts start the Release build, which a plain "dotnet test" does not create.
+        options = options.Replace("--no-build", "", StringComparison.Ordinal);
+#endif
         ClusterScript script = new(readme, marker, settings ?? new Dictionary<string, string>(), options);
         try
         {
@@ -73,7 +77,7 @@ public sealed class ClusterScript : IAsyncDisposable
         }
         catch
         {
-            TestContext.Current.TestOutputHelper!.WriteLine($"The script has said: {script.Said}");
+            TestContext.Current.TestOutputHelper?.WriteLine($"The script has said: {script.Said}");
             await script.DisposeAsync();
             throw;
         }
