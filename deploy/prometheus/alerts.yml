@@ -56,7 +56,7 @@ groups:
         expr: catga_work_standstill_seconds > 300
         labels: { severity: critical }
         annotations:
-          summary: "The work {{ $labels.catga_work_name }} is due, and has not moved for {{ $value | humanizeDuration }}."
+          summary: "The work {{ $labels.catga_work_name }} is due but has made no progress for {{ $value | humanizeDuration }}."
 
       - alert: DeadLetters
         expr: max by (job) (catga_cluster_outbox_dead_letters) > 0

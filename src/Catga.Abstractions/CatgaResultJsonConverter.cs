@@ -28,7 +28,7 @@ internal sealed class CatgaResultJsonConverter : JsonConverterFactory
             if (!value.TryGetValue(out T? content, out CatgaError? error))
             {
                 throw new JsonException(
-                    $"A failed result cannot be written as JSON. Check IsSuccess first. The error is {error}.");
+                    $"A failed result cannot be serialized to JSON. Check IsSuccess first. The error is {error}.");
             }
 
             JsonSerializer.Serialize(writer, content, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));

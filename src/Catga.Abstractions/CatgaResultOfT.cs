@@ -31,7 +31,7 @@ public readonly struct CatgaResult<T> : IEquatable<CatgaResult<T>>
 
     /// <summary>The response.</summary>
     /// <exception cref="InvalidOperationException">The request failed. The message contains the error.</exception>
-    public T Value => IsSuccess ? _value! : throw new InvalidOperationException($"There is no value: {Error}");
+    public T Value => IsSuccess ? _value! : throw new InvalidOperationException($"The result has no value: {Error}");
 
     /// <summary>The error; null when the request succeeded.</summary>
     public CatgaError? Error => IsSuccess ? null : _state ?? ResultState.Uninitialized;

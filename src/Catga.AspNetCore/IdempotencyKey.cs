@@ -49,7 +49,7 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
             || !key.All(letter => letter is >= ' ' and <= '~'))
         {
             return Refuse(
-                header, $"must be given once, with 1 to {Longest} characters of ASCII, not all of them blanks");
+                header, $"must appear once, have 1 to {Longest} ASCII characters, and not be blank");
         }
 
         if (!Guid.TryParseExact(key, "D", out Guid id))

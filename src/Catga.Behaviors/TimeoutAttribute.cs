@@ -57,7 +57,8 @@ public sealed class TimeoutBehavior<TRequest, TResponse>(
         {
             return new CatgaError(
                 CatgaErrorCodes.TimedOut,
-                $"{typeof(TRequest).Name} took longer than {exceeded.Timeout}, so its handler was cancelled.");
+                $"{typeof(TRequest).Name} took longer than its timeout of {exceeded.Timeout}, so its handler was "
+                + "canceled.");
         }
         finally
         {

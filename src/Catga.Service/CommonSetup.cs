@@ -31,8 +31,9 @@ internal static class CommonSetup
         if (Find(services) is { } earlier)
         {
             throw new InvalidOperationException(
-                $"A service has one store, but the application calls {call} after {earlier.Call}. Remove one of the "
-                + "calls. Further contexts of the same database need no call: they take part in each transaction.");
+                $"A service can have only one store, but the application calls {call} after {earlier.Call}. Remove one "
+                + "of the calls. Additional DbContext types for the same database need no call: they join each "
+                + "transaction.");
         }
 
         // The check at startup is registered with the catalog, and must run before any work in the background.

@@ -41,9 +41,9 @@ public static class RabbitMqServiceExtensions
         {
             [] => null,
             [var only] => Read(only) ?? throw new InvalidOperationException(
-                $"{only.Path} must be the address of the broker, like amqp://user:password@host."),
+                $"{only.Path} must be the broker address, such as amqp://user:password@host."),
             _ => throw new InvalidOperationException(
-                $"Several settings name a broker: {string.Join(", ", found.Select(each => each.Path))}. Choose one "
+                $"Multiple settings specify a broker: {string.Join(", ", found.Select(each => each.Path))}. Choose one "
                 + "with UseRabbitMq(connectionName: \"…\")."),
         };
     }

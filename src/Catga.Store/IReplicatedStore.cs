@@ -75,4 +75,4 @@ public sealed record StoreChange<T>(string Key, T? Value, bool IsDeleted, long V
 /// or this node loaded a snapshot. Call the method again to get the current entries.
 /// </summary>
 public sealed class WatchLostException()
-    : Exception("Some changes of the store are missing. Call WatchAsync again to get the current entries.");
+    : Exception("The watcher missed some changes to the store. Call WatchAsync again to get the current entries.");

@@ -9,15 +9,15 @@ internal static class StoreErrors
 {
     internal static CatgaError OutcomeUnknown() => new(
         ClusterErrorCodes.OutcomeUnknown,
-        "The change was sent to the cluster, but it is not known whether it was saved. Either all of it was saved, or "
-        + "nothing.");
+        "The change was sent to the cluster, but it is not known whether it was saved. It was saved either completely "
+        + "or not at all.");
 
     internal static CatgaError TooLarge(string what, long size, long limit, string option) => new(
         ClusterErrorCodes.TooLarge,
         $"{what} is too large: its size is {size}, and StoreOptions.{option} allows {limit}. Nothing was written.");
 
     internal static CatgaError Conflict(string key) => CatgaError.Conflict(
-        $"Another transaction has changed the entry '{key}', which this transaction has read.");
+        $"Another transaction changed the entry '{key}' after this transaction read it.");
 
     internal static CatgaError StoreFull(long bytes, long limit) => CatgaError.Unavailable(
         $"The store is full: it uses {bytes} bytes, and this transaction can increase this to {limit}. Delete entries, "

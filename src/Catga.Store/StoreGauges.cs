@@ -21,17 +21,17 @@ internal sealed class StoreGauges(StoreLogClient log, IOptions<StoreOptions> opt
             ClusterTelemetry.OutboxPending,
             () => Measure((long)log.State[StoreTable.Messages].Count),
             "{message}",
-            "Messages in the outbox that are not published yet.");
+            "Number of outbox messages that have not been published yet.");
         _meter.CreateObservableGauge(
             ClusterTelemetry.OutboxDeadLetters,
             () => Measure((long)log.State[StoreTable.Dead].Count),
             "{message}",
-            "Dead letters in the outbox.");
+            "Number of dead letters in the outbox.");
         _meter.CreateObservableGauge(
             ClusterTelemetry.StoreUtilization,
             () => Measure((double)log.State.Cost / options.Value.MaxStoreBytes),
             "1",
-            "The used share of StoreOptions.MaxStoreBytes.");
+            "Fraction of StoreOptions.MaxStoreBytes that is in use.");
         return Task.CompletedTask;
     }
 
@@ -71,6 +71,6 @@ internal sealed class StoreHealthCheck(StoreLogClient log, SenderCheck outbox, I
 
     private static string Describe(double share) => string.Create(
         CultureInfo.InvariantCulture,
-        $"The store uses {100 * share:0} % of StoreOptions.MaxStoreBytes. From {100 * StoreCapacity.OrdinaryShare:0} % "
-        + $"on, it accepts no new entries. Delete entries, or raise the limit");
+        $"The store uses {100 * share:0} % of StoreOptions.MaxStoreBytes. It rejects new entries at "
+        + $"{100 * StoreCapacity.OrdinaryShare:0} % or more. Delete entries, or raise the limit");
 }

@@ -85,8 +85,8 @@ internal sealed class StoreOptionsValidator(IOptions<RaftHostOptions> host) : IV
         if (GetMaxCommandBytes() is var limit && options.MaxTransactionBytes > limit)
         {
             result.AddError(
-                $"StoreOptions.MaxTransactionBytes is {options.MaxTransactionBytes}, but a transaction is one entry of "
-                + $"the log, and RaftHostOptions.MaxCommandBytes allows {limit}. Change one of the two options.");
+                $"StoreOptions.MaxTransactionBytes is {options.MaxTransactionBytes}, but a transaction is a single log "
+                + $"entry, and RaftHostOptions.MaxCommandBytes allows {limit}. Change one of the two options.");
         }
 
         return result.Build();

@@ -39,7 +39,7 @@ public static class StoreRegistrationExtensions
         if (services.Any(service => service.ServiceType == typeof(ITransactionRunner)))
         {
             throw new InvalidOperationException(
-                "AddReplicatedStore cannot run the handlers with [Transactional], because the application has already "
+                "AddReplicatedStore cannot run [Transactional] handlers, because the application has already "
                 + "registered another store for them. Use one store: remove AddReplicatedStore, or the other one, such "
                 + "as AddCatgaEntityFramework.");
         }

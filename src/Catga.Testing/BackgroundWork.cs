@@ -43,7 +43,7 @@ public static class BackgroundWork
             List<string> busy = await FindBusyAsync(jobs, outbox).ConfigureAwait(false);
             idle = busy.Count == 0 ? idle + 1 : 0;
             if (busy.Count > 0 && Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
-                throw new TimeoutException($"Some runs did not end. Was the host started? {string.Join(' ', busy)}");
+                throw new TimeoutException($"Some runs did not finish. Was the host started? {string.Join(' ', busy)}");
 
             // The clock of the test may have moved just before a loop has set its timer.
             if (busy.Count > 0)
@@ -74,7 +74,7 @@ public static class BackgroundWork
         IReadOnlyList<QueueStatus> queues =
             jobs is null ? [] : (await jobs.ReadQueuesAsync().ConfigureAwait(false)).GetValueOrThrow();
         return
-            [.. due.Select(each => $"The event {each.Name} waits."), .. queues.Where(IsBusy).Select(each => $"{each}")];
+            [.. due.Select(each => $"Event {each.Name} is due."), .. queues.Where(IsBusy).Select(each => $"{each}")];
     }
 
     private static async Task<IReadOnlyList<JobRun>> FindAsync(IJobScheduler? jobs, RunSearch search) => jobs is null

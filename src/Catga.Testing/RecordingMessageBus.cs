@@ -106,7 +106,7 @@ public sealed class RecordingMessageBus : IMessageBus
         while (await FindWorkAsync(cancellationToken).ConfigureAwait(false) is { } work)
         {
             if (Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
-                throw new TimeoutException($"The messages were not handled in time: {work}");
+                throw new TimeoutException($"The messages were not handled before the timeout: {work}");
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
         }
     }
@@ -123,7 +123,7 @@ public sealed class RecordingMessageBus : IMessageBus
             ? await outbox.GetPendingAsync(MostNamed, cancellationToken).ConfigureAwait(false)
             : [];
         if (pending.Count > 0)
-            return $"{string.Join(", ", pending.Select(message => message.Name))} waits in the outbox.";
+            return $"{string.Join(", ", pending.Select(message => message.Name))} is waiting in the outbox.";
         if (await FindRunAsync(cancellationToken).ConfigureAwait(false) is { } run)
             return $"{run.Message} is {run.State} in its queue. {run.Error}";
 

@@ -39,7 +39,8 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The current leader.</summary>
     /// <exception cref="InvalidOperationException">The cluster has no leader.</exception>
     public TestNode Leader =>
-        Nodes.FirstOrDefault(node => node.Node == _log.Leader) ?? throw new InvalidOperationException("No node leads.");
+        Nodes.FirstOrDefault(node => node.Node == _log.Leader)
+        ?? throw new InvalidOperationException("The cluster has no leader.");
 
     /// <summary>The running nodes other than the leader.</summary>
     public IReadOnlyList<TestNode> Followers => [.. Nodes.Where(node => node.Node != _log.Leader)];
@@ -153,7 +154,8 @@ public sealed class TestCluster : IAsyncDisposable
         while (!condition())
         {
             if (Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
-                throw new TimeoutException($"The condition was not true when the clock showed {Clock.GetUtcNow():u}.");
+                throw new TimeoutException(
+                    $"The condition was still not met at the simulated time {Clock.GetUtcNow():u}.");
             Clock.Advance(step ?? TimeSpan.FromSeconds(1));
 
             // The threads of the nodes need a moment to react.

@@ -32,8 +32,8 @@ public sealed class TransactionalBehavior<TRequest, TResponse> : IPipelineBehavi
     /// <exception cref="InvalidOperationException">No package provides transactions.</exception>
     public TransactionalBehavior(ITransactionRunner? transactions = null) =>
         _transactions = transactions ?? throw new InvalidOperationException(
-            $"The handler of {typeof(TRequest).Name} is [Transactional], but this application has no transactions. "
-            + "Register a store with AddCatgaEntityFramework or AddReplicatedStore.");
+            $"The handler for {typeof(TRequest).Name} is [Transactional], but this application has no transactional "
+            + "store. Register a store with AddCatgaEntityFramework or AddReplicatedStore.");
 
     /// <inheritdoc/>
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(

@@ -98,9 +98,9 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
     }
 
     [Theory]
-    [InlineData("{", "The body is not JSON: line 1, byte 2.")]
+    [InlineData("{", "The request body is not valid JSON: line 1, byte 2.")]
     [InlineData("""{"name":5}""", "name has a value of the wrong type or size.")]
-    [InlineData("", "The request needs a body: an object in JSON.")]
+    [InlineData("", "The request body is required and must be a JSON object.")]
     public async Task An_unreadable_body_is_explained(string body, string explanation)
     {
         using StringContent content = new(body, mediaType: new("application/json"));

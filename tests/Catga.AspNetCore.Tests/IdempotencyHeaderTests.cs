@@ -24,7 +24,7 @@ public sealed class IdempotencyHeaderTests
         string answer = await SendAsync(server.Client.BaseAddress!, Encoding.GetEncoding(encoding), path);
 
         Assert.StartsWith("HTTP/1.1 400", answer, StringComparison.Ordinal);
-        Assert.Contains("Idempotency-Key must be given once, with 1 to 255 characters of ASCII", answer);
+        Assert.Contains("Idempotency-Key must appear once, have 1 to 255 ASCII characters", answer);
     }
 
     [Fact]

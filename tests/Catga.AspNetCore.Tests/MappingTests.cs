@@ -17,8 +17,8 @@ public sealed class MappingTests
             () => TestServer.StartAsync(MapQuery<MoveItem>));
 
         Assert.Equal(
-            "The member Address of MoveItem has no source: GET requests have no body for it, and Address cannot be read "
-            + "from text. Implement IParsable<Address>, or add an attribute such as [FromServices] to the member.",
+            "The member Address of MoveItem has no source: GET requests have no body, and Address cannot be parsed from "
+            + "a string. Implement IParsable<Address>, or add an attribute such as [FromServices] to the member.",
             refused.Message);
     }
 

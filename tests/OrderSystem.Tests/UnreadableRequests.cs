@@ -12,13 +12,13 @@ public sealed class UnreadableRequests : IAsyncDisposable
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 
     [Theory]
-    [InlineData("hello", "The body is not JSON: line 1, byte 1.")]
-    [InlineData("{\n  \"customerId\": }", "The body is not JSON: line 2, byte 17.")]
-    [InlineData("""{"customerId":""", "The body is not JSON: line 1, byte 15.")]
-    [InlineData("[]", "The body must be an object in JSON.")]
-    [InlineData("7", "The body must be an object in JSON.")]
-    [InlineData("null", "The request needs a body: an object in JSON.")]
-    [InlineData("", "The request needs a body: an object in JSON.")]
+    [InlineData("hello", "The request body is not valid JSON: line 1, byte 1.")]
+    [InlineData("{\n  \"customerId\": }", "The request body is not valid JSON: line 2, byte 17.")]
+    [InlineData("""{"customerId":""", "The request body is not valid JSON: line 1, byte 15.")]
+    [InlineData("[]", "The request body must be a JSON object.")]
+    [InlineData("7", "The request body must be a JSON object.")]
+    [InlineData("null", "The request body is required and must be a JSON object.")]
+    [InlineData("", "The request body is required and must be a JSON object.")]
     public async Task A_body_that_is_no_object_in_JSON_is_explained(string body, string sentence)
     {
         HttpResponseMessage response = await _shop.PostAsync(body);

@@ -6,7 +6,7 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Explains to a client what is wrong with its request.</summary>
 internal static partial class BadRequest
 {
-    internal const string NoBody = "The request needs a body: an object in JSON.";
+    internal const string NoBody = "The request body is required and must be a JSON object.";
 
     /// <summary>How many errors an answer lists.</summary>
     internal const int MostErrors = 100;
@@ -42,7 +42,7 @@ internal static partial class BadRequest
     internal static string WrongValue(string field) => $"{Shorten(field)} has a value of the wrong type or size.";
 
     internal static CatgaError NotJson(JsonException failure) => CatgaError.Invalid(
-        $"The body is not JSON: line {failure.LineNumber + 1}, byte {failure.BytePositionInLine + 1}.");
+        $"The request body is not valid JSON: line {failure.LineNumber + 1}, byte {failure.BytePositionInLine + 1}.");
 
     /// <summary>
     /// Whether System.Text.Json has refused a value. It throws a <see cref="NotSupportedException"/> with a path if it
@@ -73,7 +73,7 @@ internal static partial class BadRequest
         }
 
         return path.Length == 0
-            ? CatgaError.Invalid("The body must be an object in JSON.")
+            ? CatgaError.Invalid("The request body must be a JSON object.")
             : Of([(path, WrongValue(path))]);
     }
 

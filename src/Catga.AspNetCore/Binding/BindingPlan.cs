@@ -102,9 +102,9 @@ internal sealed class BindingPlan
         if (unread is not null)
         {
             throw new InvalidOperationException(
-                $"[FromUserClaim] has no effect on {unread}. Put it on a parameter of the constructor of "
-                + $"{request.Name} itself, or on its property with a public setter. The request must not have a method "
-                + "BindAsync.");
+                $"[FromUserClaim] has no effect on {unread}. Apply it to a constructor parameter of {request.Name} "
+                + "itself, or to one of its properties with a public setter. The request must not have a BindAsync "
+                + "method.");
         }
     }
 
@@ -180,7 +180,7 @@ internal sealed class BindingPlan
         {
             throw new InvalidOperationException(
                 $"{request.Name} has a JSON converter or [JsonExtensionData], so all its values must come from the "
-                + "body. Rename the members that have the names of route parameters, or remove the attribute.");
+                + "body. Rename the members that match route parameters, or remove the attribute.");
         }
     }
 
@@ -218,10 +218,10 @@ internal sealed class BindingPlan
         if (member.IsNeverBound)
             throw new InvalidOperationException($"{SourceFinder.Describe(member)} is required, but has [BindNever].");
 
-        string reason = HasBody ? "the body is a form or another member" : $"{Method} requests have no body for it";
+        string reason = HasBody ? "the body is a form or another member" : $"{Method} requests have no body";
         throw new InvalidOperationException(
-            $"{SourceFinder.Describe(member)} has no source: {reason}, and {member.Type.Name} cannot be read from "
-            + $"text. Implement IParsable<{member.Type.Name}>, or add an attribute such as "
+            $"{SourceFinder.Describe(member)} has no source: {reason}, and {member.Type.Name} cannot be parsed from a "
+            + $"string. Implement IParsable<{member.Type.Name}>, or add an attribute such as "
             + $"{(readsForm ? "[FromForm]" : "[FromServices]")} to the member.");
     }
 

@@ -20,17 +20,17 @@ internal sealed class BindingProblems(IServiceProvider services)
     internal void CannotBeSet(string member, string request) => Report(
         BindingLog.CannotBeSet,
         $"The member {member} of {request} cannot be set, so the values that clients send for it are ignored. Make it "
-        + "a property with a setter, or add [JsonIgnore] if it is not for clients");
+        + "a property with a setter, or add [JsonIgnore] if clients should not set it");
 
     internal void CannotBeRead(string member, string request, string type) => Report(
         BindingLog.CannotBeRead,
-        $"The member {member} of {request} never gets a value, because {type} cannot be read from text. Implement "
-        + "IParsable<T>, add [FromForm] in a form, or add [JsonIgnore] if it is not for clients");
+        $"The member {member} of {request} is never bound, because {type} cannot be parsed from a string. Implement "
+        + "IParsable<T>, add [FromForm] to bind it from a form, or add [JsonIgnore] if clients should not set it");
 
     internal void CanBeSet(string member, string request) => Report(
         BindingLog.CanBeSet,
-        $"The member {member} of {request} has [JsonIgnore], but clients can set it in the query or a form. Add "
-        + "[BindNever] if it is not for clients, and otherwise [FromQuery] or [FromForm]");
+        $"The member {member} of {request} has [JsonIgnore], but clients can set it in the query string or a form. Add "
+        + "[BindNever] if clients should not set it. Otherwise, add [FromQuery] or [FromForm]");
 
     private void Report(Action<ILogger, string> warn, string problem)
     {
@@ -54,13 +54,13 @@ internal static partial class BindingLog
     internal static partial void CanBeSet(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 1903, Level = LogLevel.Warning,
-        Message = "A client has sent {What} for the member {Member} of {Request}, and this was {Outcome}. Set "
-            + "CatgaHttpOptions.RefusesAmbiguousValues (Catga:Http:RefusesAmbiguousValues) to true to refuse all "
+        Message = "A client sent {What} for the member {Member} of {Request}, and the ambiguous value was {Outcome}. "
+            + "Set CatgaHttpOptions.RefusesAmbiguousValues (Catga:Http:RefusesAmbiguousValues) to true to reject all "
             + "ambiguous values, or to false to accept them")]
     internal static partial void Ambiguous(ILogger logger, string what, string member, string request, string outcome);
 
     [LoggerMessage(EventId = 1904, Level = LogLevel.Warning,
-        Message = "A client has sent an idempotency key for {Command}, but a repeat runs the handler again. Let the "
-            + "command implement IIdentified")]
+        Message = "A client sent an idempotency key for {Command}, but the key is ignored, so a retry runs the handler "
+            + "again. Implement IIdentified on the command")]
     internal static partial void KeyIgnored(ILogger logger, string command);
 }

@@ -27,7 +27,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             ? Read(body, input, inQuery.IsGiven)
             : MemberValue.Missing;
         if (inBody.IsGiven && inQuery.IsGiven && !Equals(inBody.Value, inQuery.Value))
-            return new(input.Refuse(Name, $"{Name} has one value in the body and another one in the query."));
+            return new(input.Refuse(Name, $"{Name} has different values in the body and in the query string."));
         return new(inBody.IsGiven ? inBody : inQuery);
     }
 
@@ -43,7 +43,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             return Convert(value, input);
         if (isInQuery || !unnamed.IsInDoubt(body))
             return MemberValue.Missing;
-        if (input.Ambiguous.Accepts(unnamed.Member, Doubt.Slight, "a name that the request has too"))
+        if (input.Ambiguous.Accepts(unnamed.Member, Doubt.Slight, "a name that the request also uses"))
             return MemberValue.Missing;
 
         string other = unnamed.Member.JsonName;

@@ -9,7 +9,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
     internal static bool AcceptsName(string field, RequestMember member, RequestInput input) =>
         input.Sources.Any(source =>
             CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.Takes(field, input)))
-        || input.Ambiguous.Accepts(member, Doubt.Slight, "a file with another name, which is ignored,");
+        || input.Ambiguous.Accepts(member, Doubt.Slight, "an ignored file with a different name");
 
     /// <summary>Whether the form can have more files for a member than it takes.</summary>
     internal static bool AcceptsSurplus(RequestMember member, RequestInput input) => input.Ambiguous.Accepts(
@@ -34,7 +34,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
         {
             [] => MemberValue.Missing,
             [var file, ..] when files.Length == 1 || AcceptsSurplus(Member, input) => MemberValue.Of(file),
-            _ => input.Refuse(Name, $"{Name} takes one file, but the form has {files.Length}."),
+            _ => input.Refuse(Name, $"{Name} accepts one file, but the form has {files.Length}."),
         };
     }
 
@@ -46,7 +46,8 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
         foreach (string field in input.Form?.Files.Select(file => file.Name) ?? [])
         {
             if (!AcceptsName(field, Member, input))
-                input.Refuse(field, $"{field} is not a file of the request, and the form has no file {Name}.");
+                input.Refuse(field,
+                    $"The request does not accept a file named {field}, and the form has no file named {Name}.");
         }
     }
 

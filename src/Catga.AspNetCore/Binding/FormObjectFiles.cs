@@ -32,7 +32,7 @@ internal sealed class FormObjectFiles(RequestMember member, FormPaths paths)
             else if (files.Length == 1 || FileSource.AcceptsSurplus(member, input))
                 property.SetValue(created, files[0]);
             else
-                input.Refuse(files[0].Name, $"{files[0].Name} takes one file, but the form has {files.Length}.");
+                input.Refuse(files[0].Name, $"{files[0].Name} accepts one file, but the form has {files.Length}.");
         }
 
         foreach ((string field, int count) in left.CountBy(file => file.Name, StringComparer.OrdinalIgnoreCase))
@@ -41,7 +41,7 @@ internal sealed class FormObjectFiles(RequestMember member, FormPaths paths)
                 ? isLost && !FileSource.AcceptsSurplus(member, input)
                 : lacksFile && !FileSource.AcceptsName(field, member, input);
             if (isRefused)
-                input.Refuse(field, $"The request has no place for the files in {field}.");
+                input.Refuse(field, $"The request does not accept files in {field}.");
         }
     }
 

@@ -100,7 +100,7 @@ internal sealed class JsonBody
     private void Add(string name, ReadOnlyMemory<byte> value, JsonContract json)
     {
         if (!json.Options.AllowDuplicateProperties && _known.ContainsKey(name))
-            throw BadRequest.Of(BadRequest.Of([(name, $"{name} is given twice.")]));
+            throw BadRequest.Of(BadRequest.Of([(name, $"{name} is specified more than once.")]));
         _known[name] = value;
     }
 
@@ -113,7 +113,8 @@ internal sealed class JsonBody
         catch (InvalidOperationException)
         {
             throw BadRequest.Of(CatgaError.Invalid(
-                $"The body is not JSON: the name at byte {reader.TokenStartIndex + 1} is not valid UTF-8."));
+                $"The request body is not valid JSON: the name at byte {reader.TokenStartIndex + 1} is not valid "
+                + "UTF-8."));
         }
     }
 }

@@ -74,7 +74,7 @@ internal sealed class NameLimitStream(Stream json) : Stream
             else if (each == ':' && _lastTextBytes > MostBytes)
             {
                 throw BadRequest.Of(CatgaError.Invalid(
-                    $"A name in the body has {_lastTextBytes} bytes. It can have at most {MostBytes}."));
+                    $"A property name in the request body is {_lastTextBytes} bytes long. The limit is {MostBytes}."));
             }
         }
     }

@@ -46,7 +46,7 @@ internal sealed class BodyBinder(Type request, RequestShape shape, JsonContract 
         // A page of another origin can post nothing with the user's cookies. Only for JSON, the browser asks first.
         HttpRequest sent = context.Request;
         return sent.Headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] && !sent.HasJsonContentType()
-            ? throw BadRequest.Of(CatgaError.Invalid("A page of another origin must send JSON, such as {}."))
+            ? throw BadRequest.Of(CatgaError.Invalid("A cross-origin request must have a JSON body, such as {}."))
             : shape.Create(new MemberValue[shape.Members.Count]);
     }
 }
@@ -127,7 +127,7 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
         if (IsUnnamed(body))
             input.Unnamed = Unnamed;
         else if (body.FirstToken != JsonTokenType.StartObject)
-            throw BadRequest.Of(CatgaError.Invalid("The body must be an object in JSON."));
+            throw BadRequest.Of(CatgaError.Invalid("The request body must be a JSON object."));
         else if (RefusesUnknownMembers)
             RefuseUnknownMembers(body, input);
     }
@@ -135,7 +135,7 @@ internal sealed class MemberBinder(RequestShape shape, IReadOnlyList<MemberSourc
     // A misspelt name would otherwise replace the object with an empty one.
     private bool IsUnnamed(JsonBody body) => Unnamed is { } unnamed
         && (unnamed.Is(body) || (unnamed.CouldBe(body)
-            && Ambiguous.Accepts(unnamed.Member, Doubt.Strong, "a body that may not be meant")));
+            && Ambiguous.Accepts(unnamed.Member, Doubt.Strong, "a possibly unintended body")));
 
     private void RefuseUnknownMembers(JsonBody body, RequestInput input)
     {

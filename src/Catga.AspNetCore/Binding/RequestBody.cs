@@ -44,7 +44,7 @@ internal static class RequestBody
     private static int NextSize(long length, long expected)
     {
         if (length >= Array.MaxLength)
-            throw new BadHttpRequestException("The body is too large.", StatusCodes.Status413PayloadTooLarge);
+            throw new BadHttpRequestException("The request body is too large.", StatusCodes.Status413PayloadTooLarge);
         long size = length < expected ? expected : length * 2;
         while (size / Growth > length)
             size /= Growth;
@@ -63,7 +63,7 @@ internal static class RequestBody
             try
             {
                 return await JsonSerializer.DeserializeAsync(json, type, context.RequestAborted).ConfigureAwait(false)
-                    ?? throw BadRequest.Of(CatgaError.Invalid("The body must be an object in JSON."));
+                    ?? throw BadRequest.Of(CatgaError.Invalid("The request body must be a JSON object."));
             }
             catch (Exception failure) when (BadRequest.IsOfJson(failure))
             {
@@ -94,7 +94,7 @@ internal static class RequestBody
         catch (IOException failure) when (failure is not BadHttpRequestException)
         {
             // The message can name a temporary file of the server.
-            throw BadRequest.Of(CatgaError.Invalid("The form cannot be read to its end."));
+            throw BadRequest.Of(CatgaError.Invalid("The form cannot be read completely."));
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class SourceFinder(
     internal static TextSource FromText(RequestMember member, ValuePlace place, string name) =>
         new(member, place, name, TextFormat.Of(member.Type) ?? throw new InvalidOperationException(
             $"{Describe(member)} comes from the {place.ToString().ToLowerInvariant()}, but {member.Type.Name} cannot "
-            + "be read from text. Implement IParsable<T>, or use another type."));
+            + "be parsed from a string. Implement IParsable<T>, or use another type."));
 
     internal static string Describe(RequestMember member) => $"The member {member.Name} of {member.Owner.Name}";
 
@@ -121,8 +121,7 @@ internal sealed class SourceFinder(
         string[] candidates = name is null ? [member.Name, member.JsonName] : [name];
         return candidates.Select(pattern.GetParameter).FirstOrDefault(parameter => parameter is not null)?.Name
             ?? throw new InvalidOperationException(
-                $"{Describe(member)} has the attribute [FromRoute], but '{pattern.RawText}' has no parameter "
-                + $"'{candidates[0]}'.");
+                $"{Describe(member)} has [FromRoute], but '{pattern.RawText}' has no parameter '{candidates[0]}'.");
     }
 
     private static ServerSource FromServer(RequestMember member, Func<HttpContext, object> read) =>

@@ -71,7 +71,7 @@ internal sealed class TextFormat
 
         bool ParseOne(string one, out object? read) =>
             _parse(one, out read)
-            && input.Ambiguous.Accepts(member, DoubtOf(one, read), "a text with several meanings");
+            && input.Ambiguous.Accepts(member, DoubtOf(one, read), "a string with several meanings");
     }
 
     // In a list of flags, Read,Write can be one item or two.

@@ -9,7 +9,7 @@ internal sealed class UnreadableSource(RequestMember member) : MemberSource(memb
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(
         input.Context.Request.Query.Keys.Concat(input.Form?.Keys ?? []).Any(IsForMember)
         && !input.Ambiguous.Accepts(Member, Doubt.Slight, "a value that is ignored")
-            ? input.Refuse(Name, $"{Name} cannot be read from a query or a form.")
+            ? input.Refuse(Name, $"{Name} cannot be bound from a query string or a form.")
             : MemberValue.Missing);
 
     // The key can also name a part of the value, as in "near.city" and "near[city]".

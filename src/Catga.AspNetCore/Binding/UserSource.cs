@@ -11,8 +11,8 @@ internal sealed class UserSource(RequestMember member, string? claimType)
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     private readonly TextFormat _format = TextFormat.Of(member.Type) ?? throw new InvalidOperationException(
-        $"{SourceFinder.Describe(member)} has [FromUserClaim], but {member.Type.Name} cannot be read from text. Use a "
-        + "string, or implement IParsable<T>.");
+        $"{SourceFinder.Describe(member)} has [FromUserClaim], but {member.Type.Name} cannot be parsed from a string. "
+        + "Use a string, or implement IParsable<T>.");
 
     internal static IEnumerable<Claim> ClaimsOf(ClaimsPrincipal user) =>
         user.Identities.Where(identity => identity.IsAuthenticated).SelectMany(identity => identity.Claims)
@@ -61,7 +61,7 @@ internal sealed class UserSource(RequestMember member, string? claimType)
         if (texts.Length == 0 && Member.AcceptsNull)
             return new(MemberValue.Of(null));
         if (!user.Identities.Any(identity => identity.IsAuthenticated))
-            throw BadRequest.Of(CatgaError.Unauthorized("The request needs a user who has logged in."));
+            throw BadRequest.Of(CatgaError.Unauthorized("The request requires an authenticated user."));
         return (_format.IsList || texts.Length == 1) && _format.TryRead(texts, Member, input, out object? value)
             ? new(MemberValue.Of(value))
             : throw BadRequest.Of(CatgaError.Forbidden($"The user must have one valid claim for {Name}."));

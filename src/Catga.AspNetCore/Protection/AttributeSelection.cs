@@ -54,22 +54,22 @@ internal sealed class AttributeSelection(
             if (attribute is IAllowAnonymous && demands is { HasOwnAuthorization: true, NeedsAuthorization: true })
             {
                 Report(LogLevel.Warning,
-                    $"{name} of {request} does not apply, because its endpoint has RequireAuthorization(). If the "
-                    + $"endpoint is for everybody, remove that call. Otherwise, set {Setting} to Restrict");
+                    $"{name} of {request} does not apply, because its endpoint has RequireAuthorization(). To allow "
+                    + $"anonymous access, remove that call. Otherwise, set {Setting} to Restrict");
             }
             else if (demands.AreLiftedBy(attribute))
             {
                 Report(LogLevel.Warning, overrides
-                    ? $"{name} of {request} lifts a protection of its endpoint. Set {Setting} to Override if you "
-                        + "want that, and otherwise to Restrict"
-                    : $"{name} of {request} does not apply, because it would lift a protection of its endpoint. If "
-                        + $"you want that, say so where you map the request, or set {Setting} to Override");
+                    ? $"{name} of {request} removes a protection from its endpoint. If this is intended, set {Setting} "
+                        + "to Override. Otherwise, set it to Restrict"
+                    : $"{name} of {request} does not apply, because it would remove a protection from its endpoint. If "
+                        + $"this is intended, configure it where you map the request, or set {Setting} to Override");
             }
             else if (demands.AreChangedBy(attribute))
             {
                 Report(LogLevel.Warning,
                     $"{name} of {request} can change a protection that its endpoint already has. Set {Setting} to "
-                    + "Restrict if you want that, or to Ignore if the attributes are only for your own code");
+                    + "Restrict if this is intended, or to Ignore if the attributes are only for your own code");
             }
         }
     }
@@ -86,7 +86,7 @@ internal sealed class AttributeSelection(
             // It would also open what cannot be seen here, such as a middleware that asks for an API key.
             selected.RemoveAll(attribute => attribute is IAllowAnonymous);
             Report(LogLevel.Information,
-                $"[AllowAnonymous] of {request} is not in the metadata of its endpoint. If your own middleware looks "
+                $"[AllowAnonymous] of {request} is not added to the endpoint metadata. If your own middleware looks "
                 + $"for it there, call AllowAnonymous() on the endpoint, or set {Setting} to Override");
         }
     }
@@ -104,8 +104,8 @@ internal sealed class AttributeSelection(
         if (combined is not { Exception: null })
         {
             Report(LogLevel.Warning,
-                $"The endpoint of {request} fails, because [Authorize] needs AddAuthorization() and a policy that "
-                + $"ASP.NET Core knows. {Remedy}");
+                $"The endpoint for {request} will fail, because [Authorize] requires AddAuthorization() and a "
+                + $"registered policy. {Remedy}");
         }
         else if (hasOwnBehavior)
         {
@@ -125,8 +125,8 @@ internal sealed class AttributeSelection(
         if (!isImplied)
         {
             Report(LogLevel.Warning,
-                $"The endpoint of {request} demands both its [Authorize] and the fallback policy. If the attribute "
-                + $"is enough, call RequireAuthorization() on the endpoint, or set {Setting} to Override");
+                $"The endpoint for {request} enforces both its [Authorize] attribute and the fallback policy. If the "
+                + $"attribute is enough, call RequireAuthorization() on the endpoint, or set {Setting} to Override");
         }
 
         // Each further scheme would be a further way in.
@@ -148,6 +148,7 @@ internal static partial class ProtectionLog
     internal static partial void Attribute(ILogger logger, LogLevel level, string problem);
 
     [LoggerMessage(EventId = 1951, Level = LogLevel.Debug,
-        Message = "A policy could not be checked with the request as its resource, so the caller stays refused")]
+        Message = "An authorization policy could not be evaluated with the request as its resource, so access is still "
+            + "denied")]
     internal static partial void NoResource(ILogger logger, Exception exception);
 }

@@ -22,7 +22,7 @@ internal sealed class DatabaseHealthCheck(ApplicationDatabase database, TimeProv
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             // Anybody can read the description, so only the log has the message of the exception.
-            return HealthCheckResult.Unhealthy("The database does not answer, or lacks a table", failure);
+            return HealthCheckResult.Unhealthy("The database is not responding, or a table is missing", failure);
         }
     }
 

@@ -33,9 +33,9 @@ internal sealed partial class BadRequestWatch(IOptions<RouteHandlerOptions> opti
         endpoint is RouteEndpoint { RequestDelegate: not null } && endpoint.Metadata.GetMetadata<MethodInfo>() is { };
 
     [LoggerMessage(EventId = 1980, Level = LogLevel.Warning,
-        Message = "A middleware has answered an unreadable request to '{Endpoint}' with {Status}. Catga turns "
-            + "RouteHandlerOptions.ThrowOnBadRequest on to explain such requests. Let BadHttpRequestException pass "
-            + "through your middleware, or set that option to false with PostConfigure")]
+        Message = "Middleware responded to a malformed request to '{Endpoint}' with status {Status}. Catga enables "
+            + "RouteHandlerOptions.ThrowOnBadRequest so that it can tell the client what is wrong. Let "
+            + "BadHttpRequestException pass through your middleware, or set that option to false with PostConfigure")]
     private static partial void LogServerError(ILogger logger, string? endpoint, int status);
 
     private RouteEndpoint Wrap(Endpoint endpoint)

@@ -13,8 +13,8 @@ internal sealed class ChangedFieldAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.ChangedField,
         "A handler or behavior changes its own field",
-        "'{0}' changes '{1}', and the next request of the same {2} finds the changed value. "
-            + "Use a local variable, or add [Lifetime(ServiceLifetime.Transient)] to the class.",
+        "'{0}' changes '{1}', and the next request in the same {2} sees the changed value. Use a local variable, or "
+            + "add [Lifetime(ServiceLifetime.Transient)] to the class.",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

@@ -11,12 +11,12 @@ internal sealed class ConvertedResultAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.ConvertedResult,
         "A result is used like a value",
-        "This is the whole CatgaResult and not its value, also when the request failed. "
-            + "Check the result, or call GetValueOrThrow().",
+        "This expression is the whole CatgaResult, not its value, even if the request failed. Check the result, or "
+            + "call GetValueOrThrow().",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "A method that takes any object accepts a result too, and nobody notices.",
+        description: "A parameter of type object also accepts a result, so the mistake goes unnoticed.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.ConvertedResult + ".md");
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)

@@ -12,7 +12,7 @@ internal sealed class DefaultResultAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.DefaultResult,
         "A handler returns a result that was never set",
-        "This is a failed result (catga.uninitialized), and not default({0}). Return a value of this type.",
+        "This is a failed result (catga.uninitialized), not default({0}). Return a value of this type.",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

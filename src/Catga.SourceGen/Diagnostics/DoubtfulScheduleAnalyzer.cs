@@ -15,7 +15,7 @@ internal sealed class DoubtfulScheduleAnalyzer() : CatgaAnalyzer(Rule)
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "Other schedulers give this text another meaning.",
+        description: "Other schedulers interpret this expression differently.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.DoubtfulSchedule + ".md");
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>

@@ -12,7 +12,7 @@ internal sealed class DuplicateHandlerAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.DuplicateHandler,
         "A request has more than one handler",
-        "'{0}' is handled by {1} and by {2}. Remove one of them, or mark it [NotRegistered] and register it by hand.",
+        "'{0}' is handled by {1} and by {2}. Remove one of them, or mark it [NotRegistered] and register it manually.",
         Category,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,

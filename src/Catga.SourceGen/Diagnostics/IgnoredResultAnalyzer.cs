@@ -12,12 +12,12 @@ internal sealed class IgnoredResultAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.IgnoredResult,
         "The result of a request is ignored",
-        "The result of {0} is ignored, so nobody notices a failure. "
-            + "Check the result, or write '_ = await …' if it does not matter.",
+        "The result of {0} is ignored, so a failure goes unnoticed. Check the result, or write '_ = await …' if it "
+            + "does not matter.",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "A handler refuses a request with a failed result and not with an exception.",
+        description: "A handler rejects a request by returning a failed result, not by throwing an exception.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.IgnoredResult + ".md");
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>

@@ -10,7 +10,7 @@ internal sealed class ScheduleAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.Schedule,
         "[Schedule] has a wrong cron expression",
-        "The schedule \"{0}\" is wrong: {1}",
+        "The schedule \"{0}\" is invalid: {1}",
         Category,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,

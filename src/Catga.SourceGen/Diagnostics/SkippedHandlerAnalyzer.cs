@@ -16,7 +16,7 @@ internal sealed class SkippedHandlerAnalyzer() : CatgaAnalyzer(Rule)
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "A handler that AddCatga() does not register is never called, unless you register it by hand.",
+        description: "A handler that AddCatga() does not register is never called, unless you register it manually.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.SkippedHandler + ".md");
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
@@ -42,7 +42,7 @@ internal sealed class SkippedHandlerAnalyzer() : CatgaAnalyzer(Rule)
     private static string? ReasonToSkip(INamedTypeSymbol type, INamedTypeSymbol[] handlers, Compilation compilation)
     {
         if (type.TypeKind == TypeKind.Struct)
-            return "a handler must be a class and not a struct";
+            return "a handler must be a class, not a struct";
         if (type.SelfAndContainers().Any(each => each.IsGenericType))
             return $"it is generic, so call {RegistrationOf(handlers[0])} for each of its messages";
         if (!type.CanBeNamedIn(compilation))

@@ -17,8 +17,8 @@ internal sealed class UnboundMemberAnalyzer() : CatgaAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         DiagnosticIds.UnboundMember,
         "An endpoint cannot read a value of its request",
-        "'{0}' of '{1}' has no source: the request has no body, and '{2}' cannot be read from text. "
-            + "Implement IParsable<{2}>, or add an attribute such as [FromServices] to '{0}'.",
+        "'{0}' of '{1}' has no source: the request has no body, and '{2}' cannot be parsed from a string. Implement "
+            + "IParsable<{2}>, or add an attribute such as [FromServices] to '{0}'.",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

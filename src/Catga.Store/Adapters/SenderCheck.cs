@@ -12,8 +12,8 @@ internal sealed class SenderCheck(StoreLogClient log, TimeProvider clock, ILogge
     : BackgroundService
 {
     internal const string Advice =
-        "Messages wait in the outbox, and nothing sends them. Call AddOutboxProcessor() where you register the "
-        + "services";
+        "Messages are waiting in the outbox, but nothing is sending them. Call AddOutboxProcessor() where you "
+        + "register the services";
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 

@@ -58,7 +58,7 @@ internal sealed class StoreInbox(
         if (bytes.Length > options.Value.MaxReplyBytes)
         {
             throw new StoreException(StoreErrors.TooLarge(
-                $"The reply to {key.MessageName}", bytes.Length, options.Value.MaxReplyBytes,
+                $"The response to {key.MessageName}", bytes.Length, options.Value.MaxReplyBytes,
                 nameof(StoreOptions.MaxReplyBytes)));
         }
 

@@ -9,7 +9,7 @@ internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current, 
     : OrderedJobStore
 {
     // A transaction that returns this error is undone.
-    private static readonly CatgaError Outdated = CatgaError.Conflict("A record of a job was changed in the meantime.");
+    private static readonly CatgaError Outdated = CatgaError.Conflict("A job record was changed concurrently.");
 
     public override bool IsInTransaction => current.Transaction is not null;
 

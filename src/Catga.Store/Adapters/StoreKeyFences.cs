@@ -27,8 +27,8 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions trans
             error = (await mediator.SendAsync(change, cancellationToken).ConfigureAwait(false)).Error;
         return error?.Code != ClusterErrorCodes.UnknownMessage ? error : error with
         {
-            Message = "The leader has an earlier version of Catga, whose replicated store cannot refuse the former "
-                + "holder of a key. The task starts when an updated node leads.",
+            Message = "The leader runs an earlier version of Catga, whose replicated store cannot reject writes from "
+                + "the previous owner of a key. The task starts when an upgraded node becomes the leader.",
         };
     }
 
@@ -44,7 +44,8 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions trans
         transaction.UsesReserve = true; // The task may be the one that empties the store.
         long? newest = Read(transaction, fence);
         if (newest > fence.Token)
-            return new CatgaError(CatgaErrorCodes.Fenced, $"The store has the newer token {newest} for the key.");
+            return new CatgaError(CatgaErrorCodes.Fenced,
+                $"The store has a newer fencing token, {newest}, for the key.");
         if (request.IsRemoved)
             transaction.Delete(EntryOf(fence));
         else if (newest != fence.Token)

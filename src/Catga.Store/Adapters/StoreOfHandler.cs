@@ -24,9 +24,8 @@ internal sealed class StoreOfHandler(CommandScope commands) : IStoreTransaction
     internal StoreTransaction? Transaction => Reader as StoreTransaction;
 
     private IStoreReader RequiredReader => Reader ?? throw new InvalidOperationException(
-        "This handler cannot read from the store. Add [Transactional] to the handler of a command, or "
-        + "[LinearizableRead], [LeaseRead] or [LocalRead] to the handler of a query. Other code must use "
-        + "IReplicatedStore.");
+        "This handler cannot read from the store. Add [Transactional] to a command handler, or [LinearizableRead], "
+        + "[LeaseRead] or [LocalRead] to a query handler. Other code must use IReplicatedStore.");
 
     private StoreTransaction RequiredTransaction => Transaction ?? throw new InvalidOperationException(
         "This handler has no transaction. Add [Transactional] to it, or use IReplicatedStore.TransactAsync.");

@@ -17,13 +17,14 @@ internal sealed class CommandOptions
         {
             string[] parts = arguments[index].Split('=', count: 2);
             if (!names.Contains(parts[0]))
-                return CatgaError.Invalid($"{parts[0]} is not known here; there are {string.Join(", ", names)}.");
+                return CatgaError.Invalid(
+                    $"{parts[0]} is not a valid option. Valid options: {string.Join(", ", names)}.");
 
             string? value = parts.Length == 2 ? parts[1] : ++index < arguments.Length ? arguments[index] : null;
             if (string.IsNullOrWhiteSpace(value) || value.StartsWith("--", StringComparison.Ordinal))
-                return CatgaError.Invalid($"{parts[0]} needs a value.");
+                return CatgaError.Invalid($"{parts[0]} requires a value.");
             if (!options._values.TryAdd(parts[0], value))
-                return CatgaError.Invalid($"{parts[0]} is given twice.");
+                return CatgaError.Invalid($"{parts[0]} is specified more than once.");
         }
 
         return options;
@@ -36,7 +37,7 @@ internal sealed class CommandOptions
     public CatgaResult<Uri?> Address(string name) =>
         this[name] is not { } text ? CatgaResult.Success<Uri?>(null)
         : ParseAddress(text) is { } address ? CatgaResult.Success<Uri?>(address)
-        : CatgaError.Invalid($"{name} takes an address like http://localhost:5000, but \"{text}\" was given.");
+        : CatgaError.Invalid($"{name} requires an address such as http://localhost:5000, but the value is \"{text}\".");
 
     /// <summary>Reads several addresses, separated by commas; null when the option is missing.</summary>
     public CatgaResult<IReadOnlyList<Uri>?> Addresses(string name)
@@ -52,7 +53,8 @@ internal sealed class CommandOptions
         return addresses.All(address => address is not null)
             ? CatgaResult.Success<IReadOnlyList<Uri>?>([.. addresses.OfType<Uri>()])
             : CatgaError.Invalid(
-                $"{name} takes addresses like http://localhost:5001,http://localhost:5002, but \"{text}\" was given.");
+                $"{name} requires addresses such as http://localhost:5001,http://localhost:5002, but the value is "
+                + $"\"{text}\".");
     }
 
     /// <summary>Reads an address; null when the text is none.</summary>

@@ -20,13 +20,13 @@ internal static class MemberCommands
         if (rest is [var first, ..] && !first.StartsWith('-'))
         {
             return CatgaError.Invalid(
-                "There are members, members add URL and members remove NAME, each with the option --node URL.");
+                "The commands are members, members add URL and members remove NAME, each with the --node URL option.");
         }
 
         if (action == "add" && CommandOptions.ParseAddress(member) is null)
         {
             return CatgaError.Invalid(
-                $"members add takes an address like http://localhost:5003, but \"{member}\" was given.");
+                $"members add requires an address such as http://localhost:5003, but the value is \"{member}\".");
         }
 
         if (!AskedNode.Read(rest, settings).TryGetValue(out Uri? node, out CatgaError? mistake))
@@ -53,6 +53,6 @@ internal static class MemberCommands
         };
         string metadata = string.Concat(member.Metadata.Select(pair => $"  {pair.Key}={pair.Value}"));
         string connection = member.IsHealthy ? "" : "  not connected";
-        return $"{member.NodeId ?? "(no node has answered)"}  {member.Endpoint}  {role}{connection}{metadata}";
+        return $"{member.NodeId ?? "(no node has responded)"}  {member.Endpoint}  {role}{connection}{metadata}";
     }
 }

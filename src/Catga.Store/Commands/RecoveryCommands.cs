@@ -51,7 +51,7 @@ internal static class RecoveryCommands
 
         RecoveredNode node = StoreRecovery.Restore(backup, plan);
         return CommandResult.Success(
-            $"{Describe(node)} What was written after entry {node.StateIndex} is not in it.");
+            $"{Describe(node)} Data written after entry {node.StateIndex} is not included.");
     }
 
     internal static async Task<CommandResult> RecoverAsync(string[] arguments, NodeSettings settings)
@@ -73,9 +73,9 @@ internal static class RecoveryCommands
         }
 
         RecoveredNode node = StoreRecovery.RecoverSurvivor(plan);
-        string kept = node.KeptFolder is { } folder ? $" Its folder as it was is {folder}." : "";
+        string kept = node.KeptFolder is { } folder ? $" The original folder is kept at {folder}." : "";
         return CommandResult.Success(
-            $"{Describe(node)} It has all that this node had, up to entry {node.StateIndex}.{kept}");
+            $"{Describe(node)} It contains all of this node's data, up to entry {node.StateIndex}.{kept}");
     }
 
     // Another node may run at the address of the new one.
@@ -109,6 +109,6 @@ internal static class RecoveryCommands
     }
 
     private static string Describe(RecoveredNode node) =>
-        $"{node.Node} begins the cluster {node.Cluster}, formed from {node.Former}, in {node.Folder}. "
-        + "Start it, then the others with empty folders.";
+        $"{node.Node} is the first node of the cluster {node.Cluster}, formed from {node.Former}, in {node.Folder}. "
+        + "Start it, and then start the other nodes with empty folders.";
 }

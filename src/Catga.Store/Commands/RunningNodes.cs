@@ -24,8 +24,8 @@ internal static class RunningNodes
         string[] running = [.. answers.OfType<Answer>().OrderBy(node => node.IsLeader).Select(node => node.Text)];
         return running.Length == 0
             ? null
-            : $"Nodes of the old cluster still run. Stop them in this order: {string.Join(", ", running)}. Then run "
-                + "the command again. The option --force starts a second cluster beside them.";
+            : $"Nodes of the old cluster are still running. Stop them in this order: {string.Join(", ", running)}. "
+                + "Then run the command again. The --force option starts a second cluster alongside them.";
     }
 
     private static async Task<Answer?> AskAsync(Uri address, string? secret)

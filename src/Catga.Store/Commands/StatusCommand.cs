@@ -23,10 +23,10 @@ internal static class StatusCommand
     {
         using MembershipClient client = new(new Uri(member.Endpoint), secret);
         CatgaResult<NodeStatus> answer = await client.GetStatusAsync().ConfigureAwait(false);
-        string name = $"{member.NodeId ?? "(no node has answered)"}  {member.Endpoint}";
+        string name = $"{member.NodeId ?? "(no node has responded)"}  {member.Endpoint}";
         return answer.TryGetValue(out NodeStatus? status, out CatgaError? reason)
             ? $"{name}  {Describe(status)}"
-            : $"{name}  no answer: {reason.Message}";
+            : $"{name}  no response: {reason.Message}";
     }
 
     private static string Describe(NodeStatus status) => string.Create(

@@ -50,7 +50,7 @@ internal sealed record RecordedReply
     private static ReplyKind ReadKind(ref ByteReader reader) =>
         reader.Byte() is var kind && Enum.IsDefined((ReplyKind)kind)
             ? (ReplyKind)kind
-            : throw new InvalidDataException($"A recorded reply has the unknown kind {kind}.");
+            : throw new InvalidDataException($"A stored response has an unknown kind: {kind}.");
 }
 
 /// <summary>The kinds of recorded replies. Each kind has its own table.</summary>

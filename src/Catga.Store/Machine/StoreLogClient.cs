@@ -109,7 +109,8 @@ internal sealed class StoreLogClient(
             if (error?.Code is not (ClusterErrorCodes.NotLeader or ClusterErrorCodes.NoLeader))
                 return error;
             if (clock.GetElapsedTime(start) >= cluster.Value.Forwarding.Timeout)
-                return ClusterErrors.NoLeader("No leader has confirmed in time that the data of this node is current.");
+                return ClusterErrors.NoLeader(
+                    "No leader confirmed before the timeout that this node's data is current.");
             await Task.Delay(RetryInterval, clock, cancellationToken).ConfigureAwait(false);
         }
     }

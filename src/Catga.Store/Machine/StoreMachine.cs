@@ -68,7 +68,7 @@ internal sealed class StoreMachine : IReplicatedState
         StoreCommandKind.OutboxFail => OutboxFail.Read(ref reader),
         StoreCommandKind.OutboxReplay => OutboxReplay.Read(ref reader),
         _ => throw new InvalidDataException(
-            $"This version does not know entries of kind {(byte)kind}. Update this node."),
+            $"This version does not support log entries of kind {(byte)kind}. Update this node."),
     };
 }
 

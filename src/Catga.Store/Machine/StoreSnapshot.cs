@@ -84,7 +84,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
         {
             byte table = reader.ReadByte();
             if (table >= tables.Length)
-                throw new InvalidDataException($"This version does not know table {table} of the snapshot.");
+                throw new InvalidDataException($"This version does not support snapshot table {table}.");
             tables[table] = ReadTable(reader, former.Tables[table]);
         }
 
@@ -114,7 +114,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
     private static void CheckMark(ReadOnlySpan<byte> mark)
     {
         if (!mark.SequenceEqual(Mark))
-            throw new InvalidDataException("The snapshot is damaged, or another program has written it.");
+            throw new InvalidDataException("The snapshot is damaged, or was written by another program.");
     }
 
     private static void Flush(ByteWriter writer, Stream destination)

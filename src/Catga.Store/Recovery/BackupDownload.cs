@@ -44,7 +44,7 @@ internal static class BackupDownload
         if (!response.IsSuccessStatusCode)
         {
             string reason = await DescribeAsync(response, cancellationToken).ConfigureAwait(false);
-            throw new HttpRequestException($"{node} sends no backup: {reason}");
+            throw new HttpRequestException($"{node} did not send a backup: {reason}");
         }
 
         FileStream destination = new(partialFile, FileMode.Create, FileAccess.Write, FileShare.None);
@@ -75,10 +75,10 @@ internal static class BackupDownload
         HttpResponseMessage response, CancellationToken cancellationToken) => response.StatusCode switch
     {
         HttpStatusCode.Unauthorized =>
-            "the secret is wrong. Use the secret of the cluster, Cluster:Secret. The log of the node contains details.",
+            "the secret is wrong. Use the cluster secret, Cluster:Secret. See the node's log for details.",
         HttpStatusCode.NotFound => "the application does not call MapStoreBackup.",
         HttpStatusCode.ServiceUnavailable =>
             await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false),
-        _ => $"it answered with status {(int)response.StatusCode}.",
+        _ => $"it responded with status {(int)response.StatusCode}.",
     };
 }

@@ -8,6 +8,6 @@ internal static partial class BackupLog
     internal static partial void Sent(ILogger logger, long index);
 
     [LoggerMessage(EventId = 3601, Level = LogLevel.Warning,
-        Message = "The request of {Address} for a backup was refused: {Reason}")]
+        Message = "A backup request from {Address} was rejected: {Reason}")]
     internal static partial void Refused(ILogger logger, string address, string reason);
 }

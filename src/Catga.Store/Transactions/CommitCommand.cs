@@ -132,7 +132,7 @@ internal sealed record CommitCommand : StoreCommand
             || (CommandReply is not null && ReplyTable.Contains(CommandReply, update)))
         {
             // The next attempt finds the recorded reply.
-            return CatgaError.Conflict("The same message was handled at the same time by another transaction.");
+            return CatgaError.Conflict("Another transaction handled the same message concurrently.");
         }
 
         if (FindConflict(update[StoreTable.Entries]) is { } conflict)

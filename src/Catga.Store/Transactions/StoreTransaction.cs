@@ -90,7 +90,7 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
         {
             RequireOpen();
             if (_reply is not null)
-                throw new InvalidOperationException("A transaction can record only one reply.");
+                throw new InvalidOperationException("A transaction can store only one response.");
             (_reply, _onEnded) = (reply, _onEnded + onEnded);
         }
     }

@@ -67,7 +67,7 @@ internal sealed class KeySpread(TestCluster cluster, Type type)
 
     private IEnumerable<string> FindObstacles()
     {
-        yield return $"The keys of {type.Name} still move.";
+        yield return $"The keys of {type.Name} are still being rebalanced.";
         foreach (KeyedTask task in Hosts.SelectMany(host => host.Tasks))
         {
             string keys = KeyNames.Join([.. task.Runs.Where(run => run.WaitsForFence).Select(run => run.Key)]);

@@ -12,7 +12,7 @@ internal sealed class TestConnection(TestCluster cluster, FakeNode sender) : Htt
         if (!sender.IsRunning || cluster.Find(request.RequestUri!) is not { IsRunning: true } receiver)
         {
             throw new HttpRequestException(
-                HttpRequestError.ConnectionError, $"{request.RequestUri!.Authority} does not run.");
+                HttpRequestError.ConnectionError, $"{request.RequestUri!.Authority} is not running.");
         }
 
         using HttpMessageInvoker server = new(receiver.Application.GetTestServer().CreateHandler());

@@ -48,8 +48,8 @@ internal sealed class HungHandlers(
 internal static partial class BackgroundLog
 {
     [LoggerMessage(EventId = 1700, Level = LogLevel.Error,
-        Message = "{Handler} hangs in the run or message {Id}: it was cancelled {Time} ago, and has not returned. It "
-            + "keeps its key and its connection until it returns or the process ends. Pass its cancellation token to "
-            + "each call that waits")]
+        Message = "{Handler} hangs while processing run or message {Id}: it was canceled {Time} ago and has not "
+            + "returned. It holds its key and its connection until it returns or the process exits. Pass its "
+            + "cancellation token to every call that can block")]
     internal static partial void Hangs(ILogger logger, string handler, Guid id, TimeSpan time);
 }

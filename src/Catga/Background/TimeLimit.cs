@@ -27,7 +27,7 @@ internal sealed class TimeLimit : IDisposable
     internal bool HasPassed => _end.IsCancellationRequested && !_caller.IsCancellationRequested;
 
     internal CatgaError Error =>
-        new(CatgaErrorCodes.TimedOut, $"The handler was cancelled, because it took longer than {_limit}.");
+        new(CatgaErrorCodes.TimedOut, $"The handler timed out and was canceled because it took longer than {_limit}.");
 
     public void Dispose()
     {

@@ -22,7 +22,7 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
                 work.Value.Standstill.TotalSeconds,
                 KeyValuePair.Create<string, object?>(CatgaTelemetry.WorkName, work.Key))),
             "s",
-            "How long work has been due without moving.");
+            "Time that due work has made no progress.");
     }
 
     /// <summary>The names of the handlers that hang, by their ends.</summary>
@@ -54,13 +54,13 @@ internal sealed class WorkMonitor : IHealthCheck, IDisposable
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         string problems = string.Join(' ', _work.Where(work => work.Value.StandsStill).Select(work =>
-            $"The work '{work.Key}' is due, and has not moved for {(long)work.Value.Standstill.TotalSeconds} s."
+            $"The work '{work.Key}' is due but has made no progress for {(long)work.Value.Standstill.TotalSeconds} s."
             + (work.Value.Failure is { } failure ? $" It fails with {failure}; see the log." : "")
             + (work.Value.Reason is { } reason ? $" {reason}" : ""))
             .Union(Troubles.SelectMany(find => find()))
-            .Union(Hung.Values.Select(handler => $"{handler} hangs, and ignores its cancellation.")));
+            .Union(Hung.Values.Select(handler => $"{handler} hangs and ignores its cancellation token.")));
         return Task.FromResult(problems.Length == 0
-            ? HealthCheckResult.Healthy("No work stands still")
+            ? HealthCheckResult.Healthy("No work is stalled")
             : new HealthCheckResult(context.Registration.FailureStatus, problems));
     }
 

@@ -20,7 +20,7 @@ public static class ClusterErrors
     /// <param name="why">The reason, as a complete sentence.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.OutcomeUnknown"/>.</returns>
     public static CatgaError OutcomeUnknown(Guid commandId, string why) =>
-        new(ClusterErrorCodes.OutcomeUnknown, $"{why} Whether command {commandId} was executed is unknown.");
+        new(ClusterErrorCodes.OutcomeUnknown, $"{why} It is unknown whether command {commandId} was executed.");
 
     /// <summary>Too many nodes have lost their data. Nothing was done.</summary>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.StateLost"/>.</returns>
@@ -33,7 +33,7 @@ public static class ClusterErrors
     /// <returns>An error with the code <see cref="ClusterErrorCodes.UnknownMessage"/>.</returns>
     public static CatgaError UnknownMessage(string name) => new(
         ClusterErrorCodes.UnknownMessage,
-        $"This node handles no request named '{name}'. Do all nodes run the same version?");
+        $"This node has no handler for a request named '{name}'. Check that all nodes run the same version.");
 
     /// <summary>A size limit was exceeded. Nothing was done.</summary>
     /// <param name="what">The item that is too large.</param>
@@ -48,8 +48,8 @@ public static class ClusterErrors
     /// <returns>An error with the code <see cref="ClusterErrorCodes.IdReused"/>.</returns>
     public static CatgaError IdReused(string message) => new(
         ClusterErrorCodes.IdReused,
-        $"{message} was sent before with the same id and different content. Use a new id for a new message. "
-        + "A member whose default changes, such as DateTime.UtcNow, also causes this.");
+        $"{message} was sent before with the same ID and different content. Use a new ID for a new message. A member "
+        + "whose default changes, such as DateTime.UtcNow, also causes this.");
 }
 
 /// <summary>The cluster error codes, which supplement <see cref="CatgaErrorCodes"/>. They never change.</summary>

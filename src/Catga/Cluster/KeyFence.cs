@@ -15,7 +15,7 @@ internal sealed record KeyFence(string Task, string Key, long Token)
     /// <summary>Returns the error of a refused transaction.</summary>
     public CatgaError Refuse() => new(
         CatgaErrorCodes.Fenced,
-        $"Nothing was saved, because the task {Task} no longer has the key '{Key}' with the fencing token {Token}.")
+        $"Nothing was saved, because the task {Task} no longer owns the key '{Key}' with fencing token {Token}.")
     {
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {

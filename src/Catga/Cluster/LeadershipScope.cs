@@ -20,7 +20,8 @@ public sealed class LeadershipScope
     /// <summary>A token that other systems can use to reject a former leader.</summary>
     /// <exception cref="InvalidOperationException">The handler is not restricted to the leader.</exception>
     public FencingToken FencingToken => (LeadershipTerm ?? throw new InvalidOperationException(
-        "There is no fencing token here. Mark the handler [LeaderOnly] or [ForwardToLeader].")).FencingToken;
+        "No fencing token is available in this scope. Mark the handler [LeaderOnly] or "
+        + "[ForwardToLeader].")).FencingToken;
 
     /// <summary>Sets the current leadership term until the returned object is disposed.</summary>
     /// <param name="leadershipTerm">The leadership term.</param>

@@ -100,7 +100,7 @@ public abstract class SingletonTaskRunner : BackgroundService
             cancellationToken.ThrowIfCancellationRequested();
 
             if (AfterReturn == AfterReturn.Restart)
-                throw new InvalidOperationException("The task has returned, although this node still leads.");
+                throw new InvalidOperationException("The task returned while this node is still the leader.");
             if (AfterReturn == AfterReturn.Report)
             {
                 term.EndedTasks.Enqueue(TaskName);

@@ -68,8 +68,8 @@ internal sealed class EventDeliveries(
             if (Array.Find(absent, handler => !succeeded.Contains(handler.Name)) is { } owed)
             {
                 throw new BusUnavailableException(
-                    $"The message waits for the handler {owed.Name} of {owed.Application}, which this process lacks. "
-                    + "With AddCatgaModel(version: 2), it would wait in a queue. If the handler no longer exists, call "
+                    $"The message waits for the handler {owed.Name} of {owed.Application}, which is not registered in "
+                    + "this process. With UseCatga(), it would wait in a queue. If the handler no longer exists, call "
                     + "IJobScheduler.RetireHandlerAsync.");
             }
 
@@ -225,8 +225,8 @@ internal sealed class EventDeliveries(
 internal static partial class DeliveryLog
 {
     [LoggerMessage(EventId = 1500, Level = LogLevel.Warning,
-        Message = "{Handler} has [Transactional], but begins a transaction itself for {Event}. Catga has rolled back "
-            + "its attempt, and now calls it without a transaction. Remove the handler's own transaction, or set "
+        Message = "{Handler} has [Transactional], but begins its own transaction for {Event}. Catga rolled back the "
+            + "attempt and now calls the handler without a transaction. Remove the handler's own transaction, or set "
             + "Catga:Events:UsesAttributes to false")]
     internal static partial void BeginsTransaction(ILogger logger, string handler, string @event);
 }

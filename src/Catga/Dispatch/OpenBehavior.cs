@@ -12,8 +12,8 @@ internal sealed class OpenBehavior(
     int order) : RunTimeBehavior(new ChainPart(type, lifetime))
 {
     internal const string NeedsJit =
-        "The types of the behavior are created at run time. With trimming or Native AOT, put [PipelineBehavior] on the "
-        + "handlers or on the assembly instead.";
+        "The behavior's generic types are constructed at run time. With trimming or Native AOT, put [PipelineBehavior] "
+        + "on the handlers or on the assembly instead.";
 
     /// <summary>Chooses among the requests that fit the behavior; null for all of them.</summary>
     internal Func<HandlerRoute, bool>? Applies { get; init; }

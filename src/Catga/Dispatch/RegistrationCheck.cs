@@ -40,7 +40,7 @@ internal static class RegistrationCheck
         if (IsHandlerInterface(definition) && catalog.Find(service.GenericTypeArguments[0])?.HandlerService != service)
         {
             throw new InvalidOperationException(
-                $"A handler is registered as {service}, but the generator does not know it. Register it with "
+                $"A handler is registered as {service}, but the source generator did not discover it. Register it with "
                 + "AddRequestHandler, AddStreamRequestHandler or AddNotificationHandler instead.");
         }
     }

@@ -113,5 +113,5 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
     /// <summary>Gives the command to a receiver, which decides where it runs.</summary>
     internal virtual ValueTask<CatgaResult<object?>> HandInAsync(
         ICommandReceiver receiver, object command, CommandContext context, CancellationToken cancellationToken) =>
-        throw new NotSupportedException($"{Name} is no request.");
+        throw new NotSupportedException($"{Name} is not a request.");
 }

@@ -87,7 +87,7 @@ internal sealed class InMemoryInboxStore(
         catch (NotSupportedException refusal)
         {
             throw new InvalidOperationException(
-                $"The reply cannot be recorded: {typeof(TResponse)} cannot be written as JSON. {refusal.Message}",
+                $"The response cannot be stored: {typeof(TResponse)} cannot be serialized to JSON. {refusal.Message}",
                 refusal);
         }
     }

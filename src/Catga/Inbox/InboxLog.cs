@@ -6,6 +6,6 @@ namespace Catga.Inbox;
 internal static partial class InboxLog
 {
     [LoggerMessage(EventId = 1300, Level = LogLevel.Debug,
-        Message = "{Name} {MessageId} is a duplicate; the caller gets the recorded reply")]
+        Message = "{Name} {MessageId} is a duplicate; the caller gets the stored response")]
     internal static partial void Repeated(ILogger logger, string name, Guid messageId);
 }

@@ -29,7 +29,7 @@ public readonly record struct InboxTurn<TResponse>
     /// </exception>
     public CatgaResult<TResponse> Reply =>
         IsFirst
-            ? throw new InvalidOperationException("The message was not handled before, so there is no reply.")
+            ? throw new InvalidOperationException("The message was not handled before, so there is no stored response.")
             : _reply;
 
     /// <summary>Creates the turn of a message that was handled before.</summary>

@@ -21,13 +21,13 @@ internal sealed class LockKeyReader(PropertyInfo member)
 
     /// <summary>Finds the key of a handler for one of its messages.</summary>
     /// <exception cref="InvalidOperationException">The handler names no key, or the message lacks it.</exception>
-    [UnconditionalSuppressMessage("Trimming", "IL2065", Justification = "A missing property stops the start.")]
-    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A missing property stops the start.")]
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A missing property stops the start.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2065", Justification = "A missing property fails startup.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A missing property fails startup.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A missing property fails startup.")]
     internal static LockKeyReader Of(ChainPart handler, Type message)
     {
         string name = handler.Find<OneAtATimeAttribute>()?.Member ?? throw new InvalidOperationException(
-            $"{handler.Type.Name} names no key. Put [OneAtATime] on it.");
+            $"{handler.Type.Name} does not specify a key. Add [OneAtATime] to it.");
         foreach (Type type in (Type[])[message, .. message.GetInterfaces()])
         {
             if (Array.Find(type.GetProperties(), each => each.Name == name && each.CanRead) is { } found)

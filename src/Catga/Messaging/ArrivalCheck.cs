@@ -70,8 +70,8 @@ internal sealed class ArrivalCheck
             return IsCollection ? ExplainReading() : null;
         return IsCollection
             ? StoredState.OfCollection(type).Refusal ?? ExplainReading()
-            : $"A value of the type {type} is declared as {_contract.Type}, so the JSON would contain only the members "
-                + $"of {_contract.Type}. Declare it as {type}, or add [JsonDerivedType] to {_contract.Type}.";
+            : $"A value of type {type} is declared as {_contract.Type}, so the JSON would contain only the members of "
+                + $"{_contract.Type}. Declare it as {type}, or add [JsonDerivedType] to {_contract.Type}.";
     }
 
     private string? ExplainReading()
@@ -88,7 +88,7 @@ internal sealed class ArrivalCheck
         }
         catch (NotSupportedException failure)
         {
-            return $"{_contract.Type} can be written as JSON, but not read. {failure.Message}";
+            return $"{_contract.Type} can be serialized to JSON, but not deserialized. {failure.Message}";
         }
     }
 
@@ -107,8 +107,8 @@ internal sealed class ArrivalCheck
         if (Warn is null)
         {
             throw new NotSupportedException(
-                $"{_contract.Type} can be written as JSON, but {member} does not come back as it was. Give it a setter "
-                + "or a constructor parameter, and let no constructor or setter change it. Or add a JsonConverter.");
+                $"{_contract.Type} can be serialized to JSON, but {member} does not round-trip. Give it a setter or a "
+                + "constructor parameter that keeps the value unchanged, or add a JsonConverter.");
         }
 
         Warn(_contract.Type, member);
@@ -128,7 +128,7 @@ internal sealed class ArrivalCheck
         catch (Exception failure) when (failure is JsonException or ArgumentException or InvalidOperationException)
         {
             throw new NotSupportedException(
-                $"{contract.Type} can be written as JSON, but not read. {failure.Message}", failure);
+                $"{contract.Type} can be serialized to JSON, but not deserialized. {failure.Message}", failure);
         }
     }
 

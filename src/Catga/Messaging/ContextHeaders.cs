@@ -24,19 +24,19 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
     /// <summary>Says why the application cannot use a name; null if it can.</summary>
     internal static string? CheckName(string name) =>
         name.Length is 0 or > LongestName || name.Any(letter => letter is <= ' ' or > '~')
-            ? $"The name of a header must have 1 to {LongestName} ASCII characters without spaces, but is '{name}'."
+            ? $"A header name must have 1 to {LongestName} ASCII characters without spaces, but is '{name}'."
             : IsReserved(name) ? $"The header '{name}' is reserved for Catga, for tracing or for the broker." : null;
 
     /// <summary>Says why headers cannot travel; null if they can.</summary>
     internal static string? CheckSize(IReadOnlyDictionary<string, string> headers)
     {
         if (headers.Count > MaxCount)
-            return $"At most {MaxCount} headers can travel, but there are {headers.Count}.";
+            return $"At most {MaxCount} headers can be propagated, but there are {headers.Count}.";
 
         int bytes = headers.Sum(SizeOf);
         return bytes <= MaxBytes
             ? null
-            : $"The headers that travel can have {MaxBytes} bytes together, but have {bytes}. The largest is "
+            : $"Propagated headers are limited to {MaxBytes} bytes in total, but they have {bytes}. The largest is "
                 + $"'{headers.MaxBy(SizeOf).Key}'.";
     }
 

@@ -44,7 +44,7 @@ public sealed class MessageReader(IMessageRegistry registry, MessageSerializer s
         int others = registry.Names.Count - Shown;
         string known = registry.Names.Count == 0 ? "none" : string.Join(", ", registry.Names.Take(Shown));
         string more = others > 0 ? $" and {others} more" : "";
-        return "No message with this name is registered here. Add a handler for it or call AddMessage. "
-            + $"Registered are: {known}{more}.";
+        return "No message with this name is registered here. Add a handler for it or call AddMessage. Registered "
+            + $"messages: {known}{more}.";
     }
 }

@@ -36,7 +36,7 @@ public sealed class MessageSerializer
     {
         ArgumentNullException.ThrowIfNull(message);
         return Write(message, _options.MaxPayloadBytes)
-            ?? throw new InvalidOperationException($"{message.GetType()} takes {DescribeLimit()}");
+            ?? throw new InvalidOperationException($"The payload of {message.GetType()} is {DescribeLimit()}");
     }
 
     /// <summary>Deserializes a message.</summary>
@@ -52,7 +52,7 @@ public sealed class MessageSerializer
             throw new JsonException($"The payload has {payload.Length} bytes, {DescribeLimit()}");
 
         return JsonSerializer.Deserialize(payload, TypeInfoOf(messageType))
-            ?? throw new JsonException($"The payload is null and not a {messageType}.");
+            ?? throw new JsonException($"The payload is null, but a {messageType} was expected.");
     }
 
     /// <summary>Serializes a message like <see cref="Serialize"/>, but gives up early if it is too large.</summary>

@@ -37,10 +37,10 @@ internal static class ObjectCreation
         }
 
         return unknown is null
-            ? $"{contract.Type} can be written as JSON, but not read: it has no public constructor, or several ones. "
-                + "Put [JsonConstructor] on one of them."
-            : $"{contract.Type} can be written as JSON, but not read: no public member has the name and the type of "
-                + $"the constructor parameter '{unknown}'.";
+            ? $"{contract.Type} can be serialized to JSON, but not deserialized: it has no public constructor, or more "
+                + "than one. Add [JsonConstructor] to the constructor to use."
+            : $"{contract.Type} can be serialized to JSON, but not deserialized: no public member matches the name and "
+                + $"type of the constructor parameter '{unknown}'.";
     }
 
     private static bool IsParameter(JsonPropertyInfo member) =>

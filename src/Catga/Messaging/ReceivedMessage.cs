@@ -24,8 +24,8 @@ public sealed class ReceivedMessage
     /// The notification was published directly, so it has no ID.
     /// </exception>
     public Guid Id => Envelope?.Id ?? throw new InvalidOperationException(
-        "This notification was published directly, so it has no message id. Publish it with the outbox, or set "
-        + "ReceivedMessage.Envelope in the scope of the handler.");
+        "This notification was published directly, so it has no message ID. Publish it with the outbox, or set "
+        + "ReceivedMessage.Envelope in the handler's scope.");
 
     internal void Set(MessageEnvelope envelope, int attempt) => (Envelope, Attempt) = (envelope, attempt);
 }

@@ -73,8 +73,8 @@ internal sealed record StoredState(string? Refusal, bool IsCertain)
         if (StoredMember.FindOwnMember(type) is { } own)
         {
             return new(
-                $"{type} is a collection, so the JSON contains only its items, and not its member '{own}'. Put the "
-                + "collection and the member beside each other into a class, or add a JsonConverter.",
+                $"{type} is a collection, so the JSON contains only its items, and not its member '{own}'. Make the "
+                + "collection and the member separate properties of a class, or add a JsonConverter.",
                 IsCertain: false);
         }
 

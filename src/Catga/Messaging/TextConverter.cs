@@ -21,7 +21,7 @@ internal sealed class TextConverter<T>(Func<T, string> write, Func<string, T> pa
         if (reader.TokenType == JsonTokenType.String)
             return Parse(reader.GetString()!);
         if (reader.TokenType != JsonTokenType.StartObject)
-            throw new JsonException($"A text that describes a {typeof(T)} is expected, but not {reader.TokenType}.");
+            throw new JsonException($"Expected a string that represents a {typeof(T)}, but found {reader.TokenType}.");
 
         var content = JsonElement.ParseValue(ref reader);
         return content.TryGetProperty(Member, out JsonElement text) && text.ValueKind == JsonValueKind.String
@@ -50,7 +50,7 @@ internal sealed class TextConverter<T>(Func<T, string> write, Func<string, T> pa
         }
         catch (Exception failure) when (failure is FormatException or OverflowException or ArgumentException)
         {
-            throw new JsonException($"'{text}' does not describe a {typeof(T)}.", failure);
+            throw new JsonException($"'{text}' is not a valid {typeof(T)}.", failure);
         }
     }
 }

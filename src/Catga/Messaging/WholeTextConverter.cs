@@ -14,7 +14,7 @@ internal sealed class WholeTextConverter : JsonConverter<string>
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.String
             ? reader.GetString()
-            : throw new JsonException($"A text is expected, but not {reader.TokenType}.");
+            : throw new JsonException($"Expected a string, but found {reader.TokenType}.");
 
     public override string ReadAsPropertyName(
         ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString()!;
@@ -57,8 +57,8 @@ internal sealed class WholeTextConverter : JsonConverter<string>
         if (position >= 0 && position < text.Length)
         {
             throw new NotSupportedException(
-                $"The text has half of a surrogate pair at position {position}, which JSON cannot contain. Do not cut "
-                + "a text inside a character.");
+                $"The string has half of a surrogate pair at position {position}, which JSON cannot represent. Do not "
+                + "truncate a string in the middle of a character.");
         }
     }
 }
@@ -73,7 +73,7 @@ internal sealed class WholeCharacterConverter : JsonConverter<char>
         ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName && reader.GetString() is [var character]
             ? character
-            : throw new JsonException("A text with one character is expected.");
+            : throw new JsonException("Expected a string with exactly one character.");
 
     public override void Write(Utf8JsonWriter writer, char value, JsonSerializerOptions options)
     {

@@ -34,7 +34,7 @@ internal sealed class MessagePublisher(
 
     /// <summary>Names the messages of which many have failed for a while, and none was published.</summary>
     internal IEnumerable<string> FindTroubles() => _streaks.Find(ManyFailures, Patience).Select(streak =>
-        $"The messages {streak.Name} of the outbox have failed {streak.Count} times in a row; see the log.");
+        $"Outbox messages named {streak.Name} have failed {streak.Count} times in a row; see the log.");
 
     /// <summary>Publishes a message.</summary>
     /// <returns>The failure; null when the message was published.</returns>
@@ -71,7 +71,7 @@ internal sealed class MessagePublisher(
             return CreateFailure(message, new TimeoutException(
                 $"Publishing took longer than OutboxRelayOptions.Timeout ({options.Timeout})."
                 + (Failures.FindHandler(cancelled) is { } handler
-                    ? $" {handler} was cancelled. Give a slow handler [Background], so that it has its own time."
+                    ? $" {handler} was cancelled. Add [Background] to a slow handler so that it has its own timeout."
                     : "")));
         }
         catch (Exception failure)

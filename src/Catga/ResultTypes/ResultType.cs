@@ -9,7 +9,7 @@ namespace Catga.ResultTypes;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = IsNamed)]
 internal class ResultType(Type type)
 {
-    internal const string IsNamed = "A type without these members is not recognized, and the start names it.";
+    internal const string IsNamed = "A type without these members is not recognized and is reported at startup.";
 
     /// <summary>Whether the application has implemented <see cref="IResultType"/>.</summary>
     internal bool IsDeclared => type.IsAssignableTo(typeof(IResultType));

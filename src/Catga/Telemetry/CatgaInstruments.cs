@@ -15,7 +15,7 @@ internal static class CatgaInstruments
     internal static readonly ActivitySource Source = new(CatgaTelemetry.ActivitySourceName);
 
     internal static readonly Histogram<double> RequestDuration = Meter.CreateHistogram<double>(
-        CatgaTelemetry.RequestDuration, "s", "How long requests took.", tags: null,
+        CatgaTelemetry.RequestDuration, "s", "Duration of requests.", tags: null,
         new InstrumentAdvice<double>
         {
             HistogramBucketBoundaries =
@@ -23,20 +23,20 @@ internal static class CatgaInstruments
         });
 
     internal static readonly Counter<long> OutboxPublished = Meter.CreateCounter<long>(
-        CatgaTelemetry.OutboxPublished, "{message}", "Messages that were published from the outbox.");
+        CatgaTelemetry.OutboxPublished, "{message}", "Number of messages published from the outbox.");
 
     internal static readonly Counter<long> OutboxFailed = Meter.CreateCounter<long>(
-        CatgaTelemetry.OutboxFailed, "{attempt}", "Publications from the outbox that failed.");
+        CatgaTelemetry.OutboxFailed, "{attempt}", "Number of failed attempts to publish from the outbox.");
 
     internal static readonly Counter<long> OutboxDead = Meter.CreateCounter<long>(
-        CatgaTelemetry.OutboxDead, "{message}", "Messages in the outbox that were dead-lettered.");
+        CatgaTelemetry.OutboxDead, "{message}", "Number of outbox messages that were dead-lettered.");
 
     internal static readonly Histogram<double> DeliveryDuration = Meter.CreateHistogram<double>(
-        CatgaTelemetry.DeliveryDuration, "s", "How long handlers took for messages.", tags: null,
+        CatgaTelemetry.DeliveryDuration, "s", "Duration of message handling.", tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10, 60, 300] });
 
     internal static readonly Counter<long> DeliveryGivenUp = Meter.CreateCounter<long>(
-        CatgaTelemetry.DeliveryGivenUp, "{message}", "Received messages that were dead-lettered.");
+        CatgaTelemetry.DeliveryGivenUp, "{message}", "Number of received messages that were dead-lettered.");
 
     /// <summary>Tells listeners in this process about each <see cref="RequestFailure"/>.</summary>
     internal static readonly DiagnosticListener Failures = new(CatgaTelemetry.MeterName);

@@ -62,7 +62,7 @@ public sealed class ResilienceTests
         CatgaResult<string> result = await running;
 
         Assert.Equal(CatgaErrorCodes.TimedOut, result.Error?.Code);
-        Assert.Equal("Pay took longer than 00:00:30, so its handler was cancelled.", result.Error?.Message);
+        Assert.Equal("Pay took longer than its timeout of 00:00:30, so its handler was canceled.", result.Error?.Message);
     }
 
     [Fact]

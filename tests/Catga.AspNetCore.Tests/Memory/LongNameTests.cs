@@ -17,7 +17,7 @@ public sealed class LongNameTests
         Answer longer = await server.SendAsync("POST", path, WithKey(LongestName + 1));
 
         Assert.Equal([HttpStatusCode.NoContent, HttpStatusCode.BadRequest], [longest.Status, longer.Status]);
-        Assert.Contains("has 250001 bytes. It can have at most 250000.", longer.Text, StringComparison.Ordinal);
+        Assert.Contains("is 250001 bytes long. The limit is 250000.", longer.Text, StringComparison.Ordinal);
     }
 
     [Theory]

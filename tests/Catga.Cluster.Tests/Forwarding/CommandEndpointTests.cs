@@ -10,7 +10,7 @@ namespace Catga.Cluster.Tests.Forwarding;
 public sealed class CommandEndpointTests
 {
     [Theory]
-    [InlineData("System.Diagnostics.Process", """{"item":"tea"}""", "catga.unknown_message", "handles no request named")]
+    [InlineData("System.Diagnostics.Process", """{"item":"tea"}""", "catga.unknown_message", "no handler for a request")]
     [InlineData(null, """{"item":7}""", "catga.invalid", "at $.item")]
     [InlineData(null, "null", "catga.invalid", "The body is not a valid PlaceOrder")]
     public async Task A_command_that_fits_no_message_is_not_executed(

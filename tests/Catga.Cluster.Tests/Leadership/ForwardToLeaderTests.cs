@@ -149,7 +149,7 @@ public sealed class ForwardToLeaderTests
 
         Assert.Equal("catga.outcome_unknown", result.Error?.Code);
         Assert.Single(node.Forwarder.Carried);
-        Assert.Contains(node.Log.Lines, line => line.Contains("Whether it was executed is unknown"));
+        Assert.Contains(node.Log.Lines, line => line.Contains("unknown whether the request was executed"));
     }
 
     [Fact]

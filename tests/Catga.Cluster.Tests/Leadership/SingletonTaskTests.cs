@@ -96,7 +96,7 @@ public sealed class SingletonTaskTests
 
         await Eventually.HoldsAsync(
             () => node.Log.Lines.Any(line => line.StartsWith(
-                "Warning: Singleton task Errand has returned. It starts again only when", StringComparison.Ordinal)),
+                "Warning: Singleton task Errand has returned. It restarts only when", StringComparison.Ordinal)),
             "a warning");
         await errand.StopAsync(CancellationToken.None);
     }
@@ -117,7 +117,7 @@ public sealed class SingletonTaskTests
         node.Clock.Advance(TimeSpan.FromSeconds(5));
 
         await Eventually.HoldsAsync(
-            () => node.Log.Lines.Any(line => line.Contains("Singleton task Watch was cancelled")), "a report");
+            () => node.Log.Lines.Any(line => line.Contains("Singleton task Watch was canceled")), "a report");
         ending.SetResult();
         await watch.StopAsync(CancellationToken.None);
     }

@@ -71,7 +71,7 @@ public sealed class OutboxWatchTests : IAsyncLifetime
     }
 
     private string[] Warnings() =>
-        [.. _log.Lines.Where(line => line.StartsWith("Warning: Messages wait", StringComparison.Ordinal))];
+        [.. _log.Lines.Where(line => line.StartsWith("Warning: Messages are waiting", StringComparison.Ordinal))];
 
     /// <summary>Advances the clock to the next two checks. After each one, the watch waits again.</summary>
     private async Task CheckTwiceAsync()

@@ -133,7 +133,7 @@ public sealed class UndoneTransactionTests : IDisposable
         ValidateOptionsResult refused = validator.Validate(null, new StoreOptions { MaxTransactionBytes = 5_001 });
 
         Assert.Equal(
-            "StoreOptions.MaxTransactionBytes is 5001, but a transaction is one entry of the log, and "
+            "StoreOptions.MaxTransactionBytes is 5001, but a transaction is a single log entry, and "
             + "RaftHostOptions.MaxCommandBytes allows 5000. Change one of the two options.",
             Assert.Single(refused.Failures!));
         Assert.True(validator.Validate(null, new StoreOptions { MaxTransactionBytes = 5_000 }).Succeeded);

@@ -37,7 +37,7 @@ public sealed class WrongClockTests
         Assert.Equal(("sold 1", "sold 1"), (repeatAtWrong, repeatAtRight));
         Assert.Contains(
             cluster.Log.Lines,
-            line => line.Contains("clock of this node differs by 2.", StringComparison.Ordinal));
+            line => line.Contains("node's clock differs by 2.", StringComparison.Ordinal));
     }
 
     /// <summary>Makes a node the leader and sends a command to it.</summary>

@@ -69,7 +69,8 @@ public sealed class RecordingMessageBusTests
             () => bus.WaitUntilIdleAsync(TimeSpan.FromMilliseconds(500), Cancelled));
 
         Assert.Equal(
-            "The messages were not handled in time: Catga.Cluster.Tests.Testing.Counted failed with IOException: The broker does "
+            "The messages were not handled before the timeout: "
+            + "Catga.Cluster.Tests.Testing.Counted failed with IOException: The broker does "
             + "not answer.",
             failure.Message);
     }

@@ -84,7 +84,7 @@ public sealed class TestClusterTests
         TimeoutException failure = await Assert.ThrowsAsync<TimeoutException>(
             () => cluster.AdvanceUntilAsync(() => false, timeout: TimeSpan.FromMilliseconds(20)));
 
-        Assert.Contains("The condition was not true when the clock showed 2000-01-01", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("The condition was still not met at the simulated time 2000-01-01", failure.Message, StringComparison.Ordinal);
     }
 
     private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(

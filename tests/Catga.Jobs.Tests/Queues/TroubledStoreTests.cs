@@ -45,7 +45,7 @@ public sealed class TroubledStoreTests(TestServers servers)
         Assert.Contains($"The end of the run {refused}", site.Log, StringComparison.Ordinal);
         (await site.Jobs.StopRunAsync(refused, Cancelled)).GetValueOrThrow();
         await site.WaitForStateAsync(refused, JobRunState.Cancelled);
-        await WaitForHealthAsync(site, "No work stands still");
+        await WaitForHealthAsync(site, "No work is stalled");
         Assert.Equal(2, site.Calls.Count);
     }
 
@@ -69,7 +69,7 @@ public sealed class TroubledStoreTests(TestServers servers)
         await WaitForHealthAsync(site, "Runs of WorkNode.Book keep beginning without an end: they were cancelled 3 times");
         site.Gate.SetResult();
         await site.WaitForStateAsync(id, JobRunState.Succeeded);
-        await WaitForHealthAsync(site, "No work stands still");
+        await WaitForHealthAsync(site, "No work is stalled");
     }
 
     [Fact]

@@ -78,7 +78,7 @@ public sealed class StartTests(Databases databases)
     [InlineData("Catga:Database:IsolationLevel=7", "it must be one of")]
     [InlineData("Cluster:Forwarding:MaxRetry=5", "no settings with these names: Cluster:Forwarding:MaxRetry")]
     [InlineData("Catga:RabbitMq:RetryDelays:0=5", "Catga:RabbitMq:RetryDelays:0 is '5'")]
-    [InlineData("ConnectionStrings:RabbitMq=rabbit:5672", "ConnectionStrings:RabbitMq must be the address of the broker")]
+    [InlineData("ConnectionStrings:RabbitMq=rabbit:5672", "ConnectionStrings:RabbitMq must be the broker address")]
     public async Task A_wrong_setting_stops_the_start(string setting, string text)
     {
         await using TestService service = new($"Catga:RabbitMq:Broker=amqp://localhost:{FreePorts.Choose(1)[0]}", setting)

@@ -43,10 +43,10 @@ public sealed class DefaultResultTests
                     ValueTask.FromResult([|new CatgaResult<string?>()|]);
             }
             """ + Messages,
-            "This is a failed result (catga.uninitialized), and not default(bool). Return a value of this type.",
-            "This is a failed result (catga.uninitialized), and not default(bool). Return a value of this type.",
-            "This is a failed result (catga.uninitialized), and not default(Unit). Return a value of this type.",
-            "This is a failed result (catga.uninitialized), and not default(string?). Return a value of this type.");
+            "This is a failed result (catga.uninitialized), not default(bool). Return a value of this type.",
+            "This is a failed result (catga.uninitialized), not default(bool). Return a value of this type.",
+            "This is a failed result (catga.uninitialized), not default(Unit). Return a value of this type.",
+            "This is a failed result (catga.uninitialized), not default(string?). Return a value of this type.");
 
     [Fact]
     public Task Default_values_and_other_methods_are_not_reported() =>

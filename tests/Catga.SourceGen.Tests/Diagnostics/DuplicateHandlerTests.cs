@@ -23,7 +23,7 @@ public sealed class DuplicateHandlerTests
             }
             """,
             "'Shop.GetOrder' is handled by 'Shop.FastHandler' and by 'Shop.SlowHandler'. "
-            + "Remove one of them, or mark it [NotRegistered] and register it by hand.");
+            + "Remove one of them, or mark it [NotRegistered] and register it manually.");
 
     [Fact]
     public Task Two_handlers_of_a_stream_are_reported_and_each_after_the_first() =>
@@ -86,7 +86,7 @@ public sealed class DuplicateHandlerTests
         new AnalyzerTest<DuplicateHandlerAnalyzer> { References = [Billing("Billing")] }.RunAsync(
             HandlerOfRefund("[|RefundHandler|]"),
             "'Billing.Refund' is handled by the project 'Billing' and by 'Shop.RefundHandler'. "
-            + "Remove one of them, or mark it [NotRegistered] and register it by hand.");
+            + "Remove one of them, or mark it [NotRegistered] and register it manually.");
 
     [Fact]
     public Task A_test_project_can_have_its_own_handler_for_a_request_of_the_tested_project() =>
@@ -122,7 +122,7 @@ public sealed class DuplicateHandlerTests
             }
             """,
             "'Billing.Refund' is handled by the project 'Billing' and by the project 'Returns'. "
-            + "Remove one of them, or mark it [NotRegistered] and register it by hand.");
+            + "Remove one of them, or mark it [NotRegistered] and register it manually.");
 
     [Fact]
     public Task Without_AddCatga_two_referenced_projects_are_not_reported() =>

@@ -28,7 +28,7 @@ public sealed class IgnoredResultTests
             }
             """ + Messages,
             [.. Enumerable.Repeat(
-                "The result of SendAsync is ignored, so nobody notices a failure. "
+                "The result of SendAsync is ignored, so a failure goes unnoticed. "
                 + "Check the result, or write '_ = await …' if it does not matter.", 4)]);
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class SkippedHandlerTests
             """ + Around,
             "'GetOrderHandler' is not registered: it has no public constructor. "
             + "If this is intended, mark it [NotRegistered].",
-            "'OnPlaced' is not registered: a handler must be a class and not a struct. "
+            "'OnPlaced' is not registered: a handler must be a class, not a struct. "
             + "If this is intended, mark it [NotRegistered].");
 
     [Fact]

@@ -37,11 +37,11 @@ public sealed class UnboundMemberTests
                 }
             }
             """,
-            "'Filter' of 'FindByFilter' has no source: the request has no body, and 'Filter' cannot be read from text. "
+            "'Filter' of 'FindByFilter' has no source: the request has no body, and 'Filter' cannot be parsed from a string. "
                 + "Implement IParsable<Filter>, or add an attribute such as [FromServices] to 'Filter'.",
-            "'Filters' of 'DeleteAll' has no source: the request has no body, and 'Filter' cannot be read from text. "
+            "'Filters' of 'DeleteAll' has no source: the request has no body, and 'Filter' cannot be parsed from a string. "
                 + "Implement IParsable<Filter>, or add an attribute such as [FromServices] to 'Filters'.",
-            "'Filter' of 'FindRequired' has no source: the request has no body, and 'Filter' cannot be read from text. "
+            "'Filter' of 'FindRequired' has no source: the request has no body, and 'Filter' cannot be parsed from a string. "
                 + "Implement IParsable<Filter>, or add an attribute such as [FromServices] to 'Filter'.");
 
     [Fact]

@@ -49,6 +49,6 @@ public sealed class UnboundPropertyTests
                 public static void Map(IEndpointRouteBuilder app) => app.MapGet<[|Find|]>("/items");
             }
             """,
-            "'Filter' of 'Find' has no source: the request has no body, and 'Filter' cannot be read from text. "
+            "'Filter' of 'Find' has no source: the request has no body, and 'Filter' cannot be parsed from a string. "
                 + "Implement IParsable<Filter>, or add an attribute such as [FromServices] to 'Filter'.");
 }

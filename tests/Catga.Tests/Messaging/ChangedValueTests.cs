@@ -50,7 +50,7 @@ public sealed class ChangedValueTests
     {
         Exception refusal = Assert.Throws<InvalidOperationException>(() => Copy(new[] { ChangedValues[member] }));
 
-        Assert.Contains($"the member '{member}' does not come back", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"the member '{member}' does not round-trip", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

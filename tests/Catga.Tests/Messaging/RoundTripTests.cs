@@ -67,12 +67,12 @@ public sealed partial class RoundTripTests
         { new NoConstructor(3), "[JsonConstructor]" },
         { new OtherParameter(3), "constructor parameter 'count'" },
         { new Owned { Owner = "Ann" }, "its member 'Owner'" },
-        { new Total(3), "the member 'double' does not come back" },
-        { new Stack<int>([1, 2]), "its content does not come back" },
+        { new Total(3), "the member 'double' does not round-trip" },
+        { new Stack<int>([1, 2]), "its content does not round-trip" },
         { "\ud83d", "half of a surrogate pair at position 0" },
         { new Dictionary<string, int> { ["a\ude00"] = 1 }, "half of a surrogate pair at position 1" },
         { new List<char> { '\ud83d' }, "half of a surrogate pair" },
-        { new[] { 1, 2 }.ToFrozenSet(), "can be written as JSON, but not read" },
+        { new[] { 1, 2 }.ToFrozenSet(), "can be serialized to JSON, but not deserialized" },
     };
 
     [Theory]

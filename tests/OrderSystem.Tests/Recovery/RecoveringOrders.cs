@@ -32,7 +32,7 @@ public sealed class RecoveringOrders : IDisposable
             "restore", "--backup", backup, "--data", cluster.State, "--url", first.Endpoint, "--node-id", first.Name);
 
         Assert.Equal((0, ""), (restored.ExitCode, restored.Errors));
-        Assert.StartsWith($"{first.Name} begins the cluster ", restored.Output, StringComparison.Ordinal);
+        Assert.StartsWith($"{first.Name} is the first node of the cluster ", restored.Output, StringComparison.Ordinal);
         await GoOnAsync(cluster, first, placed);
         Assert.DoesNotContain(lost, await first.GetAsync("/orders?customer=recovered"), StringComparison.Ordinal);
     }
@@ -51,7 +51,7 @@ public sealed class RecoveringOrders : IDisposable
         CommandRun recovered = await RunAsync("recover", "--data", cluster.State);
 
         Assert.Equal((0, ""), (recovered.ExitCode, recovered.Errors));
-        Assert.StartsWith($"{survivor.Name} begins the cluster ", recovered.Output, StringComparison.Ordinal);
+        Assert.StartsWith($"{survivor.Name} is the first node of the cluster ", recovered.Output, StringComparison.Ordinal);
         await GoOnAsync(cluster, survivor, placed);
     }
 

@@ -45,19 +45,19 @@ public sealed class RunningTheCommands : IDisposable
 
     [Theory]
     [InlineData("--to is missing.", "backup", "--from", "http://localhost:5000")]
-    [InlineData("--data needs a value.", "recover", "--data")]
-    [InlineData("--data is given twice.", "recover", "--data", "a", "--data=b")]
-    [InlineData("--port is not known here; there are --data, --url, --node-id, --members.", "recover", "--port", "1")]
+    [InlineData("--data requires a value.", "recover", "--data")]
+    [InlineData("--data is specified more than once.", "recover", "--data", "a", "--data=b")]
+    [InlineData("--port is not a valid option. Valid options: --data, --url, --node-id, --members.", "recover", "--port", "1")]
     [InlineData(
-        "--from takes an address like http://localhost:5000, but \"there\" was given.", "backup", "--from", "there", "--to", "x")]
+        "--from requires an address such as http://localhost:5000, but the value is \"there\".", "backup", "--from", "there", "--to", "x")]
     [InlineData(
-        "--members takes addresses like http://localhost:5001,http://localhost:5002, but \"a,b\" was given.",
+        "--members requires addresses such as http://localhost:5001,http://localhost:5002, but the value is \"a,b\".",
         "recover", "--data", "d", "--members", "a,b")]
     [InlineData(
-        "There are members, members add URL and members remove NAME, each with the option --node URL.", "members", "drop", "a")]
-    [InlineData("--port is not known here; there are --node.", "members", "add", "http://localhost:5003", "--port", "1")]
+        "The commands are members, members add URL and members remove NAME, each with the --node URL option.", "members", "drop", "a")]
+    [InlineData("--port is not a valid option. Valid options: --node.", "members", "add", "http://localhost:5003", "--port", "1")]
     [InlineData(
-        "members add takes an address like http://localhost:5003, but \"nonsense\" was given.", "members", "add", "nonsense")]
+        "members add requires an address such as http://localhost:5003, but the value is \"nonsense\".", "members", "add", "nonsense")]
     [Trait("Suite", "Full")]
     public async Task A_command_that_is_mistyped_ends_with_a_sentence(string sentence, params string[] arguments)
     {

@@ -72,7 +72,7 @@ public abstract class HttpRules
                 more: ""","errors":{"title":["The Title field is required."]}"""),
             await ann.AddAsync(Node, " "));
         Assert.Equal(
-            Problem(HttpStatusCode.BadRequest, "The request needs a body: an object in JSON."),
+            Problem(HttpStatusCode.BadRequest, "The request body is required and must be a JSON object."),
             await ann.PostAsync(Node, "/tasks", ""));
         Assert.Equal(
             Problem(HttpStatusCode.NotFound, $"There is no task {nowhere}."),

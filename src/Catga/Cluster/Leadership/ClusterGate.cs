@@ -149,7 +149,7 @@ public sealed class ClusterGate
             }
         }
 
-        return ClusterErrors.NoLeader("The leader changed again and again.");
+        return ClusterErrors.NoLeader("The leader changed repeatedly.");
     }
 
     /// <summary>Whether the handler of an admitted command has sent a request that shares its admission.</summary>

@@ -91,7 +91,7 @@ internal sealed class ContentAdapter(
         return wrapper is null && members.Needed.Length == 0
             ? null
             : $"Its content has none of the members of {contract.Type.Name}: {expected}."
-                + (wrapper is null ? "" : $" They are inside of '{wrapper}', so declare a member with that name.");
+                + (wrapper is null ? "" : $" They are nested in '{wrapper}', so declare a member with that name.");
 
         bool Fits(JsonElement value) => value.ValueKind == JsonValueKind.Object
             && value.EnumerateObject().Any(each => members.Has(each.Name));

@@ -46,8 +46,8 @@ internal sealed class ForeignReader(
         {
             throw new UndeliverableMessageException(
                 envelope,
-                $"Its content does not fit {type.Name}: {string.Join(' ', adapter.Problems)} If a sender may leave a "
-                + "member out, make it nullable, or give it a default value.");
+                $"Its content does not match {type.Name}: {string.Join(' ', adapter.Problems)} If a sender may omit a "
+                + "member, make it nullable or give it a default value.");
         }
 
         foreach (string problem in adapter.Problems)

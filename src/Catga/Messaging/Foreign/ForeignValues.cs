@@ -44,10 +44,10 @@ internal static class ForeignValues
     /// <summary>Says why the value that the serializer would read may not be what is meant; null if it is.</summary>
     internal static string? FindDoubt(JsonElement value, JsonTypeInfo contract) =>
         HasOwnConverter(contract) ? null
-        : IsUnknownChoice(value, contract) ? $"has a number that {contract.Type.Name} does not have"
+        : IsUnknownChoice(value, contract) ? $"has a number that {contract.Type.Name} does not define"
         : contract.Type == typeof(DateTimeOffset) && ForeignTimes.LacksOffset(value) ? "is a time without an offset"
         : contract.Type == typeof(TimeSpan) && value.ValueKind == JsonValueKind.String
-            && !value.GetString()!.Contains(':', StringComparison.Ordinal) ? "is no time span such as 01:30:00"
+            && !value.GetString()!.Contains(':', StringComparison.Ordinal) ? "is not a time span such as 01:30:00"
         : null;
 
     private static bool IsUnknownChoice(JsonElement value, JsonTypeInfo contract) =>

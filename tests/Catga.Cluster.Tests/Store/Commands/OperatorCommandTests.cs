@@ -44,8 +44,8 @@ public sealed class OperatorCommandTests : IDisposable
         CommandEnd recovered = await RunAsync(settings, "recover");
 
         Assert.Equal((0, "", 0, ""), (restored.ExitCode, restored.Errors, recovered.ExitCode, recovered.Errors));
-        Assert.StartsWith("node0 begins the cluster ", restored.Output, StringComparison.Ordinal);
-        Assert.StartsWith("node0 begins the cluster ", recovered.Output, StringComparison.Ordinal);
+        Assert.StartsWith("node0 is the first node of the cluster ", restored.Output, StringComparison.Ordinal);
+        Assert.StartsWith("node0 is the first node of the cluster ", recovered.Output, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = 120_000)]
@@ -68,13 +68,13 @@ public sealed class OperatorCommandTests : IDisposable
             lines, line => line.StartsWith($"{leader}  http://{leader}  leader  term ", StringComparison.Ordinal));
         Assert.Single(lines, line => line.Contains("  follower  term ", StringComparison.Ordinal));
         Assert.Single(
-            lines, line => line.StartsWith($"{stopped}  http://{stopped}  no answer: ", StringComparison.Ordinal));
+            lines, line => line.StartsWith($"{stopped}  http://{stopped}  no response: ", StringComparison.Ordinal));
     }
 
     [Theory]
     [InlineData("--url is missing.", "restore", "--backup", "b", "--data", "d")]
     [InlineData("--data is missing.", "recover")]
-    [InlineData("--port is not known here; there are --node.", "status", "--port", "1")]
+    [InlineData("--port is not a valid option. Valid options: --node.", "status", "--port", "1")]
     public async Task An_option_that_no_setting_replaces_is_required(string sentence, params string[] arguments)
     {
         CommandEnd run = await RunAsync([], arguments);

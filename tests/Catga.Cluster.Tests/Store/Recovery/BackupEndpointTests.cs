@@ -69,7 +69,7 @@ public sealed class BackupEndpointTests : IDisposable
 
         HttpRequestException refused = await Assert.ThrowsAsync<HttpRequestException>(() => DownloadAsync(node, Secret));
 
-        Assert.Equal($"{node} sends no backup: the application does not call MapStoreBackup.", refused.Message);
+        Assert.Equal($"{node} did not send a backup: the application does not call MapStoreBackup.", refused.Message);
     }
 
     private static async Task<RealCluster> StartAsync()

@@ -30,7 +30,7 @@ public sealed class StandstillTests : IDisposable
         await UntilAsync(replica, $"The work '{work}' is due");
         (HealthReportEntry later, double seconds) = (Check(replica), Measure(work));
         _database.Execute($"ALTER TABLE Renamed RENAME TO {table}");
-        await UntilAsync(replica, "No work stands still");
+        await UntilAsync(replica, "No work is stalled");
 
         Assert.Equal((HealthStatus.Healthy, HealthStatus.Degraded), (atOnce.Status, later.Status));
         Assert.Contains("It fails with SqliteException", later.Description, StringComparison.Ordinal);
@@ -51,7 +51,7 @@ public sealed class StandstillTests : IDisposable
 
         HealthStatus hanging = await UntilAsync(replica, "The work 'outbox' is due");
         _script.LetEnd();
-        HealthStatus after = await UntilAsync(replica, "No work stands still");
+        HealthStatus after = await UntilAsync(replica, "No work is stalled");
 
         Assert.Equal((HealthStatus.Degraded, HealthStatus.Healthy), (hanging, after));
     }
@@ -73,7 +73,7 @@ public sealed class StandstillTests : IDisposable
         await _script.Begun.InTimeAsync();
         HealthStatus status = await UntilAsync(replica, "The work 'jobs' is due");
         _script.LetEnd();
-        await UntilAsync(replica, "No work stands still");
+        await UntilAsync(replica, "No work is stalled");
 
         Assert.Equal(HealthStatus.Unhealthy, status);
     }

@@ -46,7 +46,7 @@ public sealed class ForeignContentTests(Databases databases)
 
     [Theory]
     [InlineData("{}", "none of the members of Shipped: orderId, customerName")]
-    [InlineData("""{"pattern":"shipped","data":{"orderId":7}}""", "They are inside of 'data'")]
+    [InlineData("""{"pattern":"shipped","data":{"orderId":7}}""", "They are nested in 'data'")]
     [InlineData("""{"orderId":7,"customerName":"Zoë","state":"LOST"}""", "$.state")]
     [InlineData("""{"orderId":7.5,"customerName":"Zoë","state":1}""", "$.orderId")]
     [InlineData("""{"orderId":7,"customerName":"Zoë","state":1,"sentAt":20260301}""", "$.sentAt")]
@@ -57,7 +57,7 @@ public sealed class ForeignContentTests(Databases databases)
     [Theory]
     [InlineData("""{"customerName":"Zoë","state":1}""", "$.orderId is missing.")]
     [InlineData("""{"orderId":7,"customerName":null,"state":1}""", "$.customerName is null.")]
-    [InlineData("""{"orderId":7,"customerName":"Zoë","state":9}""", "$.state has a number that ParcelState does not have.")]
+    [InlineData("""{"orderId":7,"customerName":"Zoë","state":9}""", "$.state has a number that ParcelState does not define.")]
     public async Task An_incomplete_message_gets_one_warning(string content, string expected)
     {
         await using App shop = await StartAsync(static _ => { });

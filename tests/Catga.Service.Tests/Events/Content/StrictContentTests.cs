@@ -38,7 +38,7 @@ public sealed class StrictContentTests(Databases databases)
         UndeliverableMessageException refusal = await Assert.ThrowsAsync<UndeliverableMessageException>(
             () => shop.ReceiveAsync("booked", """{"from":"2026-03-01T12:30:00","length":"3600"}"""));
 
-        Assert.Contains("$.from is a time without an offset. $.length is no time span", refusal.Message);
+        Assert.Contains("$.from is a time without an offset. $.length is not a time span", refusal.Message);
     }
 
     private Task<App> StartAsync(params string[] settings) => new App

@@ -55,7 +55,7 @@ public sealed class HeaderTests(Databases databases)
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         Assert.Contains("x-tenant-id", await response.Content.ReadAsStringAsync(App.Cancelled));
-        Assert.Contains("can have 8192 bytes together", refusal.Message);
+        Assert.Contains("limited to 8192 bytes in total", refusal.Message);
     }
 
     [Fact]
