@@ -20,7 +20,7 @@ internal static class Endpoints
         if (endpoint.PathAndQuery != "/" || endpoint.Fragment.Length > 0 || endpoint.UserInfo.Length > 0)
             return "must have scheme, host and port only, like http://node1:5000";
         if (endpoint.Host is "0.0.0.0" or "[::]" or "+" or "*")
-            return "must name a host that the other nodes can reach, not all addresses of this one";
-        return endpoint.Port == 0 ? "must name a port, 1 to 65535" : null;
+            return "must specify a host that the other nodes can reach, not a wildcard address";
+        return endpoint.Port == 0 ? "must specify a port from 1 to 65535" : null;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
         Map("handlers/retire", async (context, token) =>
         {
             if (NameIn(context) is not { Length: > 0 } name)
-                return CatgaError.NotFound("The request names no handler.");
+                return CatgaError.NotFound("The request does not specify a handler.");
             CatgaResult<int> stopped = await jobs.RetireHandlerAsync(name, token).ConfigureAwait(false);
             if (!stopped.IsSuccess)
                 return stopped.Error;

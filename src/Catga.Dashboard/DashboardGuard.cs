@@ -7,8 +7,8 @@ namespace Catga.Dashboard;
 internal sealed class DashboardGuard(
     IHostEnvironment environment, ILogger<DashboardGuard> logger, IClusterCoordinator? coordinator = null)
 {
-    private const string Forged = "Another website has sent this request, so it was refused. If it was this page "
-        + "behind a proxy, let the proxy pass on the header Host with its port.";
+    private const string Forged = "The request was rejected because it came from another website. If it came from this "
+        + "page behind a proxy, configure the proxy to forward the Host header, including the port.";
 
     private int _refusals;
 
@@ -21,7 +21,8 @@ internal sealed class DashboardGuard(
             {
                 if (Interlocked.Increment(ref _refusals) == 1)
                     DashboardLog.IsClosed(logger, environment.EnvironmentName);
-                return RefuseAsync(context, "This page is closed. The log of the application says how to open it.");
+                return RefuseAsync(context, "Access to this page is denied. See the application log for how to allow "
+                    + "it.");
             }
 
             return IsForged(context.Request)

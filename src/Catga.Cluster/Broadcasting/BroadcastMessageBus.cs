@@ -85,7 +85,7 @@ internal sealed class BroadcastMessageBus(
         CancellationToken cancellationToken)
     {
         string endpoint = member.Endpoint;
-        string reason = "This node has no connection to it.";
+        string reason = "This node is not connected to it.";
         if (nodes.IsConnected(endpoint))
         {
             ForwardedAnswer answer =
@@ -114,6 +114,6 @@ internal sealed class IncompleteBroadcastException(string message) : Exception(m
 internal static partial class BroadcastLog
 {
     [LoggerMessage(EventId = 3502, Level = LogLevel.Information,
-        Message = "{Message} {Id} is not delivered to {Node}, because that node is not connected: {Reason}")]
+        Message = "{Message} {Id} was not delivered to {Node}, because that node is not connected: {Reason}")]
     internal static partial void LeftOut(ILogger logger, string message, Guid id, string node, string reason);
 }

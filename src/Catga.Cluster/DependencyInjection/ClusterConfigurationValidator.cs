@@ -55,7 +55,7 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
             string text = options.Members[place];
             string? wrong = Endpoints.Check(text, out Uri? member);
             if (wrong is null && !known.TryAdd(member!, place))
-                wrong = $"must be listed once, and {Section}:Members:{known[member!]} is the same";
+                wrong = $"must be listed once, but it duplicates {Section}:Members:{known[member!]}";
             if (wrong is null && local is not null && ThisMachine.HasTwoNames(local, member!))
             {
                 wrong = $"must be written like {Section}:{nameof(options.LocalNodeEndpoint)} "
@@ -69,7 +69,7 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
         {
             string text = options.AllowedNetworks[place];
             Check(result, text, IPNetwork.TryParse(text, out _),
-                "must be an address and the length of its prefix, like 10.0.0.0/8, or 10.0.0.1/32 for one address",
+                "must be in CIDR notation, like 10.0.0.0/8, or 10.0.0.1/32 for one address",
                 $"options.AllowedNetworks:{place}");
         }
     }
@@ -77,18 +77,18 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
     private static void CheckNode(RaftClusterConfiguration options, ValidateOptionsResultBuilder result)
     {
         Check(result, options.NodeId, options.NodeId is null || IsName(options.NodeId),
-            $"must have 1 to {LongestNodeId} letters, digits, '.', '-', '_' or ':', because it is also the name of a "
-            + "folder");
+            $"must have 1 to {LongestNodeId} letters, digits, '.', '-', '_' or ':', because it is also used as a "
+            + "folder name");
         string? path = options.PersistentStatePath;
 
         // The first release created a folder with this very name.
         string move = Directory.Exists(path)
-            ? $". Move the data of earlier starts from {Path.GetFullPath(path)} to that path"
+            ? $". Move the existing data from {Path.GetFullPath(path)} to that path"
             : "";
         Check(result, options.PersistentStatePath, path is null || !Variable.IsMatch(path),
-            $"must be the path itself, without ~ or variables, because nothing replaces them here{move}");
+            $"must be a literal path, because Catga does not expand ~ or variables{move}");
         if (options.Secret is { Length: > 0 } && string.IsNullOrWhiteSpace(options.Secret))
-            result.AddError($"{Section}:{nameof(options.Secret)} consists of blanks; it must be a random text.");
+            result.AddError($"{Section}:{nameof(options.Secret)} is only whitespace; it must be a random string.");
         if (options is { Standby: true, Observer: true })
         {
             result.AddError($"{Section}:{nameof(options.Standby)} and {Section}:{nameof(options.Observer)} are both "
@@ -154,7 +154,7 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
         if (membership is { ReloadMembers: true, DnsService: not null })
         {
             result.AddError($"{Section}:Membership:{nameof(membership.ReloadMembers)} is true and "
-                + $"{Section}:Membership:{nameof(membership.DnsService)} is set; the members can come from one only.");
+                + $"{Section}:Membership:{nameof(membership.DnsService)} is set; use only one member source.");
         }
 
         CheckTime(result, options.Membership.CheckInterval, Hour);

@@ -171,7 +171,7 @@ public static class ClusterRegistrationExtensions
     private static IClusterCoordinator MissingCluster(IServiceProvider provider) => throw new InvalidOperationException(
         "AddSingletonTask() and AddOutboxProcessor() need a leader. Call "
         + (provider.GetService<ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
-        + " too, where you register the services.");
+        + " when you register services.");
 
     private static void AddConfiguration(IServiceCollection services, Action<RaftClusterConfiguration>? configure)
     {

@@ -101,8 +101,8 @@ public static class EngineRegistrationExtensions
     }
 
     private static IRaftHost MissingNode(IServiceProvider provider) => throw new InvalidOperationException(
-        "AddReplicatedStore() needs a cluster, also on a single node. Call AddCatgaCluster() too, where you register "
-        + "the services.");
+        "AddReplicatedStore() needs a cluster, even on a single node. Call AddCatgaCluster() when you register "
+        + "services.");
 
     private static void AddNode(this IServiceCollection services)
     {

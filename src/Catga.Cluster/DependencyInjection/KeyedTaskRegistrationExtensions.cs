@@ -89,7 +89,7 @@ public static class KeyedTaskRegistrationExtensions
             || name.Contains('/', StringComparison.Ordinal))
         {
             throw new ArgumentException(
-                $"The name of a task needs 1 to {LongestName} characters without a slash, and is '{name}'.",
+                $"A task name must have 1 to {LongestName} characters and no slash, but the name is '{name}'.",
                 nameof(name));
         }
 
@@ -119,7 +119,7 @@ public static class KeyedTaskRegistrationExtensions
             ? throw new InvalidOperationException(
                 "AddSingletonTasks() needs a cluster. Call "
                 + (provider.GetService<Starting.ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
-                + " too, where you register the services.")
+                + " when you register services.")
             : ActivatorUtilities.CreateInstance<KeyedTaskHost>(
                 provider, ActivatorUtilities.CreateInstance<KeyedTaskParts>(provider)));
         services.AddHostedService(static provider => provider.GetRequiredService<KeyedTaskHost>());

@@ -24,8 +24,8 @@ internal static class OutboxTasks
             ? ActivatorUtilities.CreateInstance<TTask>(provider)
             : throw new InvalidOperationException(
                 $"{typeof(TTask).Name} needs an IOutboxStore, but the application has no outbox. Call "
-                + "AddReplicatedStore() or AddCatgaEntityFramework<TContext>() where you register the services, or "
-                + "AddInMemoryOutbox() if messages may be lost when the process ends."));
+                + "AddReplicatedStore() or AddCatgaEntityFramework<TContext>() when you register services, or "
+                + "AddInMemoryOutbox() if messages may be lost when the process exits."));
         return true;
     }
 }

@@ -93,7 +93,7 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : ICluste
 
     public async ValueTask<CatgaError?> CatchUpAsync(CancellationToken cancellationToken) =>
         await host.AwaitReadIndexAsync(cancellationToken).ConfigureAwait(false) is { } refusal
-            ? CatgaError.Unavailable($"This node could not read the newest data: {refusal.Reason}.")
+            ? CatgaError.Unavailable($"This node could not read the latest data: {refusal.Reason}.")
             : null;
 
     private ValueTask<Refusal?> RequestAsync(
@@ -116,9 +116,9 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : ICluste
             .Where(member => member.IsVoter && member.Node != host.Status.Node)
             .ToLookup(member => member.IsConnected, member => Endpoints.Format(member.Endpoint));
         return others[false].Any()
-            ? $"These members do not answer: {string.Join(", ", others[false])}. Start them first, or remove them "
+            ? $"These members are not responding: {string.Join(", ", others[false])}. Start them first, or remove them "
                 + "instead."
-            : $"Some of these members answer too late: {string.Join(", ", others[true])}. Try again later.";
+            : $"Some of these members respond too slowly: {string.Join(", ", others[true])}. Try again later.";
     }
 
     private static EngineLeadership? Translate(RaftLeadership? leadership) =>

@@ -66,7 +66,7 @@ public interface IClusterEngine
     /// <returns>Null if the membership is as requested; otherwise, the error.</returns>
     ValueTask<CatgaError?> ChangeMemberAsync(
         MemberChange change, string member, CancellationToken cancellationToken) =>
-        new(CatgaError.Invalid($"{GetType().Name} cannot change the members while the cluster runs."));
+        new(CatgaError.Invalid($"{GetType().Name} cannot change the members while the cluster is running."));
 
     /// <summary>Waits until this node has all data that was committed when the call began.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>

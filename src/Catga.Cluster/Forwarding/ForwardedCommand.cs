@@ -89,7 +89,7 @@ internal sealed record ForwardedCommand
 
     /// <summary>Names the time limit in errors.</summary>
     [JsonIgnore]
-    public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the time limit of {Origin}";
+    public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the timeout of {Origin}";
 
     /// <summary>Whether a node that ignores <see cref="Fence"/> must not run the command.</summary>
     [JsonIgnore]

@@ -4,15 +4,15 @@ namespace Catga.Cluster.Forwarding;
 internal static partial class ForwardingLog
 {
     [LoggerMessage(EventId = 3200, Level = LogLevel.Error,
-        Message = "The handler of {Message} {CommandId}, which was forwarded or handed in, failed")]
+        Message = "The handler for the forwarded or submitted request {Message} {CommandId} failed")]
     internal static partial void HandlerFailed(ILogger logger, Exception exception, string message, Guid commandId);
 
     [LoggerMessage(EventId = 3201, Level = LogLevel.Warning,
-        Message = "A request between nodes was refused to {Address}: {Reason}")]
+        Message = "This node rejected a node-to-node request from {Address}: {Reason}")]
     internal static partial void Refused(ILogger logger, string address, string reason);
 
     [LoggerMessage(EventId = 3202, Level = LogLevel.Warning,
-        Message = "Forwarded commands travel unencrypted, because Cluster:LocalNodeEndpoint is {Endpoint}: anybody on "
+        Message = "Forwarded commands are sent unencrypted because Cluster:LocalNodeEndpoint is {Endpoint}. Anyone on "
             + "the network can read them. Use https between machines")]
     internal static partial void Unencrypted(ILogger logger, string endpoint);
 
@@ -22,17 +22,18 @@ internal static partial class ForwardingLog
         ILogger logger, string message, Guid commandId, string node, ForwardedOutcome outcome, CatgaError? error);
 
     [LoggerMessage(EventId = 3204, Level = LogLevel.Error,
-        Message = "{Message} {CommandId} was executed, but the leader's answer cannot be read")]
+        Message = "{Message} {CommandId} was executed, but this node cannot read the leader's response")]
     internal static partial void AnswerUnreadable(ILogger logger, Exception exception, string message, Guid commandId);
 
-    [LoggerMessage(EventId = 3205, Level = LogLevel.Warning, Message = "No command can be sent to {Node}: {Reason}")]
+    [LoggerMessage(EventId = 3205, Level = LogLevel.Warning, Message = "This node cannot send commands to {Node}: "
+        + "{Reason}")]
     internal static partial void CertificateRefused(ILogger logger, string node, string reason);
 
     [LoggerMessage(EventId = 3206, Level = LogLevel.Warning,
-        Message = "This node cannot forward commands and requests for locks to the leader. {Reason}")]
+        Message = "This node cannot forward commands and lock requests to the leader. {Reason}")]
     internal static partial void CannotForward(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 3207, Level = LogLevel.Information,
-        Message = "This node can forward commands again, to the leader at {Leader}")]
+        Message = "This node can forward commands again. The leader is at {Leader}")]
     internal static partial void CanForward(ILogger logger, string leader);
 }

@@ -80,7 +80,7 @@ internal sealed class PeerProof
             $"{recipient} {Number} {counter} {digest}",
             out int end))
         {
-            throw new ArgumentException("The number of the recipient is too long.", nameof(recipient));
+            throw new ArgumentException("The recipient's number is too long.", nameof(recipient));
         }
 
         Sign("request "u8, header[..end], header.Slice(end + 1, Length));
@@ -100,18 +100,18 @@ internal sealed class PeerProof
             return refusal;
 
         if (!_isSecret && !needsCertificate)
-            return "this node has no Cluster:Secret, and the request shows no certificate";
+            return "this node has no Cluster:Secret, and the request has no client certificate";
 
         string text = context.Request.Headers[Header].ToString();
         Span<byte> header = stackalloc byte[LongestHeader];
         Span<byte> expected = stackalloc byte[Length];
         Span<Range> words = stackalloc Range[6];
         if (text.AsSpan().Split(words, ' ') != 5 || Ascii.FromUtf16(text, header, out _) != OperationStatus.Done)
-            return "its proof is wrong";
+            return "its signature is invalid";
 
         Sign("request "u8, header[..words[3].End], expected);
         if (!CryptographicOperations.FixedTimeEquals(expected, header[words[4]]))
-            return "its proof is wrong";
+            return "its signature is invalid";
 
         long counter = long.Parse(header[words[2]], CultureInfo.InvariantCulture);
         request = new ProvedRequest(text[words[0]], text[words[1]], counter, text[words[3]], text[words[4]]);

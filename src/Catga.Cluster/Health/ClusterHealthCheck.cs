@@ -67,9 +67,9 @@ internal sealed class ClusterHealthCheck(
             { IsStateLost: true } => HealthCheckResult.Unhealthy(
                 "Too many nodes have lost their data", data: facts),
             _ when engine.Status.IsDiskHanging => HealthCheckResult.Unhealthy(
-                "The disk of this node does not answer", data: facts),
+                "This node's disk is not responding", data: facts),
             { LeadershipTerm.WriteRefusal: { } refusal } => HealthCheckResult.Unhealthy(
-                $"The writes of this leader are refused. {refusal}", data: facts),
+                $"This leader's writes are being rejected. {refusal}", data: facts),
             { IsSelf: true } => HealthCheckResult.Healthy("This node is the leader", facts),
             { LeaderNodeId: not null } when role is null => HealthCheckResult.Unhealthy(
                 "This node is not a member of the cluster", data: facts),

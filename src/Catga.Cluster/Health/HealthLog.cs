@@ -4,12 +4,12 @@ namespace Catga.Cluster.Health;
 internal static partial class HealthLog
 {
     [LoggerMessage(EventId = 3950, Level = LogLevel.Warning,
-        Message = "Catga answers {Path} before the middleware or the route of the application. To keep your own "
-            + "answer, set Catga:Defaults to 2, or Cluster:MapHealth to false")]
+        Message = "Catga handles {Path} before the application's middleware or endpoint does. To keep your own "
+            + "response, set Catga:Defaults to 2 or Cluster:MapHealth to false")]
     internal static partial void AnswersFirst(ILogger logger, string path);
 
     [LoggerMessage(EventId = 3951, Level = LogLevel.Warning,
-        Message = "{Path} runs all health checks, so it answers with 503 while {Check} fails. If it is a liveness "
-            + "probe, leave that check out with HealthCheckOptions.Predicate. Any predicate turns this warning off")]
+        Message = "{Path} runs all health checks, so it returns 503 while {Check} fails. If it is a liveness probe, "
+            + "exclude that check with HealthCheckOptions.Predicate. Any predicate turns this warning off")]
     internal static partial void IncludesCheck(ILogger logger, string path, string check);
 }

@@ -57,9 +57,9 @@ internal sealed class KeyList(KeyedTaskDefinition task, KeyedTaskParts parts)
         {
             // Anybody can read the health check, so it has no message of an exception.
             string reason = limit.HasPassed
-                ? $"does not answer within {LongestRead.TotalSeconds} s"
-                : $"fails with {failure.GetType().Name}";
-            _failure = $"The source of the keys of {task.Name} {reason}; see the log.";
+                ? $"did not respond within {LongestRead.TotalSeconds} s"
+                : $"failed with {failure.GetType().Name}";
+            _failure = $"The key source of {task.Name} {reason}; see the log.";
             if (_logThrottle.ShouldLog(task.Name, reason))
                 KeyedTaskLog.SourceFailed(parts.Logger, failure, task.Name, reason);
         }
@@ -72,7 +72,7 @@ internal sealed class KeyList(KeyedTaskDefinition task, KeyedTaskParts parts)
         {
             IEnumerable<string> all =
                 await task.ListKeys(scope.ServiceProvider, cancellationToken).ConfigureAwait(false)
-                ?? throw new InvalidOperationException("The source has returned null instead of a list of keys.");
+                ?? throw new InvalidOperationException("The key source returned null instead of a list of keys.");
             HashSet<string> keys = new(StringComparer.Ordinal);
             SortedSet<string> faults = new(StringComparer.Ordinal);
             foreach (string key in all)
@@ -85,14 +85,14 @@ internal sealed class KeyList(KeyedTaskDefinition task, KeyedTaskParts parts)
 
             return new(keys, faults.Count == 0
                 ? null
-                : $"{task.Name} refuses some keys, and runs the others: {KeyNames.Join(faults, quote: "")}.");
+                : $"{task.Name} rejected some keys and runs the others: {KeyNames.Join(faults, quote: "")}.");
         }
     }
 
     private static string? FindFault(string? key) =>
         string.IsNullOrWhiteSpace(key) ? "a key is empty"
         : key.Length > LongestKey
-            ? $"'{Printable(key[..40])}…' has {key.Length} characters, and {LongestKey} are allowed"
+            ? $"'{Printable(key[..40])}…' has {key.Length} characters, but the limit is {LongestKey}"
         : !IsValidText(key) ? $"'{Printable(key)}' is not valid Unicode"
         : null;
 

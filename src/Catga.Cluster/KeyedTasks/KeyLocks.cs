@@ -201,7 +201,7 @@ internal sealed class KeyLocks(
         }
         catch (Exception failure)
         {
-            return CatgaError.Unavailable(limit.HasPassed ? "The leader did not answer in time." : failure.Message);
+            return CatgaError.Unavailable(limit.HasPassed ? "The leader did not respond in time." : failure.Message);
         }
     }
 

@@ -35,28 +35,28 @@ internal sealed class KeyProblems(string task, KeyedTaskParts parts)
         List<string> sentences = [.. list.Problems];
         if (surplus.Length > 0)
         {
-            Add(sentences, LogLevel.Error, "surplus", $"{task} has {list.Keys!.Count} keys, and Cluster:Tasks:MaxKeys "
-                + $"allows {parts.Options.MaxKeys}. It runs that many, and refuses these: {KeyNames.Join(surplus)}.");
+            Add(sentences, LogLevel.Error, "surplus", $"{task} has {list.Keys!.Count} keys, but Cluster:Tasks:MaxKeys "
+                + $"allows {parts.Options.MaxKeys}. It runs that many and rejects these: {KeyNames.Join(surplus)}.");
         }
 
         if (nowhere.Length > 0)
         {
             Add(sentences, LogLevel.Warning, "nowhere", failure is null
-                ? $"These keys of {task} run nowhere: {KeyNames.Join(nowhere)}."
-                : $"These keys of {task} may run nowhere, because no leader answers: {KeyNames.Join(nowhere)}.");
+                ? $"No node is running these keys of {task}: {KeyNames.Join(nowhere)}."
+                : $"These keys of {task} may not be running because no leader responds: {KeyNames.Join(nowhere)}.");
         }
 
         if (stubborn.Length > 0)
         {
             Add(sentences, LogLevel.Warning, "stubborn",
-                $"{task} ignores its cancellation, so these keys cannot move or end: {KeyNames.Join(stubborn)}.");
+                $"{task} ignores cancellation, so these keys cannot move or stop: {KeyNames.Join(stubborn)}.");
         }
 
         // The log has each of these failures already.
         sentences.AddRange(runs.Values.Select(run => (run.Key, run.Obstacle)).Where(run => run.Obstacle is not null)
             .GroupBy(run => run.Obstacle, run => run.Key, StringComparer.Ordinal)
             .Select(keys =>
-                $"These keys of {task} run nowhere, because the task {keys.Key}: {KeyNames.Join([.. keys])}."));
+                $"No node is running these keys of {task} because the task {keys.Key}: {KeyNames.Join([.. keys])}."));
         _sentences = [.. sentences];
     }
 

@@ -54,7 +54,7 @@ internal sealed class KeyRun : IDisposable
     /// <summary>Why the task has not run steadily for a while, and does not run now; otherwise null.</summary>
     public string? Obstacle =>
         !_isRunning && Ending is null && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.Patience
-            ? _failure ?? "waits for the store to accept its fencing token"
+            ? _failure ?? "is waiting for the store to accept its fencing token"
             : null;
 
     /// <summary>Cancels the task. The callbacks of its token run on the thread pool.</summary>
@@ -128,7 +128,7 @@ internal sealed class KeyRun : IDisposable
         }
 
         if (!_end.IsCancellationRequested)
-            throw new Failure("returns without having been cancelled");
+            throw new Failure("returned without being canceled");
     }
 
     private async Task ChangeFenceAsync(Func<Task> change, CancellationToken cancellationToken)
@@ -166,7 +166,7 @@ internal sealed class KeyRun : IDisposable
         {
             FenceFailure => "cannot store its fencing token",
             Failure => failure.Message,
-            _ => $"fails with {failure.GetType().Name}",
+            _ => $"failed with {failure.GetType().Name}",
         };
         if (failure is not FenceFailure)
             _started.TrySetResult();

@@ -195,7 +195,7 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
 
         _givenUp.IntersectWith(_list.Keys!);
         _givenUp.UnionWith(surplus.Select(run => run.Key));
-        End("other nodes have fewer", surplus, isRemoved: false);
+        End("other nodes have fewer keys", surplus, isRemoved: false);
     }
 
     private void End(string reason, IEnumerable<KeyRun> runs, bool isRemoved)

@@ -41,7 +41,7 @@ internal sealed class KeyedTaskHost(
 
     public Task StartingAsync(CancellationToken cancellationToken) => engine.FencingRefusal is { } reason
         ? throw new InvalidOperationException(
-            $"AddSingletonTasks() needs locks, and this cluster grants none. {reason}")
+            $"AddSingletonTasks() needs locks, but this cluster cannot grant them. {reason}")
         : Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

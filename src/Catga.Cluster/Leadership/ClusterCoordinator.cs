@@ -85,7 +85,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
 
             // This node will not learn of any leader, and waiting requests would only delay its end.
             if (_engine.Status.HasFailed)
-                throw new OperationCanceledException("This node has a fatal error and stops.");
+                throw new OperationCanceledException("This node is stopping because of a fatal error.");
             await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
@@ -161,6 +161,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
             ", ", status.Members.Where(member => !member.IsHealthy).Select(member => member.Endpoint));
         return missing.Length == 0
             ? null
-            : $"This node belongs to no cluster yet, and a new cluster waits once for all members. Missing: {missing}.";
+            : "This node has not joined a cluster yet. A new cluster needs all members for its first startup. Missing: "
+                + $"{missing}.";
     }
 }

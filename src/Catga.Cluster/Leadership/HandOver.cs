@@ -91,7 +91,7 @@ internal sealed class HandOverOnStop(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            LeadershipLog.StopsAsLeader(logger, "the time for the shutdown is over");
+            LeadershipLog.StopsAsLeader(logger, "the shutdown timeout expired");
         }
         catch (Exception failure)
         {

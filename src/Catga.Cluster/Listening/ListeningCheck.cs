@@ -40,8 +40,8 @@ internal sealed class ListeningCheck(
         {
             throw new InvalidOperationException(
                 $"The server listens on {string.Join(", ", addresses)}, but Cluster:LocalNodeEndpoint is "
-                + $"{Endpoints.Format(local)}, where the other nodes look for this one. Add that address to the "
-                + "server, or set no addresses in code. The server then uses Cluster:LocalNodeEndpoint by itself.");
+                + $"{Endpoints.Format(local)}, which the other nodes connect to. Add that address to the server, or "
+                + "remove the addresses from your code so that the server uses Cluster:LocalNodeEndpoint.");
         }
 
         bool hasMutualTls = host.Value.Tls.ValidateClient is not null;
@@ -49,9 +49,9 @@ internal sealed class ListeningCheck(
             ? []
             : [.. addresses.Where(address => BoundAddress.NeedsSecret(address, hasMutualTls))];
         return exposed.Length == 0 ? Task.CompletedTask : throw new InvalidOperationException(
-            $"This node listens on {string.Join(", ", exposed)}, which other machines can reach, and it has no "
-            + "configured secret. Give all nodes the same Cluster:Secret (at least 16 characters), or mutual TLS, or "
-            + "listen on loopback addresses only.");
+            $"This node listens on {string.Join(", ", exposed)}, which other machines can reach, but no secret is "
+            + "configured. Give all nodes the same Cluster:Secret (at least 16 characters), use mutual TLS, or listen "
+            + "on loopback addresses only.");
     }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -46,7 +46,7 @@ internal sealed class EarlyStart(
         if (engine is IStartsEarly early)
             early.Start();
         else
-            Obstacle = $"{engine.GetType().Name} may need the running host. Take the lock in a BackgroundService.";
+            Obstacle = $"{engine.GetType().Name} may need a running host. Acquire the lock in a BackgroundService.";
         if (engine is IStartsEarly && cluster.Value is { IsAlone: false, HasNoServer: false })
         {
             // The server must not inherit the context of the caller, such as its trace or its transaction.
@@ -83,8 +83,8 @@ internal sealed class EarlyStart(
         }
         catch (Exception failure)
         {
-            Obstacle = $"This node cannot listen for the others before its server has started: {failure.Message} Take "
-                + "the lock in a BackgroundService.";
+            Obstacle = $"This node cannot listen for other nodes before its server has started: {failure.Message} "
+                + "Acquire the lock in a BackgroundService.";
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class EarlyStart(
             if (_isOver)
                 return;
             if (services.GetService<IServer>()?.GetType().Assembly != typeof(KestrelServer).Assembly)
-                throw new NotSupportedException("Only Kestrel can do that.");
+                throw new NotSupportedException("Only Kestrel supports this.");
 
             string endpoint = Endpoints.Format(cluster.Value.LocalAddress);
             _server = new KestrelServer(

@@ -39,5 +39,5 @@ public sealed class FencedResource(string name)
     /// <summary>Creates the error for a token that is too old.</summary>
     internal static CatgaError CreateError(string name, FencingToken token, FencingToken newest) => new(
         CatgaErrorCodes.Fenced,
-        $"The fencing token {token} is too old for {name}, because {newest} was used before.");
+        $"The fencing token {token} is too old for {name}, because {newest} has already been used.");
 }

@@ -36,7 +36,7 @@ internal sealed class LockClient(
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
         cancellationToken.ThrowIfCancellationRequested();
         if (engine.FencingRefusal is { } reason)
-            throw new InvalidOperationException($"This cluster grants no locks. {reason}");
+            throw new InvalidOperationException($"This cluster cannot grant locks. {reason}");
 
         earlyStart.Begin();
         long start = clock.GetTimestamp();
@@ -70,7 +70,7 @@ internal sealed class LockClient(
                 {
                     if (clock.GetElapsedTime(askedAt) < options.Value.TimeToRely)
                         return held = Hold(request, token, askedAt);
-                    answer = CatgaError.Unavailable("The lock had run out when it arrived.");
+                    answer = CatgaError.Unavailable("The lock expired before the response arrived.");
                 }
 
                 bool waitsForGrace = WaitsForGrace(answer, clock.GetElapsedTime(start), timeout);
@@ -139,8 +139,8 @@ internal sealed class LockClient(
     {
         string missing = string.Join(
             ", ", status.Members.Where(member => !member.IsHealthy).Select(member => member.Endpoint));
-        return $"This node knows no leader. {status.Problem}".TrimEnd()
-            + (missing.Length > 0 ? $" These members do not answer: {missing}." : "");
+        return $"This node has no known leader. {status.Problem}".TrimEnd()
+            + (missing.Length > 0 ? $" These members are not responding: {missing}." : "");
     }
 
     private async ValueTask<CatgaResult<bool>> RenewAsync(LockRequest renewal, CancellationToken cancellationToken)
@@ -193,7 +193,7 @@ internal sealed class LockClient(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return CatgaError.Unavailable(limit.IsCancellationRequested ? "The time was over." : failure.Message);
+            return CatgaError.Unavailable(limit.IsCancellationRequested ? "The request timed out." : failure.Message);
         }
     }
 

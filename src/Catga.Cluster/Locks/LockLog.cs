@@ -8,19 +8,20 @@ internal static partial class LockLog
     internal static partial void NotGranted(ILogger logger, string resource, TimeSpan timeout, string reason);
 
     [LoggerMessage(EventId = 4401, Level = LogLevel.Error,
-        Message = "The lock {Resource} was not granted within {Timeout} while the application starts, although it may "
-            + "be free. {Reason}")]
+        Message = "The lock {Resource} was not granted within {Timeout} during application startup, although it may be "
+            + "free. {Reason}")]
     internal static partial void NotGrantedAtStart(ILogger logger, string resource, TimeSpan timeout, string reason);
 
     [LoggerMessage(EventId = 4402, Level = LogLevel.Information,
-        Message = "The application waits for a lock before its server has started. Until then, {Endpoint} answers only "
-            + "the other nodes")]
+        Message = "The application is waiting for a lock before its server has started. Until the server starts, "
+            + "{Endpoint} responds only to the other nodes")]
     internal static partial void ListensEarly(ILogger logger, string endpoint);
 
     [LoggerMessage(EventId = 4403, Level = LogLevel.Debug,
-        Message = "Overdue locks could not be renewed with the node {Endpoint}")]
+        Message = "This node could not renew overdue locks with the node at {Endpoint}")]
     internal static partial void CallFailed(ILogger logger, Exception exception, string endpoint);
 
-    [LoggerMessage(EventId = 4404, Level = LogLevel.Error, Message = "A callback of the lost lock {Resource} failed")]
+    [LoggerMessage(EventId = 4404, Level = LogLevel.Error, Message = "A cancellation callback for the lost lock "
+        + "{Resource} failed")]
     internal static partial void CallbackFailed(ILogger logger, Exception exception, string resource);
 }

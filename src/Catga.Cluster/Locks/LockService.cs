@@ -88,7 +88,7 @@ internal sealed class LockService(
         ListLocks request, CancellationToken cancellationToken)
     {
         if (engine.FencingRefusal is { } reason)
-            return new(CatgaError.Invalid($"This cluster grants no locks. {reason}"));
+            return new(CatgaError.Invalid($"This cluster cannot grant locks. {reason}"));
 
         lock (_lock)
         {
@@ -129,7 +129,7 @@ internal sealed class LockService(
             if (!await WaitAsync(request.Holder, wait, table, queue, either.Token).ConfigureAwait(false))
             {
                 return isCrowded
-                    ? CatgaError.Unavailable("Too many callers wait for locks. This one keeps its place.")
+                    ? CatgaError.Unavailable("Too many callers are waiting for locks. This caller keeps its place.")
                     : new LockReply(IsHeld: false, IsInGracePeriod: table.IsInGracePeriod);
             }
 

@@ -73,7 +73,7 @@ internal sealed class ListMembersHandler(IClusterMembership membership)
             MemberChange.Add => await membership.AddAsync(request.Member, cancellationToken).ConfigureAwait(false),
             MemberChange.Remove =>
                 await membership.RemoveAsync(request.Member, cancellationToken).ConfigureAwait(false),
-            _ => CatgaError.Invalid("Only the leader takes the vote of a member away."),
+            _ => CatgaError.Invalid("Only the leader can remove a member's vote."),
         };
         return changed.IsSuccess ? CatgaResult.Success(membership.Members) : changed.Error;
     }

@@ -44,7 +44,7 @@ internal sealed class ClusterMembership : IClusterMembership, IDisposable
     {
         ArgumentNullException.ThrowIfNull(endpoint);
         return Endpoints.Check(endpoint, out Uri? address) is { } wrong
-            ? new(CatgaError.Invalid($"The address of the node is '{endpoint}'; it {wrong}."))
+            ? new(CatgaError.Invalid($"The node address is '{endpoint}'; it {wrong}."))
             : ChangeAsync(MemberChange.Add, Endpoints.Format(address!), cancellationToken);
     }
 

@@ -21,7 +21,7 @@ internal sealed class DnsMembers(IDnsQuery dns, string service, string scheme) :
         IDnsQueryResponse response =
             await dns.QueryAsync(service, QueryType.SRV, cancellationToken: cancellationToken).ConfigureAwait(false);
         if (response.HasError)
-            throw new InvalidOperationException($"DNS has no answer for {service}: {response.ErrorMessage}.");
+            throw new InvalidOperationException($"The DNS query for {service} failed: {response.ErrorMessage}.");
         return [.. response.Answers.SrvRecords().Select(record => AddressOf(record))];
     }
 

@@ -12,8 +12,8 @@ internal sealed class FencingTokenState : IReplicatedState, IStateSnapshot
         !command.IsEmpty && command.Span[0] == (byte)CommandKind.FencingToken
             ? null
             : throw new InvalidDataException(
-                $"This version does not know the command at log index {index}. Update this node, or register the store "
-                + "with AddReplicatedStore if the other nodes have one.");
+                $"This version does not recognize the command at log index {index}. Update this node, or register the "
+                + "store with AddReplicatedStore if the other nodes have one.");
 
     public IStateSnapshot TakeSnapshot() => this;
 
@@ -22,7 +22,7 @@ internal sealed class FencingTokenState : IReplicatedState, IStateSnapshot
         if (content.ReadByte() >= 0)
         {
             throw new InvalidDataException(
-                "The snapshot has the data of a replicated store, which this node does not have. Register it with "
+                "The snapshot contains data from a replicated store, which this node does not have. Register it with "
                 + "AddReplicatedStore.");
         }
     }

@@ -81,7 +81,7 @@ public sealed class OutboxProcessor : SingletonTaskRunner
 internal static partial class OutboxProcessorLog
 {
     [LoggerMessage(EventId = 3400, Level = LogLevel.Information,
-        Message = "The outbox refuses this node, which is usual when another node has just become the leader: "
+        Message = "The outbox rejected this node, which is expected when another node has just become the leader: "
             + "{Reason}")]
     internal static partial void Refused(ILogger logger, string reason);
 }

@@ -22,5 +22,5 @@ internal static class ClusterInstruments
         });
 
     internal static readonly Counter<long> LeaderChanges = Meter.CreateCounter<long>(
-        ClusterTelemetry.LeaderChanges, "{change}", "New leaders that this node has noticed.");
+        ClusterTelemetry.LeaderChanges, "{change}", "The number of leader changes that this node has observed.");
 }

@@ -58,7 +58,7 @@ internal sealed class KeptReading<T>(
         if (_error?.Code == CatgaErrorCodes.HandlerFailed)
             return _error.Message;
         return _unansweredSince is { } since && clock.GetElapsedTime(since) > Patience + _lastDuration
-            ? _error?.Message ?? $"There was no answer within {Patience.TotalSeconds} seconds."
+            ? _error?.Message ?? $"No response arrived within {Patience.TotalSeconds} seconds."
             : null;
     }
 

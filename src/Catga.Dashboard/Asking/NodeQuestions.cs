@@ -56,7 +56,7 @@ internal sealed class NodeQuestions(NodeReports reports, TimeProvider clock, ICl
         {
             // A slow answer, for example during an election, is no reason to call a person.
             return failure is OperationCanceledException
-                ? CatgaError.Unavailable(limit.HasPassed ? "There was no answer in time." : failure.Message)
+                ? CatgaError.Unavailable(limit.HasPassed ? "The request timed out." : failure.Message)
                 : new CatgaError(CatgaErrorCodes.HandlerFailed, failure.Message);
         }
     }

@@ -32,7 +32,7 @@ internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProv
         long? next = found.Value.Count > IWorkList.PartSize ? runs.Skip + IWorkList.PartSize : null;
         return new ListPart(items, next > MostSkipped ? null : next)
         {
-            Limit = next > MostSkipped ? "There are more. Search for a text to find them." : null,
+            Limit = next > MostSkipped ? "There are more runs. Use the search box to find them." : null,
         };
     }
 
@@ -55,8 +55,8 @@ internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProv
                 new("Key", run.Key),
                 new("Caller", run.Caller),
                 new("Full name", run.Message),
-                new("Id", $"{run.Id}"),
-                new("Trace id", run.TraceId),
+                new("ID", $"{run.Id}"),
+                new("Trace ID", run.TraceId),
             ],
             ContentText.ForOpened(Encoding.UTF8.GetBytes(run.Content)),
             run.Error,
@@ -143,9 +143,9 @@ internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProv
             Error = ContentText.Shorten(run.Error),
             Activity = (state, run) switch
             {
-                (ItemState.Running, { IsStopping: true }) => "It was told to stop, and its handler has not ended yet.",
-                _ when lacksHandler => "It waits for a process that has its handler. This process lacks it.",
-                (ItemState.Waiting, { IsBlocked: true }) => "It waits for an earlier run with the same key.",
+                (ItemState.Running, { IsStopping: true }) => "A stop was requested, but its handler is still running.",
+                _ when lacksHandler => "It is waiting for a process that has its handler. This process does not.",
+                (ItemState.Waiting, { IsBlocked: true }) => "It is waiting for an earlier run with the same key.",
                 _ => ContentText.Shorten(progress?.Text),
             },
             Percent = progress?.Percent,

@@ -48,7 +48,8 @@ internal sealed class ListEndpoints(IWorkList list, NodeQuestions questions, Act
                 || search.State is not { } state
                 || !list.FindActs(state).Contains(act))
             {
-                return CatgaError.Invalid("The request must name a state, and an act that is possible in this state.");
+                return CatgaError.Invalid("The request must specify a state and an action that is valid in that "
+                    + "state.");
             }
 
             try

@@ -29,7 +29,7 @@ internal sealed record ListSearch
     public static CatgaResult<ListSearch> Read(IQueryCollection query)
     {
         if (query.Keys.FirstOrDefault(key => !Parameters.Contains(key) || query[key].Count > 1) is { } unknown)
-            return CatgaError.Invalid($"The parameter '{unknown}' is unknown, or is there twice.");
+            return CatgaError.Invalid($"The parameter '{unknown}' is unknown or is specified more than once.");
 
         (string? state, string? text, string? id, string? from) =
             (query["state"], query["text"], query["id"], query["from"]);
@@ -45,8 +45,8 @@ internal sealed record ListSearch
         return search switch
         {
             { State: null } when state is not (null or "all") => CatgaError.Invalid($"There is no state '{state}'."),
-            { Id: null } when id is not null => CatgaError.Invalid($"'{id}' is not an id."),
-            { From: < 0 } => CatgaError.Invalid($"'{from}' is not an offset."),
+            { Id: null } when id is not null => CatgaError.Invalid($"'{id}' is not a valid ID."),
+            { From: < 0 } => CatgaError.Invalid($"'{from}' is not a valid offset."),
             { Text.Length: > LongestText } => CatgaError.Invalid($"Search for at most {LongestText} characters."),
             _ => search,
         };

@@ -43,5 +43,5 @@ internal sealed class DeadLetterList(IOutboxDeadLetters deadLetters) : IOutboxLi
         throw Unsupported();
 
     private static NotSupportedException Unsupported() =>
-        new("The application has an outbox of its own, which can only show dead letters.");
+        new("The application uses a custom outbox, which can only show dead letters.");
 }

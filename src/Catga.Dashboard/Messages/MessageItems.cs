@@ -11,7 +11,7 @@ internal static class MessageItems
     public static CatgaError? Check(ListSearch search) =>
         search is { Queue: null, Name: null, State: ItemState.Failed or ItemState.Retried or ItemState.Waiting }
             ? null
-            : CatgaError.Invalid("Messages can be found by a text, and by the states failed, retried and waiting.");
+            : CatgaError.Invalid("You can search messages by text and by state: failed, retried or waiting.");
 
     public static bool Matches(MessageEnvelope message, string? error, string? text) =>
         text is null
@@ -27,8 +27,8 @@ internal static class MessageItems
             .. facts,
             new("Key", message.Key),
             new("Full name", message.Name),
-            new("Id", $"{message.Id}"),
-            new("Trace id", FindTraceId(message)),
+            new("ID", $"{message.Id}"),
+            new("Trace ID", FindTraceId(message)),
         ],
         ContentText.ForOpened(message.Payload),
         error,

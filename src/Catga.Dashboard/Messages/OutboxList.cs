@@ -91,7 +91,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxChanges changes, TimeP
                 await changes.ChangeAsync(act, id, isDead, cancellationToken).ConfigureAwait(false);
             if (result.IsSuccess)
                 changed++;
-            else if (result.Error.Code != CatgaErrorCodes.NotFound) // Somebody else can have been faster.
+            else if (result.Error.Code != CatgaErrorCodes.NotFound) // Someone else may have been faster.
                 return CatgaError.Unavailable($"{changed} of {found.Count} were changed. {result.Error.Message}");
         }
 

@@ -29,15 +29,15 @@ internal sealed class ReceivedList(IFailedDeliveries deliveries, NodeQuestions q
         if (search.State == ItemState.Waiting
             || (search.State == ItemState.Retried && deliveries is not IListedDeliveries))
         {
-            return CatgaError.Invalid("The broker cannot show messages that wait.");
+            return CatgaError.Invalid("The broker cannot show waiting messages.");
         }
 
         if (search.State == ItemState.Retried)
         {
             return Cut([.. Retried.Where(each => Matches(each.Message, search)).Select(Describe)], search) with
             {
-                Limit = "The broker cannot show messages that wait. These are the last 100 that have failed on this "
-                    + "replica. Their next attempt begins by itself.",
+                Limit = "The broker cannot show waiting messages. These are the last 100 that failed on this replica. "
+                    + "They are retried automatically.",
             };
         }
 
@@ -71,7 +71,7 @@ internal sealed class ReceivedList(IFailedDeliveries deliveries, NodeQuestions q
         }
 
         return count.Value > MostSearched
-            ? CatgaError.Unavailable("The message is not among the first ones in the dead-letter queue.")
+            ? CatgaError.Unavailable("The message is not among the first messages in the dead-letter queue.")
             : CatgaError.NotFound($"message {id}");
     }
 

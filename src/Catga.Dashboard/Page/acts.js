@@ -9,7 +9,8 @@ import { readAgain } from "./reading.js";
 const timeoutForAll = 10 * 60 * 1000;
 const results = { Retry: "retried", Stop: "stopped", Discard: "discarded" };
 const adjectives = {
-  retried: "that are being retried", failed: "that have failed", running: "that run", waiting: "that wait",
+  retried: "that are being retried", failed: "that have failed", running: "that are running",
+  waiting: "that are waiting",
 };
 
 const labels = { Start: "Start now", Retire: "Retire handler" };
@@ -53,7 +54,7 @@ export function showActsForAll(container, view, acts, { state, text, queue, name
   ].filter(Boolean).join(" ");
   list(container, acts, act => `${view} ${queryOf(search)} ${act}`, act => element("button", {
     type: "button",
-    onclick: event => confirm(`${act} ${which}, also those on other pages? This cannot be undone.`)
+    onclick: event => confirm(`${act} ${which}, including those on other pages? This cannot be undone.`)
       && change(event.target, view, act, search, changed => describe(count(changed, noun), act, changed), timeoutForAll),
   }, `${act} all`));
 }

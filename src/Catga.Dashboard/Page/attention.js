@@ -16,7 +16,7 @@ export function showAttention(snapshot) {
   ];
   const heading = problems.length > 1 ? `${problems.length} things need your attention`
     : problems.length === 1 ? "1 thing needs your attention"
-    : snapshot.unknown.length > 0 ? "Counting the work …" : "Nothing needs your attention";
+    : snapshot.unknown.length > 0 ? "Loading counts …" : "Nothing needs your attention";
   setText(byId("heading"), heading);
   setText(byId("counted"), snapshot.countedSecondsAgo > 5
     ? `Some figures were counted ${duration(Math.round(snapshot.countedSecondsAgo))} ago.` : "");
@@ -25,11 +25,11 @@ export function showAttention(snapshot) {
 
 // Says that the page gets no snapshots, and from when the last one is. Returns the title of the tab.
 export function showNoAnswer(lastAt) {
-  setText(byId("heading"), "The state of the work is not known");
+  setText(byId("heading"), "The status is unknown");
   return showProblems([{
-    text: "No node answers",
+    text: "No node is responding",
     advice: "All nodes have stopped, or the network is interrupted."
-      + (lastAt ? ` The grey figures are from ${lastAt.toLocaleTimeString()}.` : ""),
+      + (lastAt ? ` The gray figures are from ${lastAt.toLocaleTimeString()}.` : ""),
     isDown: true,
   }]);
 }
@@ -60,8 +60,8 @@ function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajo
   }
   if (hasLostMajority) {
     return {
-      text: `The majority is lost: ${silent.length} of ${members.length} nodes do not answer`,
-      advice: `Nothing can be changed until most of the nodes run. Start ${or.format(silent)} again.`,
+      text: `The majority is lost: ${silent.length} of ${members.length} nodes are not responding`,
+      advice: `Nothing can be changed until a majority of nodes is running. Restart ${or.format(silent)}.`,
       isDown: true,
     };
   }
@@ -72,12 +72,12 @@ function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajo
   if (seconds > longestElectionSeconds) {
     return {
       text: "The nodes cannot elect a leader",
-      advice: "Nothing can be changed. The logs of the nodes say why.",
+      advice: "Nothing can be changed. See the node logs for the cause.",
       isDown: true,
     };
   }
   return silent.length === 0 || !leader ? null : {
-    text: `${and.format(silent)} ${silent.length === 1 ? "does" : "do"} not answer`,
-    advice: "The other nodes do the work. Start it again, before one more node fails.",
+    text: `${and.format(silent)} ${silent.length === 1 ? "is" : "are"} not responding`,
+    advice: "The other nodes are handling the work. Restart it before another node fails.",
   };
 }

@@ -5,8 +5,8 @@ const patience = 4000;
 const longestSearch = 2500;
 const usualTimeout = 15000;
 const longestRead = 35000; // The node gives up before that, and says why.
-const loggedOut = "You are no longer logged in, or lack the permission. Load the page again.";
-const noAnswer = "The node did not answer. Look whether it was done, before you try again.";
+const loggedOut = "You are no longer logged in, or you do not have permission. Reload the page.";
+const noAnswer = "The node did not respond. Check whether the action completed before you retry.";
 const folder = new URL(".", import.meta.url).pathname;
 const names = new Map();
 const sources = new Set();
@@ -154,7 +154,7 @@ export const pageOf = address => new URL(folder.replace(/dashboard\/$/, ""), add
 export async function ask(path, { method = "GET", timeout = longestRead, signal } = {}) {
   const answer = await send(`${folder}${path}`, { method, timeout, signal });
   if (!answer)
-    return { failure: method === "GET" ? "The node did not answer." : noAnswer };
+    return { failure: method === "GET" ? "The node did not respond." : noAnswer };
   if (answer.status === 204)
     return { value: null };
   if (answer.ok && answer.headers.get("Content-Type")?.startsWith("application/json"))
@@ -166,7 +166,7 @@ export async function ask(path, { method = "GET", timeout = longestRead, signal 
 async function explain(answer) {
   if (answer.ok || answer.redirected || answer.status === 401)
     return loggedOut;
-  const usual = { 403: loggedOut, 404: "This node does not know the request. It may run an earlier version." };
+  const usual = { 403: loggedOut, 404: "This node does not support the request. It may run an earlier version." };
   const text = answer.headers.get("Content-Type")?.match(/html|json/) ? "" : await answer.text();
-  return text || usual[answer.status] || `The node has answered with the status ${answer.status}.`;
+  return text || usual[answer.status] || `The node responded with status ${answer.status}.`;
 }

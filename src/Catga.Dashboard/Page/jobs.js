@@ -16,7 +16,7 @@ export function showJobs(jobs) {
   list(byId("jobs-rows"), jobs.jobs, job => job.name, createJob, showJob);
 }
 
-// A job without a name of its own has that of its command.
+// A job without a name uses the name of its command.
 const nameOf = (job, command) => job && job !== command ? job : shortName(command);
 
 function createJob({ name, command }) {

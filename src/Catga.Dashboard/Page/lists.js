@@ -76,7 +76,7 @@ async function read(view, search, signal, showsSteps) {
       return showPart({ ...part, items }, describe(items.length, part));
     [from, searched] = [part.next, searched + part.searched];
     if (showsSteps)
-      showPart({ items, acts: [], next: null }, `The search has read ${count(searched, "message")}, and goes on …`);
+      showPart({ items, acts: [], next: null }, `Searched ${count(searched, "message")} so far …`);
   }
 }
 
@@ -85,7 +85,9 @@ function describe(found, { next, limit }) {
   const { noun } = kinds[view];
   if (found > 0)
     return `${count(found, noun)}${next !== null || from ? " on this page" : ""}. ${limit ?? ""}`;
-  const none = { failed: "has failed", retried: "is being retried", running: "is running", waiting: "waits" }[state];
+  const none = {
+    failed: "has failed", retried: "is being retried", running: "is running", waiting: "is waiting",
+  }[state];
   return limit ? `Nothing was found. ${limit}`
     : text || name || from || queue !== undefined || !none ? "Nothing was found." : `No ${noun} ${none}.`;
 }

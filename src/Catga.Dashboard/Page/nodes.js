@@ -30,7 +30,7 @@ export function showCluster(snapshot) {
 export function showSilentCluster() {
   if (latest)
     showCluster({ ...latest, leader: null, members: latest.members.map(member => ({ ...member, role: null })) });
-  setText(byId("leader"), latest?.members.length === 0 ? "The service does not answer" : "The leader is not known");
+  setText(byId("leader"), latest?.members.length === 0 ? "The service is not responding" : "The leader is not known");
 }
 
 function showSummary({ node, members, term, changes, leader }) {
@@ -43,7 +43,7 @@ function showSummary({ node, members, term, changes, leader }) {
   const since = changes.at(-1);
   const age = since?.leader && leader ? ` for ${duration((Date.now() - new Date(since.at)) / 1000)}` : "";
   const answers = members.length === 1 ? ""
-    : ` · ${answering} of ${members.length} nodes answer${answering === 1 ? "s" : ""}`;
+    : ` · ${answering} of ${members.length} nodes responding`;
   setText(byId("summary"), `Term ${term}${age}${answers}`);
 }
 
@@ -83,10 +83,10 @@ function showNode(card, member) {
   setText(link, member.name);
   link.href = `${pageOf(member.address)}#nodes`;
   link.title = `Open the page of ${member.name}`;
-  setText(badge, leads ? "Leader" : member.role === "Leader" ? "Candidate" : member.role ?? "No answer");
+  setText(badge, leads ? "Leader" : member.role === "Leader" ? "Candidate" : member.role ?? "No response");
   badge.className = `pill ${leads ? "leads" : !member.role ? "bad" : member.role === "Follower" ? "good" : ""}`;
   const kind = {
-    CatchingUp: "Still receives its data",
+    CatchingUp: "Catching up",
     Standby: "Never leads",
     Observer: "Does not vote",
   }[member.kind];
@@ -118,5 +118,5 @@ function showLocks(locks) {
   list(byId("locks"), locks ?? [], lock => lock.resource,
     lock => element("li", {}, element("strong", {}, lock.resource), element("span")),
     (row, lock) => setText(row.lastChild, `held by ${lock.nodeId ?? "a node"}`
-      + (lock.waiting > 0 ? `, and ${count(lock.waiting, "caller")} wait` + (lock.waiting === 1 ? "s" : "") : "")));
+      + (lock.waiting > 0 ? `, ${count(lock.waiting, "caller")} waiting` : "")));
 }

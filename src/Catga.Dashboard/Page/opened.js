@@ -13,9 +13,9 @@ const activity = byId("opened-activity").appendChild(createActivity());
 export function showOpened(view, id) {
   const { title, noun } = kinds[view];
   const gone = {
-    runs: "Somebody has discarded it, or it has ended and was removed.",
-    outbox: "It was delivered, or somebody has stopped or discarded it.",
-    received: "It gets another attempt, it was handled, or somebody has discarded it.",
+    runs: "It was discarded, or it finished and was removed.",
+    outbox: "It was delivered, stopped or discarded.",
+    received: "It is being retried, or it was handled or discarded.",
   }[view];
   setText(byId("opened-list"), `← ${title}`);
   byId("opened-list").href = findLastSearch(view) ?? `#${view}`;
@@ -27,7 +27,7 @@ export function showOpened(view, id) {
     if (signal.aborted)
       return;
     showText(byId("opened-failure"), failure && `The ${noun} cannot be read. ${failure}`);
-    showText(byId("opened-status"), value || failure ? null : `This ${noun} is not here any more. ${gone}`);
+    showText(byId("opened-status"), value || failure ? null : `This ${noun} is no longer here. ${gone}`);
 
     // What was read before stays on the page, so that an operator can finish reading it.
     byId("opened").classList.toggle("old", !value);

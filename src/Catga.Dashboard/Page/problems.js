@@ -21,14 +21,14 @@ export function findWorkProblems(snapshot) {
   return [
     ...(snapshot.endedTasks ?? []).map(name => ({
       text: `The singleton task ${name} has ended`,
-      advice: "No node runs it until the leader changes. Its property AfterReturn can ask for a restart, or say that "
-        + "the task has finished.",
+      advice: "No node runs it until the leader changes. Use its AfterReturn property to restart it, or to indicate "
+        + "that the task has finished.",
       target: "#nodes",
     })),
     ...(snapshot.keyedTasks?.problems ?? []).map(text => ({ text, target: "#nodes" })),
     outbox?.hasNoSender && {
-      text: "Nothing sends the messages of the outbox",
-      advice: "Call AddOutboxProcessor() where you register the services, or AddOutboxRelay() without a cluster.",
+      text: "No process is sending outbox messages",
+      advice: "Call AddOutboxProcessor() when you register services, or AddOutboxRelay() without a cluster.",
       target: addressOf("outbox", { state: "waiting" }),
     },
     ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem, waiting, retried }) => ({
@@ -38,7 +38,7 @@ export function findWorkProblems(snapshot) {
     })),
     ...(runs?.queues ?? []).filter(queue => queue.pausedAt).map(({ name, pausedAt }) => ({
       text: `The queue ${name} is paused`,
-      advice: `Somebody has paused it on ${new Date(pausedAt).toLocaleString()}. Its runs wait until it is resumed.`,
+      advice: `It was paused on ${new Date(pausedAt).toLocaleString()}. Its runs wait until it is resumed.`,
       target: "#work",
     })),
     ...(jobs?.jobs ?? []).filter(job => job.skippedFor).map(describeSkipping),
@@ -68,7 +68,7 @@ function describeSkipping({ name, command, skippedFor: run }) {
     text: `The runs of ${name === command ? shortName(name) : name} are skipped`,
     advice: run.state === "Running"
       ? `An earlier run has been running for ${duration(seconds)}. If it hangs, stop it.`
-      : `An earlier run still waits. ${run.error ?? ""}`,
+      : `An earlier run is still waiting. ${run.error ?? ""}`,
     target: `#runs/${run.id}`,
   };
 }

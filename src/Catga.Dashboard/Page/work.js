@@ -57,14 +57,14 @@ function showPause(button, queue, isPaused) {
   setText(button, isPaused ? "Resume" : "Pause");
   button.ariaLabel = `${button.textContent} the queue ${queue}`;
   button.onclick = () => isPaused
-    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, `The queue ${queue} runs again.`)
+    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, `The queue ${queue} was resumed.`)
     : press(button, `queues/pause?name=${encodeURIComponent(queue)}`, `The queue ${queue} is paused.`);
 }
 
 function showRow(row, { queue, name, note, counts, seconds }, isOld) {
   const [first, ...cells] = row.children;
   row.className = isOld ? "old" : "";
-  setText(first.lastChild, isOld ? counts ? "These figures are old" : "Not counted yet" : note || "");
+  setText(first.lastChild, isOld ? counts ? "These figures are out of date" : "Not counted yet" : note || "");
   columns.forEach(([state, label], index) => {
     const [figure, value] = [cells[index].firstChild, counts?.[state]];
     setText(figure, !counts ? "?" : Number.isInteger(value) ? number(value) : "–");

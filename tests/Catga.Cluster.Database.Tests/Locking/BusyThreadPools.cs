@@ -41,7 +41,7 @@ public sealed class BusyThreadPools(TestServers servers)
 
         await node.TerminateAsync();
 
-        Assert.DoesNotContain("has lost its leadership", await cluster.ReadLogAsync(node), StringComparison.Ordinal);
+        Assert.DoesNotContain("lost its leadership", await cluster.ReadLogAsync(node), StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]
@@ -118,7 +118,7 @@ public sealed class BusyThreadPools(TestServers servers)
         await cluster.AwaitAsync("held", "door", times: 2);
 
         Assert.Equal(["held", "lost", "held"], cluster.Notes.Select(note => note.What));
-        await cluster.AwaitLogAsync(followers[0], "has lost the lock door while its thread pool was starved");
+        await cluster.AwaitLogAsync(followers[0], "lost the lock door while its thread pool was starved");
     }
 
     // The first test is the quicker one.
@@ -136,6 +136,6 @@ public sealed class BusyThreadPools(TestServers servers)
         await cluster.AwaitAsync("finished", "import");
 
         Assert.Empty(cluster.Find("thawed", "pool"));
-        await cluster.AwaitLogAsync(leader, "has lost its leadership while its thread pool was starved");
+        await cluster.AwaitLogAsync(leader, "lost its leadership while its thread pool was starved");
     }
 }

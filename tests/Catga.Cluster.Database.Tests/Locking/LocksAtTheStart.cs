@@ -31,7 +31,7 @@ public sealed class LocksAtTheStart(TestServers servers)
         cluster.Nodes[0].Start();
 
         await cluster.AwaitAsync("refused", "seed");
-        await cluster.AwaitLogAsync(cluster.Nodes[0], "while the application starts, although it may be free. This node "
-            + "knows no leader. These members do not answer:");
+        await cluster.AwaitLogAsync(cluster.Nodes[0], "during application startup, although it may be free. This node "
+            + "has no known leader. These members are not responding:");
     }
 }

@@ -24,7 +24,7 @@ public sealed class AllowedNetworkTests
         Assert.Equal(HttpStatusCode.Forbidden, await GetAsync(stranger, leader, "/.catga/raft"));
         Assert.Equal(HttpStatusCode.Forbidden, await GetAsync(stranger, leader, "/.catga/backup"));
         Assert.Equal(HttpStatusCode.OK, await GetAsync(stranger, leader, "/health"));
-        Assert.Contains(cluster.Log.Lines, line => line.Contains("outside of Cluster:AllowedNetworks"));
+        Assert.Contains(cluster.Log.Lines, line => line.Contains("not in Cluster:AllowedNetworks"));
     }
 
     private static HttpClient From(string address) => new(new SocketsHttpHandler

@@ -74,7 +74,7 @@ public sealed class ThreeNodeTests
         await cluster.StopAsync(old);
 
         WebApplication leader = await cluster.LeaderAsync();
-        Assert.Contains(cluster.Log.Lines, line => line.Contains("hands leadership over"));
+        Assert.Contains(cluster.Log.Lines, line => line.Contains("is handing leadership over"));
         Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("without having handed leadership over"));
         foreach (WebApplication node in cluster.Nodes)
             Assert.True((await RealCluster.MediatorOf(node).SendAsync(new PlaceOrder("tea")).InTimeAsync()).IsSuccess);

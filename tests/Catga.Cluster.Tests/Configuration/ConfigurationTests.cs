@@ -107,10 +107,10 @@ public sealed class ConfigurationTests
     [InlineData("LocalNodeEndpoint", "localhost:5000",
         "Cluster:LocalNodeEndpoint is 'localhost:5000'; it must be an absolute http or https URL, like http://node1:5000.")]
     [InlineData("LocalNodeEndpoint", "http://localhost:5000/api", "it must have scheme, host and port only")]
-    [InlineData("LocalNodeEndpoint", "http://0.0.0.0:5000", "it must name a host that the other nodes can reach")]
+    [InlineData("LocalNodeEndpoint", "http://0.0.0.0:5000", "it must specify a host that the other nodes can reach")]
     [InlineData("Members:0", "nonsense", "Cluster:Members:0 is 'nonsense'; it must be an absolute http or https URL")]
     [InlineData("Members:1", "http://LOCALHOST:5001",
-        "Cluster:Members:1 is 'http://LOCALHOST:5001'; it must be listed once, and Cluster:Members:0 is the same.")]
+        "Cluster:Members:1 is 'http://LOCALHOST:5001'; it must be listed once, but it duplicates Cluster:Members:0.")]
     [InlineData("Members", "http://a:1,http://b:1", "Cluster:Members is 'http://a:1,http://b:1'; it must be a list")]
     [InlineData("ElectionTimeout", "150ms", "Cluster:ElectionTimeout is '150ms'; it must be a time span, like 00:00:00.150.")]
     [InlineData("ElectionTimeout", "00:00:00", "Cluster:ElectionTimeout is 00:00:00; it must be more than zero")]
@@ -122,7 +122,7 @@ public sealed class ConfigurationTests
     [InlineData("Metadata:public-address", "node1.example.com",
         "Cluster:Metadata:public-address is 'node1.example.com'; it must be an absolute http or https URL")]
     [InlineData("AllowedNetworks:0", "10.0.0.1",
-        "Cluster:AllowedNetworks:0 is '10.0.0.1'; it must be an address and the length of its prefix")]
+        "Cluster:AllowedNetworks:0 is '10.0.0.1'; it must be in CIDR notation")]
     [InlineData("ReformWhenStateLost", "perhaps", "Cluster:ReformWhenStateLost is 'perhaps'; it must be true or false.")]
     [InlineData("Forwarding:AttemptTimeout", "00:01:00",
         "Cluster:Forwarding:AttemptTimeout is 00:01:00; it must be more than zero and at most Cluster:Forwarding:Timeout")]
@@ -144,10 +144,10 @@ public sealed class ConfigurationTests
     [InlineData("Members:0", "http://127.0.0.1:5000",
         "Cluster:Members:0 is 'http://127.0.0.1:5000'; it must be written like Cluster:LocalNodeEndpoint "
         + "(http://localhost:5000), because it is the same node and would count twice.")]
-    [InlineData("PersistentStatePath", "~/orders", "Cluster:PersistentStatePath is '~/orders'; it must be the path itself")]
-    [InlineData("PersistentStatePath", "$HOME/orders", "it must be the path itself, without ~ or variables")]
-    [InlineData("PersistentStatePath", @"%TEMP%\orders", "it must be the path itself, without ~ or variables")]
-    [InlineData("Secret", "                    ", "Cluster:Secret consists of blanks; it must be a random text.")]
+    [InlineData("PersistentStatePath", "~/orders", "Cluster:PersistentStatePath is '~/orders'; it must be a literal path")]
+    [InlineData("PersistentStatePath", "$HOME/orders", "it must be a literal path, because Catga does not expand ~ or variables")]
+    [InlineData("PersistentStatePath", @"%TEMP%\orders", "it must be a literal path, because Catga does not expand ~ or variables")]
+    [InlineData("Secret", "                    ", "Cluster:Secret is only whitespace; it must be a random string.")]
     [InlineData("Forwarding:MaxRetries", "many", "Cluster:Forwarding:MaxRetries is 'many'; it must be a whole number.")]
     public void A_wrong_setting_stops_the_start_with_key_value_and_what_is_allowed(
         string setting, string value, string sentence)
@@ -198,7 +198,7 @@ public sealed class ConfigurationTests
             () => services.GetRequiredService<IStartupValidator>().Validate());
 
         former.Delete();
-        Assert.Contains($"Move the data of earlier starts from {former.FullName} to that path.", wrong.Message);
+        Assert.Contains($"Move the existing data from {former.FullName} to that path.", wrong.Message);
     }
 
     [Fact]

@@ -94,7 +94,7 @@ public sealed class ForwardSecurityTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
         Assert.Equal("ordered tea", result.Value);
-        Assert.InRange(nodes.Leader.Log.Lines.Count(line => line.Contains("its proof is wrong")), 1, 99);
+        Assert.InRange(nodes.Leader.Log.Lines.Count(line => line.Contains("its signature is invalid")), 1, 99);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class ForwardSecurityTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
         Assert.Equal(ClusterErrorCodes.NoLeader, result.Error?.Code);
-        Assert.Contains("did not prove", result.Error!.Message);
+        Assert.Contains("did not authenticate", result.Error!.Message);
         Assert.Empty(stranger.Journal.Lines);
     }
 
@@ -122,6 +122,6 @@ public sealed class ForwardSecurityTests
         await using HttpNode node = await HttpNode.StartAsync(
             FreePorts.Endpoints(1)[0], builder => builder.Configuration["Cluster:LocalNodeEndpoint"] = endpoint);
 
-        Assert.Equal(warns, node.Log.Lines.Any(line => line.Contains("Forwarded commands travel unencrypted")));
+        Assert.Equal(warns, node.Log.Lines.Any(line => line.Contains("Forwarded commands are sent unencrypted")));
     }
 }

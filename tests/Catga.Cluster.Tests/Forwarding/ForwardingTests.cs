@@ -41,7 +41,7 @@ public sealed class ForwardingTests
 
         Assert.Equal("catga.handler_failed", result.Error?.Code);
         Assert.DoesNotContain("secret", result.Error!.Message);
-        Assert.Contains(nodes.Leader.Log.Lines, line => line.Contains("which was forwarded or handed in, failed"));
+        Assert.Contains(nodes.Leader.Log.Lines, line => line.Contains("The handler for the forwarded or submitted request"));
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class ForwardingTests
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await Eventually.HoldsAsync(
-            () => nodes.Follower.Log.Lines.Any(line => line.Contains("did not answer in time")), "a second attempt");
+            () => nodes.Follower.Log.Lines.Any(line => line.Contains("did not respond in time")), "a second attempt");
 
         nodes.Leader.Parking.Open();
 

@@ -165,7 +165,7 @@ public sealed class SharedRequestTests
         Assert.Equal("ordered tea", result.Value);
         Assert.Single(nodes.Leader.Journal.Lines);
         Assert.True(proxy.HasChanged);
-        Assert.Contains(nodes.Follower.Log.Lines, line => line.Contains("The proof of an answer is wrong"));
+        Assert.Contains(nodes.Follower.Log.Lines, line => line.Contains("A response has an invalid signature"));
     }
 
     // An application configures the client that the nodes use like any other.

@@ -132,7 +132,7 @@ public sealed class HealthTests
         (HttpStatusCode status, string body) = await GetAsync(node, "/health");
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, status);
-        Assert.Contains("waits once for all members. Missing: http://localhost:5000.", body);
+        Assert.Contains("needs all members for its first startup. Missing: http://localhost:5000.", body);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ namespace Catga.Cluster.Tests.Leadership;
 
 public sealed class OutboxProcessorTests
 {
-    private const string Refusal = "Information: The outbox refuses this node";
+    private const string Refusal = "Information: The outbox rejected this node";
     private const string Failure = "Error: Singleton task OutboxProcessor failed";
 
     private readonly IOutboxStore _store = Substitute.For<IOutboxStore>();
@@ -38,7 +38,7 @@ public sealed class OutboxProcessorTests
         node.Clock.Advance(TimeSpan.FromSeconds(10));
         await Eventually.HoldsAsync(() => HasLogged(node, Failure), "an error in the log");
         Assert.Equal(
-            "The writes of this leader are refused. Another relay uses the token 7.", (await CheckAsync(node)).Description);
+            "This leader's writes are being rejected. Another relay uses the token 7.", (await CheckAsync(node)).Description);
         _isFenced = false;
         await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the pause after a failure");
         node.Clock.Advance(TimeSpan.FromSeconds(1));

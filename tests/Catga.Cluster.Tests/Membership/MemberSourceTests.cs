@@ -29,6 +29,6 @@ public sealed class MemberSourceTests
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(
             async () => await source.GetMembersAsync(TestContext.Current.CancellationToken));
 
-        Assert.StartsWith($"DNS has no answer for {Service}: ", failure.Message);
+        Assert.StartsWith($"The DNS query for {Service} failed: ", failure.Message);
     }
 }

@@ -37,7 +37,7 @@ public sealed class RefusedChangeTests
             node.Host.Status.Members.Select(member => member with { IsConnected = member.Node?.Value != "node1:5000" }));
         node.Clock.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Contains("These members do not answer: http://node1:5000.", (await change.InTimeAsync())?.Message);
+        Assert.Contains("These members are not responding: http://node1:5000.", (await change.InTimeAsync())?.Message);
     }
 
     private static Node Lead()

@@ -85,8 +85,8 @@ public sealed class KeyedTaskTests : IDisposable
 
         IReadOnlyDictionary<string, TestNode> keys = await cluster.SpreadKeysAsync<Reader>();
 
-        const string Expected = "Reader refuses some keys, and runs the others: 'half\uFFFD' is not valid Unicode, "
-            + "'xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx…' has 201 characters, and 200 are allowed, a key is empty.";
+        const string Expected = "Reader rejected some keys and runs the others: 'half\uFFFD' is not valid Unicode, "
+            + "'xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx…' has 201 characters, but the limit is 200, a key is empty.";
         Assert.Equal(["a/b\0<ü>", new('k', 200)], _feeds.Running.Select(run => run.Key).Order(StringComparer.Ordinal));
         Assert.Equal(2, keys.Count);
         Assert.Equal((HealthStatus.Degraded, Expected), await CheckAsync(cluster.Leader));
@@ -108,7 +108,7 @@ public sealed class KeyedTaskTests : IDisposable
 
         Assert.Equal(["b", "c", "d"], full.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(
-            (HealthStatus.Degraded, "Reader has 4 keys, and Cluster:Tasks:MaxKeys allows 3. It runs that many, and refuses these: 'a'."),
+            (HealthStatus.Degraded, "Reader has 4 keys, but Cluster:Tasks:MaxKeys allows 3. It runs that many and rejects these: 'a'."),
             health);
         Assert.Equal(["a", "b", "c"], later.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(cluster.Leader)).Status);
@@ -125,13 +125,13 @@ public sealed class KeyedTaskTests : IDisposable
         IReadOnlyDictionary<string, TestNode> keys = await cluster.SpreadKeysAsync<Reader>();
 
         Assert.Equal(6, keys.Count);
-        Assert.Equal("The source of the keys of Reader fails with IOException; see the log.", (await CheckAsync(cluster.Leader)).Text);
+        Assert.Equal("The key source of Reader failed with IOException; see the log.", (await CheckAsync(cluster.Leader)).Text);
     }
 
     [Theory]
-    [InlineData("throws", "fails with IOException")]
-    [InlineData("returns", "returns without having been cancelled")]
-    [InlineData("times-out", "fails with TaskCanceledException")]
+    [InlineData("throws", "failed with IOException")]
+    [InlineData("returns", "returned without being canceled")]
+    [InlineData("times-out", "failed with TaskCanceledException")]
     public async Task A_task_that_ends_starts_again_with_a_backoff_and_health_names_its_key(string key, string reason)
     {
         await using TestCluster cluster = await StartAsync(key, "nyse");
@@ -143,10 +143,10 @@ public sealed class KeyedTaskTests : IDisposable
         Assert.Equal(
             [Failure("00:00:01"), Failure("00:00:02"), Failure("00:00:04")],
             _log.Lines.Where(line => line.StartsWith("Error", StringComparison.Ordinal)).Take(3));
-        Assert.Equal($"These keys of Reader run nowhere, because the task {reason}: '{key}'.", (await CheckAsync(node)).Text);
+        Assert.Equal($"No node is running these keys of Reader because the task {reason}: '{key}'.", (await CheckAsync(node)).Text);
         Assert.Single(_feeds.Starts, run => run.Key == "nyse");
 
-        string Failure(string pause) => $"Error: The task Reader for the key {key} {reason}, and starts again in {pause}";
+        string Failure(string pause) => $"Error: The task Reader for the key {key} {reason}. It restarts in {pause}";
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class KeyedTaskTests : IDisposable
         _feeds.GiveIn.SetResult();
 
         Assert.Equal(1, starts);
-        Assert.EndsWith("ignores its cancellation, so these keys cannot move or end: 'stubborn'.", moving.Message, StringComparison.Ordinal);
+        Assert.EndsWith("ignores cancellation, so these keys cannot move or stop: 'stubborn'.", moving.Message, StringComparison.Ordinal);
         Assert.Same(node, (await cluster.SpreadKeysAsync<Reader>())["stubborn"]);
     }
 
@@ -222,7 +222,7 @@ public sealed class KeyedTaskTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a/b", "without a slash")]
+    [InlineData("a/b", "and no slash")]
     [InlineData("Reader", "is already registered")]
     public void A_name_that_the_nodes_could_confuse_is_refused(string name, string reason)
     {
@@ -241,7 +241,7 @@ public sealed class KeyedTaskTests : IDisposable
         InvalidOperationException refusal =
             Assert.Throws<InvalidOperationException>(services.GetServices<Microsoft.Extensions.Hosting.IHostedService>);
 
-        Assert.Contains("Call AddCatgaCluster() too", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Call AddCatgaCluster() when", refusal.Message, StringComparison.Ordinal);
     }
 
     private static string[] Numbered(int count) => [.. Enumerable.Range(1, count).Select(number => $"feed-{number}")];

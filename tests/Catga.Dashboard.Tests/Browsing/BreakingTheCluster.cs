@@ -47,13 +47,13 @@ public sealed class BreakingTheCluster(Browser browser)
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         IPage page = window.Page;
         ILocator figures = page.Locator("#changes-panel");
-        await Expect(page.Locator("#summary")).ToContainTextAsync("2 of 2 nodes answer");
+        await Expect(page.Locator("#summary")).ToContainTextAsync("2 of 2 nodes responding");
 
         await Task.WhenAll(window.PressAsync("Stop node0"), window.PressAsync("Stop node1"));
 
-        await Expect(page.Locator("#attention .down")).ToContainTextAsync("No node answers");
-        await Expect(page).ToHaveTitleAsync("No node answers");
-        await Expect(page.Locator("#summary")).ToContainTextAsync("0 of 2 nodes answer");
+        await Expect(page.Locator("#attention .down")).ToContainTextAsync("No node is responding");
+        await Expect(page).ToHaveTitleAsync("No node is responding");
+        await Expect(page.Locator("#summary")).ToContainTextAsync("0 of 2 nodes responding");
         await Expect(figures).ToHaveCSSAsync("filter", "grayscale(1)");
         await window.TakePicturesAsync("dead-cluster");
 
@@ -63,7 +63,7 @@ public sealed class BreakingTheCluster(Browser browser)
         await page.ReloadAsync();
         await window.Button("Start node0").ClickAsync();
 
-        await Expect(page.Locator("#summary")).ToContainTextAsync("2 of 2 nodes answer");
+        await Expect(page.Locator("#summary")).ToContainTextAsync("2 of 2 nodes responding");
     }
 
     [Fact]

@@ -38,7 +38,7 @@ public sealed class FollowingUpOnWork(Browser browser)
             .ToHaveTextAsync(["Retry", "Stop"]);
         await mailroom.ExecuteAsync("UPDATE CatgaWork SET Message = 'Shop.CustomerLeft#Shop.Survey'");
         await window.Page.ReloadAsync();
-        await Expect(window.Items()).ToContainTextAsync("This process lacks it.");
+        await Expect(window.Items()).ToContainTextAsync("This process does not.");
         await window.TakePicturesAsync("absent-handler");
         IReadOnlyList<string> questions = window.AgreeToAll();
 

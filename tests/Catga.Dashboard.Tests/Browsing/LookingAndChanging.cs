@@ -33,12 +33,12 @@ public sealed class LookingAndChanging(Browser browser)
         await Expect(page.GetByText("Read-only")).ToBeVisibleAsync();
         await Expect(discard).ToBeHiddenAsync();
         await discard.DispatchEventAsync("click");
-        await Expect(page.GetByRole(AriaRole.Status)).ToContainTextAsync("lack the permission");
+        await Expect(page.GetByRole(AriaRole.Status)).ToContainTextAsync("do not have permission");
         await page.GotoAsync($"{application.Http.BaseAddress}login/Ann");
         await discard.ClickAsync();
 
         Assert.Equal(
-            "Information: The user Ann has requested /catga/dashboard/lists/outbox/discard"
+            "Information: The user Ann requested /catga/dashboard/lists/outbox/discard"
                 + $"?state=Failed&id={message.Id} on the dashboard. Outcome: 1 changed",
             await Poll.UntilAsync("the change is logged", () => Task.FromResult(
                 application.Log.Lines.SingleOrDefault(line => line.Contains("on the dashboard")))));

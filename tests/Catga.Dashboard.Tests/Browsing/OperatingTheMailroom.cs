@@ -37,7 +37,7 @@ public sealed class OperatingTheMailroom(Browser browser)
         await Expect(page.Locator("#opened-content")).ToContainTextAsync($"{Number}");
         await Expect(page.Locator("#opened-stack-trace")).ToContainTextAsync("MailServer.Send");
         await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Replica{Environment.MachineName}");
-        await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Trace id{request.TraceId}");
+        await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Trace ID{request.TraceId}");
         await window.TakePicturesAsync("failed-run");
         mailroom.Server.IsRepaired = true;
         await window.Button("Retry SendInvoice").ClickAsync();

@@ -86,7 +86,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
 
         await window.Page.Clock.FastForwardAsync("00:15");
 
-        await Expect(window.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("The node did not answer.");
+        await Expect(window.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("The node did not respond.");
         await Expect(window.Button("Run SweepFloor now")).ToBeEnabledAsync();
     }
 
@@ -100,7 +100,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
 
         await window.Page.Clock.RunForAsync("00:07");
 
-        await Expect(window.Page.Locator("#attention .down")).ToContainTextAsync("No node answers");
+        await Expect(window.Page.Locator("#attention .down")).ToContainTextAsync("No node is responding");
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
         IReadOnlyList<string> questions = window.AgreeToAll();
         await window.Button("Discard part-broken.v1").ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("2 messages dead-lettered");
-        await Expect(window.Page.GetByText("This message is not here any more.")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText("This message is no longer here.")).ToBeVisibleAsync();
         _workshop.Repairs.AreDone = true;
         await window.Page.GoBackAsync();
         await window.Button("Retry all").ClickAsync();

@@ -39,7 +39,7 @@ public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
     {
         await using NginxServer nginx = await StartProxyAsync();
         await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
-        ILocator remedy = window.Page.GetByText("open the address with a slash at its end");
+        ILocator remedy = window.Page.GetByText("add a trailing slash to the URL");
         await Expect(remedy).ToBeHiddenAsync();
 
         await window.Page.GotoAsync($"http://127.0.0.1:{_proxy}/operations");

@@ -102,7 +102,7 @@ public sealed class PressingAtRandom(Browser browser)
 
     private static async Task AwaitAllNodesAsync(BrowserWindow window)
     {
-        await Expect(window.Page.Locator("#summary")).ToContainTextAsync("3 of 3 nodes answer");
+        await Expect(window.Page.Locator("#summary")).ToContainTextAsync("3 of 3 nodes responding");
         await Expect(window.Page.Locator("#leader")).ToContainTextAsync("is the leader");
         await Expect(window.Page.Locator("#attention .down")).ToHaveCountAsync(0);
     }

@@ -52,7 +52,7 @@ public sealed class WatchingTheCluster(Browser browser)
         await Expect(newest).ToContainTextAsync($"run by {leader.Name}");
         await Expect(newest).Not.ToContainTextAsync($"taken by {leader.Name}");
         await window.Button($"Stop {leader.Name}").ClickAsync();
-        await Expect(page).ToHaveTitleAsync($"{leader.Name} does not answer");
+        await Expect(page).ToHaveTitleAsync($"{leader.Name} is not responding");
         await page.GetByLabel("Customer").FillAsync("Bob");
         await OrderWithoutAsync(window, leader);
 
@@ -127,17 +127,17 @@ public sealed class WatchingTheCluster(Browser browser)
         ILocator banner = window.Page.Locator("#attention .down");
 
         await window.PressAsync("Stop node2", "Stop node1");
-        await Expect(window.Page).ToHaveTitleAsync("The majority is lost: 2 of 3 nodes do not answer");
-        await Expect(banner).ToContainTextAsync("Start node1 or node2 again.");
+        await Expect(window.Page).ToHaveTitleAsync("The majority is lost: 2 of 3 nodes are not responding");
+        await Expect(banner).ToContainTextAsync("Restart node1 or node2.");
         await window.TakePicturesAsync("lost-majority");
 
         await window.PressAsync("Start node1");
-        await Expect(window.Page).ToHaveTitleAsync("node2 does not answer");
+        await Expect(window.Page).ToHaveTitleAsync("node2 is not responding");
         await window.PressAsync("Stop node0");
         await Expect(window.Page.Locator("#connection")).ToHaveTextAsync("Live from node1");
         await window.PressAsync("Start node2");
 
-        await Expect(window.Page).ToHaveTitleAsync("node0 does not answer");
+        await Expect(window.Page).ToHaveTitleAsync("node0 is not responding");
         await Expect(banner).ToHaveCountAsync(0);
     }
 
@@ -150,7 +150,7 @@ public sealed class WatchingTheCluster(Browser browser)
 
         await window.PressAsync("Pause node0");
 
-        await Expect(window.Page).ToHaveTitleAsync("node0 does not answer");
+        await Expect(window.Page).ToHaveTitleAsync("node0 is not responding");
         await OrderWithoutAsync(window, nodes[0]);
         Assert.Empty(window.Errors);
     }

@@ -20,7 +20,7 @@ public sealed class WatchingTheOutbox(Browser browser)
             configure: services => services.AddSingleton<IOutboxOperations, BrokenOutbox>());
         await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
 
-        await Expect(window.Page).ToHaveTitleAsync("Nothing sends the messages of the outbox");
+        await Expect(window.Page).ToHaveTitleAsync("No process is sending outbox messages");
         await Expect(window.Page.GetByText("Call AddOutboxProcessor()")).ToBeVisibleAsync();
         await window.Link("2 messages dead-lettered").ClickAsync();
         await Expect(window.Items().GetByRole(AriaRole.Link)).ToHaveTextAsync(["parcel-lost.v1", "OrderPlaced"]);

@@ -45,7 +45,7 @@ public sealed class WatchingTheTasks(Browser browser)
         await Expect(window.Page.Locator("#no-locks")).ToBeVisibleAsync();
         await window.Page.GetByLabel("Find a key").FillAsync("149");
         await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync("feed-149");
-        await Expect(window.Page).ToHaveTitleAsync("FeedReader refuses some keys, and runs the others: a key is empty.");
+        await Expect(window.Page).ToHaveTitleAsync("FeedReader rejected some keys and runs the others: a key is empty.");
         Assert.Empty(window.Errors);
     }
 

@@ -74,7 +74,7 @@ public sealed class CountingSlowly : IAsyncLifetime
 
         Assert.Equal("outbox", (string?)Assert.Single(first["unknown"]!.AsArray()));
         Assert.Null(first["outbox"]);
-        Assert.Contains("no answer", (string?)later["outboxFailure"], StringComparison.Ordinal);
+        Assert.Contains("No response", (string?)later["outboxFailure"], StringComparison.Ordinal);
     }
 
     private Task AwaitCountAsync(int count) => Poll.UntilAsync(

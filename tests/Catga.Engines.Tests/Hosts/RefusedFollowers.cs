@@ -32,10 +32,10 @@ public sealed class RefusedFollowers(Servers servers)
             await client.GetAsync(new Uri("health/ready", UriKind.Relative), TestContext.Current.CancellationToken);
         firewall.IsClosed = false;
 
-        Assert.Contains($"{leader.Endpoint} answers with the status 418", reason);
+        Assert.Contains($"{leader.Endpoint} responded with status 418", reason);
         Assert.Contains(
-            $"{leader.Endpoint} answers with the status 418",
-            Assert.Single(follower.Warnings, line => line.Contains("cannot forward commands and requests for locks")));
+            $"{leader.Endpoint} responded with status 418",
+            Assert.Single(follower.Warnings, line => line.Contains("cannot forward commands and lock requests")));
         Assert.Equal(HttpStatusCode.OK, ready.StatusCode);
         Assert.Equal("Cluster has a leader", await HealthAsync(follower, HealthStatus.Healthy));
     }
@@ -66,7 +66,7 @@ public sealed class RefusedFollowers(Servers servers)
         CatgaResult<Receipt> order = await follower.SendAsync(new PlaceOrder("ann", "tea"));
 
         Assert.Equal(ClusterErrorCodes.NoLeader, order.Error?.Code);
-        Assert.Contains($"{leader.Endpoint} answers with the status 418", order.Error!.Message);
+        Assert.Contains($"{leader.Endpoint} responded with status 418", order.Error!.Message);
     }
 
     [Fact]

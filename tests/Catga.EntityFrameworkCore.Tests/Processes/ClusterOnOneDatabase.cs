@@ -63,7 +63,7 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
             await Poll.UntilAsync(
                 "The first leader says that the database refuses it",
                 async () => await HealthOfAsync(endpoints[0]) is { IsReady: false } health
-                    && health.Body.Contains("The writes of this leader are refused.", StringComparison.Ordinal));
+                    && health.Body.Contains("writes are being rejected.", StringComparison.Ordinal));
             Assert.True((await HealthOfAsync(endpoints[1])).IsReady);
         }
         finally

@@ -29,7 +29,7 @@ public sealed class HangingDisk
         await Poll.UntilAsync(
             "the other nodes take orders", async () => (await others[0].OrderAsync("c")).Status == HttpStatusCode.Created);
         await Poll.UntilAsync($"{node.Name} is not ready", async () => !await node.IsReadyAsync());
-        Assert.Contains("The disk of this node does not answer", await node.GetAsync("/health/ready"));
+        Assert.Contains("disk is not responding", await node.GetAsync("/health/ready"));
         Assert.All(await Task.WhenAll(others.Select(other => other.IsReadyAsync())), Assert.True);
 
         await disk.ThawAsync();

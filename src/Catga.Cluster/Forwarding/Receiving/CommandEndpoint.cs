@@ -58,7 +58,7 @@ internal sealed class CommandEndpoint(
             return;
         }
 
-        reason ??= proof.IsNew(request!) ? null : "it was received before";
+        reason ??= proof.IsNew(request!) ? null : "it is a replay of an earlier request";
         if (reason is null && !(context.Request.ContentLength <= _maxRequestBytes))
         {
             proof.Refuse(context, request!, StatusCodes.Status413PayloadTooLarge);
@@ -67,7 +67,7 @@ internal sealed class CommandEndpoint(
 
         byte[] body = reason is null ? await ReadBodyAsync(context).ConfigureAwait(false) : [];
         if (reason is null && !PeerProof.Covers(request!, body))
-            reason = "its body is not the one that was proved";
+            reason = "its body does not match its signature";
         if (reason is null)
             await AnswerAsync(context, body, request!).ConfigureAwait(false);
         else if (failedCallers.Refuse(context) is { } caller)
@@ -156,7 +156,7 @@ internal sealed class CommandEndpoint(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
-            return ForwardedAnswer.Unknown(command, "The leader failed. The reason is in its log.")
+            return ForwardedAnswer.Unknown(command, "An error occurred on the leader. See its log for details.")
                 with { Index = index };
         }
     }

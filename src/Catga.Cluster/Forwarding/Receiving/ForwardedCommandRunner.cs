@@ -75,13 +75,13 @@ internal sealed class ForwardedCommandRunner(
             if (Interlocked.Increment(ref _running) > _options.MaxConcurrentRequests)
             {
                 return ForwardedAnswer.NotExecuted(CatgaError.Unavailable(
-                    $"The node already runs {_options.MaxConcurrentRequests} forwarded requests, as many as "
-                    + "Cluster:Forwarding:MaxConcurrentRequests allows."), mayRetry: true);
+                    $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
+                    + "limit set by Cluster:Forwarding:MaxConcurrentRequests."), mayRetry: true);
             }
 
             ForwardedAnswer answer = await FindOrRunAsync(command, cancellationToken).ConfigureAwait(false);
             return answer.Value?.Length > _options.MaxReplyBytes
-                ? ForwardedAnswer.Unknown(command, $"The answer has {answer.Value.Value.Length} bytes, and "
+                ? ForwardedAnswer.Unknown(command, $"The response is {answer.Value.Value.Length} bytes, but "
                     + $"Cluster:Forwarding:MaxReplyBytes allows {_options.MaxReplyBytes}.") with { IsFinal = true }
                 : answer;
         }
@@ -217,7 +217,7 @@ internal sealed class ForwardedCommandRunner(
             answers.Withdraw(record, answer); // If the command has changed anything, the transaction has recorded it.
         else
             answers.Withdraw(record, ForwardedAnswer.Unknown(
-                command, "An earlier attempt may have run, and the answer to this one could not be recorded."));
+                command, "An earlier attempt may have run, and this attempt's response could not be recorded."));
     }
 
     /// <summary>Sends the command with an HTTP context that has the sender's user.</summary>
@@ -275,7 +275,7 @@ internal sealed class ForwardedCommandRunner(
             Value = isRegistered ? data : (ReadOnlyMemory<byte>?)null,
             Error = command.Origin is not null ? error : new(error.Code, environment.IsDevelopment()
                 ? failure.ToString()
-                : "The handler failed. The reason is in the log of the leader."),
+                : "The handler failed. See the leader's log for details."),
         };
     }
 

@@ -15,7 +15,7 @@ internal static class ForwardedContent
         if (!command.HasNoMessageId && IdentifiedReader.FindId(contract) is { Get: null, Set: not null } id)
             body = IdentifiedReader.AddId(body, id, command.CommandId);
         return JsonSerializer.Deserialize(body, contract)
-            ?? throw new JsonException($"The body is null, and a {contract.Type.Name} is expected.", "$", 0, 0);
+            ?? throw new JsonException($"The body is null, but a {contract.Type.Name} was expected.", "$", 0, 0);
     }
 
     internal static CatgaResult<byte[]> WriteResponse(
@@ -28,7 +28,7 @@ internal static class ForwardedContent
         catch (Exception failure) when (failure is NotSupportedException or JsonException)
         {
             return ClusterErrors.OutcomeUnknown(
-                commandId, $"The handler has succeeded, but its response cannot be sent as JSON. {failure.Message}");
+                commandId, $"The handler succeeded, but its response cannot be sent as JSON. {failure.Message}");
         }
     }
 }

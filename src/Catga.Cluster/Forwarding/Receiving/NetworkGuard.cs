@@ -32,7 +32,7 @@ internal sealed class NetworkGuard(
         if (_allowed.Length == 0 || IsAllowed(context.Connection.RemoteIpAddress))
             return false;
         if (failedCallers.Refuse(context) is { } caller)
-            ForwardingLog.Refused(logger, caller, "its address is outside of Cluster:AllowedNetworks");
+            ForwardingLog.Refused(logger, caller, "its address is not in Cluster:AllowedNetworks");
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
         return true;
     }

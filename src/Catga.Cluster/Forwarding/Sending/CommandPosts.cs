@@ -47,7 +47,7 @@ internal sealed class CommandPosts : IDisposable
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
             return ForwardedAnswer.Missing(
-                command, $"{endpoint} did not answer in time.", mayHaveRun: !node.TryRemove(waiting), isLate: true);
+                command, $"{endpoint} did not respond in time.", mayHaveRun: !node.TryRemove(waiting), isLate: true);
         }
     }
 

@@ -242,7 +242,7 @@ internal sealed class CommandSender(
             if (last.Outcome != ForwardedOutcome.NotExecuted || Command.BegunTerm is null)
                 return last;
 
-            ForwardedAnswer unknown = ForwardedAnswer.Unknown(Command, $"No answer came within {Command.Limit}.");
+            ForwardedAnswer unknown = ForwardedAnswer.Unknown(Command, $"No response arrived within {Command.Limit}.");
             return unknown with { Error = AddCause(unknown.Error!) };
         }
 

@@ -98,8 +98,8 @@ internal sealed class CommandSerializer(
         {
             return refusal with
             {
-                Message = $"{command.Message} comes from a keyed task, and the receiver has an earlier version of "
-                    + "Catga, which cannot check its fence. Nothing was done; send it again when that node is updated.",
+                Message = $"{command.Message} comes from a keyed task, but the receiver runs an earlier version of "
+                    + "Catga that cannot check its fencing token. Nothing was done; retry after that node is updated.",
             };
         }
 
@@ -116,7 +116,7 @@ internal sealed class CommandSerializer(
         catch (JsonException failure)
         {
             ForwardingLog.AnswerUnreadable(logger, failure, command.Message, command.CommandId);
-            return ClusterErrors.OutcomeUnknown(command.CommandId, "The leader's answer cannot be read.");
+            return ClusterErrors.OutcomeUnknown(command.CommandId, "The leader's response cannot be read.");
         }
     }
 
@@ -130,8 +130,8 @@ internal sealed class CommandSerializer(
             : !_json.TryGetTypeInfo(response, out _) ? response
             : null;
         return unknown is null ? null : CatgaError.Invalid(
-            $"The JSON options do not know {unknown}, so nothing was sent. Name it in a JsonSerializerContext, and "
-            + "insert that into MessageSerializerOptions.Json.TypeInfoResolverChain.");
+            $"The JSON options have no metadata for {unknown}, so nothing was sent. Add it to a JsonSerializerContext, "
+            + "and insert that context into MessageSerializerOptions.Json.TypeInfoResolverChain.");
     }
 
     private static CatgaError? FindTooLarge(ForwardedCommand command)
@@ -139,7 +139,8 @@ internal sealed class CommandSerializer(
         if (command.Caller is { } name && Encoding.UTF8.GetByteCount(name) > LongestCaller)
         {
             return CatgaError.Invalid(
-                $"The name that IInboxCaller gives is longer than {LongestCaller} bytes, so the command was not sent.");
+                $"The caller name from IInboxCaller is longer than {LongestCaller} bytes, so the command was not "
+                + "sent.");
         }
 
         return command.User is not { TextLength: > ForwardedUser.MaxTextLength } ? null : CatgaError.Invalid(

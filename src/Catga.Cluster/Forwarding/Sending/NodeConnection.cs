@@ -87,8 +87,8 @@ internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof
     {
         _peer = null;
         string reason = refused?.Find(_address, response)
-            ?? $"answers with the status {(int)response.StatusCode}, and did not prove that it is a node of this "
-                + $"cluster. {Advise(response.StatusCode)}";
+            ?? $"responded with status {(int)response.StatusCode} and did not authenticate as a node of this cluster. "
+                + $"{Advise(response.StatusCode)}";
         return new($"{endpoint} {reason}.", MayHaveRun: true);
     }
 
@@ -97,7 +97,7 @@ internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof
     {
         // The handler reports a connection that was not made in time with a TimeoutException inside.
         if (failure is OperationCanceledException)
-            return new($"{endpoint} did not answer in time.", failure.InnerException is not TimeoutException, true);
+            return new($"{endpoint} did not respond in time.", failure.InnerException is not TimeoutException, true);
 
         bool isUnreachable = failure is HttpRequestException
         {
@@ -109,7 +109,7 @@ internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof
         if (failure is HttpRequestException)
             _peer = null;
         string reason = refused?.Find(_address, failure)
-            ?? $"{(isUnreachable ? "cannot be reached" : "broke the connection")}: {Describe(failure)}";
+            ?? $"{(isUnreachable ? "cannot be reached" : "dropped the connection")}: {Describe(failure)}";
         return new($"{endpoint} {reason}.", MayHaveRun: !isUnreachable);
     }
 
@@ -121,8 +121,8 @@ internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof
         HttpStatusCode.Unauthorized => "Check that Cluster:Secret is the same on both nodes",
         HttpStatusCode.Forbidden => "Check that its Cluster:AllowedNetworks contains the address of this node",
         HttpStatusCode.BadRequest =>
-            "If it has an earlier version of Catga, add the host of this address to its AllowedHosts",
-        _ => $"Check that no proxy and no other program answers for {CommandEndpoint.Path}",
+            "If it runs an earlier version of Catga, add the host of this address to its AllowedHosts",
+        _ => $"Check that no proxy or other program handles {CommandEndpoint.Path}",
     };
 }
 

@@ -180,7 +180,7 @@ internal sealed class NodePosts(
                 "Cluster:Forwarding:MaxRequestBytes of the leader")));
         }
 
-        return new($"{connection.Endpoint} refused the request with status {(int)status}.", MayHaveRun: false);
+        return new($"{connection.Endpoint} rejected the request with status {(int)status}.", MayHaveRun: false);
     }
 
     private async Task ReadAnswersAsync(
@@ -213,7 +213,7 @@ internal sealed class NodePosts(
 
             searched = rest.Length;
             if (rest.Length > longestLine)
-                throw new IOException("An answer is longer than Cluster:Forwarding:MaxReplyBytes allows.");
+                throw new IOException("A response is larger than Cluster:Forwarding:MaxReplyBytes allows.");
             lines.AdvanceTo(rest.Start, rest.End);
         }
         while (!read.IsCompleted);
@@ -223,11 +223,11 @@ internal sealed class NodePosts(
     private ForwardedAnswer ReadAnswer(ReadOnlySpan<byte> line, string requestProof)
     {
         if (line.Length <= PeerProof.Length)
-            throw new IOException("An answer has no proof.");
+            throw new IOException("A response has no signature.");
         ReadOnlySpan<byte> json = line[(PeerProof.Length + 1)..];
         return proof.IsAnswer(requestProof, json, line[..PeerProof.Length])
             ? JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedAnswer)!
-            : throw new IOException("The proof of an answer is wrong.");
+            : throw new IOException("A response has an invalid signature.");
     }
 }
 

@@ -35,7 +35,7 @@ internal sealed class NodeSender(
         ForwardedAnswer answer = await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         if (answer.Outcome == ForwardedOutcome.NotExecuted && mayHaveRun)
-            return ForwardedAnswer.Unknown(command, "No answer came within Cluster:Forwarding:Timeout.");
+            return ForwardedAnswer.Unknown(command, "No response arrived within Cluster:Forwarding:Timeout.");
 
         // A node that cannot be reached does not mean that there is no leader.
         return answer.Error is { Code: ClusterErrorCodes.NoLeader } error
@@ -49,7 +49,7 @@ internal sealed class NodeSender(
             if (left <= TimeSpan.Zero)
             {
                 return ForwardedAnswer.NotExecuted(
-                    CatgaError.Unavailable($"{member.Endpoint} did not answer in time."));
+                    CatgaError.Unavailable($"{member.Endpoint} did not respond in time."));
             }
 
             ForwardedCommand attempt = command with { Age = age, Timeout = left, BegunTerm = mayHaveRun ? 0 : null };

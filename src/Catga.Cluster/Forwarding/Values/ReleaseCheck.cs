@@ -15,8 +15,8 @@ internal sealed class ReleaseCheck(
     /// <summary>The error for a command that has <see cref="RefuseLostValuesAttribute"/>.</summary>
     public static CatgaError Refuse(string message, IReadOnlyList<string> differences) => new(
         ClusterErrorCodes.UnknownMessage,
-        $"{message} is refused, because the nodes have different releases of it. {string.Join(' ', differences)} "
-        + "Nothing was done; send it again when all nodes are updated.");
+        $"{message} was rejected because the nodes have different versions of it. {string.Join(' ', differences)} "
+        + "Nothing was done; retry after all nodes are updated.");
 
     /// <summary>Compares the JSON of a command with its type on this node.</summary>
     /// <returns>A sentence for each difference; null if there is none.</returns>

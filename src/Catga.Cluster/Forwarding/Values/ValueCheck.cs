@@ -31,12 +31,12 @@ internal sealed class ValueCheck(
         if (walk.Problems is { } problems && rules.Refuses)
         {
             return CatgaError.Invalid(
-                $"{type.Name} is refused, because a follower could not forward it. {string.Join(' ', problems)}");
+                $"{type.Name} was rejected because a follower could not forward it. {string.Join(' ', problems)}");
         }
 
         Warn(type, walk.Problems);
         if (bytes > _options.MaxRequestBytes)
-            WarnOfLimit(type, $"It has about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);
+            WarnOfLimit(type, $"It is about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);
         return null;
     }
 
@@ -58,7 +58,7 @@ internal sealed class ValueCheck(
         double bytes = walk.Run(response, declared);
         Warn(request, walk.Problems);
         if (bytes > _options.MaxReplyBytes)
-            WarnOfLimit(request, $"Its response has about {bytes:F0} bytes", "MaxReplyBytes", _options.MaxReplyBytes);
+            WarnOfLimit(request, $"Its response is about {bytes:F0} bytes", "MaxReplyBytes", _options.MaxReplyBytes);
     }
 
     private void Warn(Type request, List<string>? problems)
@@ -74,7 +74,7 @@ internal sealed class ValueCheck(
         if (warnings.IsNew($"{request}", setting))
         {
             ValuesLog.DiffersOnFollower(
-                logger, request.Name, $"{found}, and fails there beyond Cluster:Forwarding:{setting} ({limit}).");
+                logger, request.Name, $"{found}, and forwarding fails above Cluster:Forwarding:{setting} ({limit}).");
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
             declared = Nullable.GetUnderlyingType(declared) ?? declared;
             return json.TryGetTypeInfo(declared, out JsonTypeInfo? contract)
                 ? Describe(contract, actual)
-                : new() { Problem = $"has the type {declared}, which the JSON options do not know." };
+                : new() { Problem = $"has the type {declared}, for which the JSON options have no metadata." };
         }
         catch (Exception failure) when (failure is InvalidOperationException or NotSupportedException)
         {
@@ -53,8 +53,8 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
         {
             return new()
             {
-                Problem = "has a value that is declared as object, and arrives as a JsonElement. Declare its real "
-                    + "type, or JsonElement.",
+                Problem = "has a value that is declared as object, so it arrives as a JsonElement. Declare it as its "
+                    + "actual type or as JsonElement.",
             };
         }
 

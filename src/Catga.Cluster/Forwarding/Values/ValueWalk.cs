@@ -64,7 +64,7 @@ internal struct ValueWalk(ValueShapes shapes)
                 && member.Default?.Equals(set) != true)
             {
                 Add($"{member.Name} is not part of the JSON, so its value is lost. Make it public, or add "
-                    + "[JsonInclude]. If it need not travel, add [JsonIgnore].");
+                    + "[JsonInclude]. If the receiver does not need it, add [JsonIgnore].");
             }
         }
 

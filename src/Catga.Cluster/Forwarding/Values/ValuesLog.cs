@@ -9,11 +9,11 @@ internal static partial class ValuesLog
     internal static partial void DiffersOnFollower(ILogger logger, string message, string problem);
 
     [LoggerMessage(EventId = 3251, Level = LogLevel.Warning,
-        Message = "{Message} is handled although the nodes have different releases of it. {Problem} This is logged "
-            + "once. To refuse such a command, add [RefuseLostValues] to it")]
+        Message = "{Message} is handled even though the nodes have different versions of it. {Problem} This is logged "
+            + "once. To reject such a command, add [RefuseLostValues] to it")]
     internal static partial void ReleasesDiffer(ILogger logger, string message, string problem);
 
     [LoggerMessage(EventId = 3252, Level = LogLevel.Warning,
-        Message = "The nodes have different releases of the response to {Message}. {Problem} This is logged once")]
+        Message = "The nodes have different versions of the response to {Message}. {Problem} This is logged once")]
     internal static partial void ResponsesDiffer(ILogger logger, string message, string problem);
 }

@@ -87,7 +87,7 @@ public abstract class CommandContract(int defaults)
         Assert.Equal(
             (origin, setUp) switch
             {
-                (Origin.Forwarded, _) => "catga.handler_failed: The handler failed. The reason is in the log of the leader.",
+                (Origin.Forwarded, _) => "catga.handler_failed: The handler failed. See the leader's log for details.",
                 (Origin.Client, _) or (Origin.Bus or Origin.Event, SetUp.DatabaseAlone) => "thrown IOException: The vault is locked.",
                 _ when origin.IsRun() => "IOException: The vault is locked.",
                 _ => "catga.handler_failed: IOException: The vault is locked.",
@@ -147,8 +147,8 @@ public abstract class CommandContract(int defaults)
         {
             (_, SetUp.DatabaseAlone) or (Origin.Event, _) => (CatgaErrorCodes.TimedOut, "00:06:00"),
             (Origin.Forwarded, _) => (ClusterErrorCodes.OutcomeUnknown, "Cluster:Forwarding:Timeout"),
-            (Origin.Import, _) => (ClusterErrorCodes.OutcomeUnknown, "the time limit of payments.csv"),
-            _ => (ClusterErrorCodes.OutcomeUnknown, "the time limit of queue bank"),
+            (Origin.Import, _) => (ClusterErrorCodes.OutcomeUnknown, "the timeout of payments.csv"),
+            _ => (ClusterErrorCodes.OutcomeUnknown, "the timeout of queue bank"),
         };
         Assert.StartsWith(code, failure, StringComparison.Ordinal);
         Assert.Contains(limit, failure, StringComparison.Ordinal);
