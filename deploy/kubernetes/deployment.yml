@@ -1,4 +1,4 @@
-# Replicas of a service of your own that calls AddKubernetesEngine("shop"). Replace the name "shop" and the image. They
+# Replicas of your service, which calls AddKubernetesEngine("shop"). Replace the name "shop" and the image. They
 # need a secret with the name "shop", which the README shows how to create.
 
 apiVersion: v1

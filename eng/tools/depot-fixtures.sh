@@ -48,7 +48,7 @@ store_work() {
     send POST "/later/picked/cancelled?at=$never"
     send POST "/runs/$id/stop"
 
-    # Only runs that stay have ids of their own, because a queue forgets such a run a day after its success.
+    # Only runs that stay have explicit IDs, because a queue forgets such a run a day after it succeeds.
     send POST /enqueue/shipped/works
     send POST "/enqueue/shipped/fails-for-good?id=$(guid 4)"
     send POST "/enqueue/shipped/fails?id=$(guid 5)"

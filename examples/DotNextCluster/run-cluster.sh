@@ -43,7 +43,7 @@ Cluster__Secret=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
 export Cluster__Secret
 export Cluster__PersistentStatePath=$folder/state Printer=$folder/printer.txt
 for node in 0 1 2; do
-  # A session of its own, so that Ctrl+C reaches this script alone, and the script stops the nodes in order.
+  # Use a separate session, so that Ctrl+C reaches only this script, which then stops the nodes in order.
   Cluster__LocalNodeEndpoint=${members[node]} \
     setsid dotnet "$here/bin/Release/net10.0/DotNextCluster.dll" >"$folder/node$node.log" 2>&1 &
   nodes+=($!)

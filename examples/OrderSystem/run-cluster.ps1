@@ -86,7 +86,7 @@ $program = Join-Path $PSScriptRoot 'bin/Release/net10.0/OrderSystem.dll'
 # The build takes a while, in which another program may have started.
 Confirm-PortsAreFree
 
-# Each node has a folder of its own in there. Other nodes are another cluster, with other orders.
+# Each node has its own subfolder. A different set of nodes is a different cluster, with its own orders.
 $first = ($members[0] -replace '^.*://', '') -replace ':', '-'
 $data = Join-Path $Folder "data-$($members.Count)-from-$first"
 

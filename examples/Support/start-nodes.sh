@@ -126,7 +126,7 @@ build_program() {
 
 # Starts a process with a log and a process id of this name.
 start_process() {
-  # A session of its own, so that Ctrl+C reaches this script alone, and the script stops the processes in order.
+  # Use a separate session, so that Ctrl+C reaches only this script, which then stops the processes in order.
   setsid "${@:2}" >"$folder/$1.log" 2>&1 &
   echo $! >"$folder/$1.pid"
 }

@@ -47,7 +47,7 @@ if (args is ["migrate", ..])
 
 app.UseStatusCodePages();
 
-// On one machine, each node is a website of its own. If a node fails, its page continues with another one.
+// On one machine, each node is a separate website. If a node fails, its page switches to another node.
 if (app.Environment.IsDevelopment())
     app.UseCors(policy => policy.AllowClusterNodes(app.Services));
 app.MapIdentityApi<IdentityUser>();

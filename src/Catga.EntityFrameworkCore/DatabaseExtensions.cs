@@ -52,8 +52,8 @@ public static class DatabaseExtensions
         if (context.Database.CurrentTransaction is null)
         {
             throw new InvalidOperationException(
-                "A fencing token protects only the transaction in which it is checked, and there is none. Put "
-                + "[Transactional] on the handler.");
+                "A fencing token protects only the transaction in which it is checked, and no transaction is active. "
+                + "Add [Transactional] to the handler.");
         }
 
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);

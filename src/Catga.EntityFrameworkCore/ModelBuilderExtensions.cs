@@ -37,7 +37,7 @@ public static class ModelBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(prefix);
         if (version is not (1 or 2))
-            throw new ArgumentOutOfRangeException(nameof(version), version, "This release has the versions 1 and 2.");
+            throw new ArgumentOutOfRangeException(nameof(version), version, "The version must be 1 or 2.");
 
         // Databases cut long names off, also those of the indexes.
         if (prefix.Length > LongestPrefix || !prefix.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))

@@ -6,143 +6,146 @@ namespace Catga.Jobs;
 internal static partial class JobLog
 {
     [LoggerMessage(EventId = 4500, Level = LogLevel.Error,
-        Message = "The run {RunId} of {Message} has thrown an exception")]
+        Message = "The run {RunId} of {Message} threw an exception")]
     internal static partial void Failed(ILogger logger, Exception exception, string message, Guid runId);
 
     [LoggerMessage(EventId = 4501, Level = LogLevel.Warning,
         Message = "The job {Job} is stored, but this node does not run it: {Reason}. Remove the job if no other "
-            + "process has it, and it is not needed any more")]
+            + "process has it and it is no longer needed")]
     internal static partial void LeftAlone(ILogger logger, string job, string reason);
 
     [LoggerMessage(EventId = 4502, Level = LogLevel.Warning,
-        Message = "This process stops running commands, and cannot store how the last ones have ended. Another process "
-            + "repeats them")]
+        Message = "This process is stopping background commands, and cannot store the results of the last ones. "
+            + "Another process will run them again")]
     internal static partial void OutcomesNotStored(ILogger logger, Exception exception);
 
     [LoggerMessage(EventId = 4503, Level = LogLevel.Warning,
-        Message = "Jobs and delayed commands are only in the memory of the leader. They are lost when it ends. To keep "
-            + "them, use the replicated store or the application's database")]
+        Message = "Jobs and delayed commands are stored only in the leader's memory, and are lost when it stops. To "
+            + "persist them, use the replicated store or the application's database")]
     internal static partial void OnlyInMemory(ILogger logger);
 
     [LoggerMessage(EventId = 4504, Level = LogLevel.Error,
-        Message = "The jobs cannot be read or written. The next attempt is in {Pause}")]
+        Message = "Failed to read or write jobs. Retrying in {Pause}")]
     internal static partial void StoreFailed(ILogger logger, Exception exception, TimeSpan pause);
 
     [LoggerMessage(EventId = 4506, Level = LogLevel.Warning,
-        Message = "An attempt of the command {Message} with the id {RunId} has ended with the error {Error}")]
+        Message = "An attempt to run the command {Message} with ID {RunId} failed with the error {Error}")]
     internal static partial void ReturnedError(ILogger logger, string message, Guid runId, string error);
 
     [LoggerMessage(EventId = 4507, Level = LogLevel.Error,
-        Message = "The run {RunId} of {Message} has failed permanently, after {Attempts} attempts: {Error}")]
+        Message = "The run {RunId} of {Message} failed permanently after {Attempts} attempts: {Error}")]
     internal static partial void GivenUp(ILogger logger, string message, Guid runId, int attempts, string? error);
 
     [LoggerMessage(EventId = 4508, Level = LogLevel.Warning,
-        Message = "The run of the job {Job} that was due at {DueAt:u} is skipped. {Reason}")]
+        Message = "The run of the job {Job} that was due at {DueAt:u} was skipped. {Reason}")]
     internal static partial void NotRun(ILogger logger, string job, DateTimeOffset dueAt, string? reason);
 
     [LoggerMessage(EventId = 4509, Level = LogLevel.Warning,
-        Message = "Runs of the command {Message} wait, but this process has no handler for it")]
+        Message = "Runs of the command {Message} are waiting, but this process has no handler for it")]
     internal static partial void UnknownCommand(ILogger logger, string message);
 
     [LoggerMessage(EventId = 4510, Level = LogLevel.Warning,
-        Message = "The schedule \"{Schedule}\" of the job {Job} may not mean what you want: {Doubt}")]
+        Message = "The schedule \"{Schedule}\" of the job {Job} may not do what you intend: {Doubt}")]
     internal static partial void HasTwoMeanings(ILogger logger, string job, string schedule, string doubt);
 
     [LoggerMessage(EventId = 4511, Level = LogLevel.Warning,
-        Message = "The command of the job {Job} is handled once for each MessageId, and Catga cannot set this id. Runs "
-            + "with the same id do nothing. Make MessageId a stored member, or give the handler [NotHandledOnce]")]
+        Message = "The command of the job {Job} is handled once per MessageId, and Catga cannot set that ID, so runs "
+            + "with the same ID do nothing. Make MessageId a serialized member, or add [NotHandledOnce] to the "
+            + "handler")]
     internal static partial void KeepsItsId(ILogger logger, string job);
 
     [LoggerMessage(EventId = 4512, Level = LogLevel.Warning,
-        Message = "The delayed command {Message} will run without the headers of its caller, such as the tenant. "
-            + "To keep them, use the defaults and the tables of version 2, or give its handler [Background]")]
+        Message = "The delayed command {Message} will run without its caller's headers, such as the tenant. To keep "
+            + "them, use the version 2 defaults and tables (WithDatabase and UseCatga()), or add [Background] to the "
+            + "handler")]
     internal static partial void LosesHeaders(ILogger logger, string message);
 
     [LoggerMessage(EventId = 4513, Level = LogLevel.Warning,
-        Message = "This process cannot store the heartbeat of its runs")]
+        Message = "This process failed to store the heartbeat for its background runs")]
     internal static partial void HeartbeatFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(EventId = 4514, Level = LogLevel.Error,
-        Message = "This process cannot store the heartbeat of its runs, so another one may take them. It cancels "
-            + "{Count} handlers")]
+        Message = "This process cannot store the heartbeat for its background runs, so another process may take them "
+            + "over. Canceling {Count} handlers")]
     internal static partial void CancelsRuns(ILogger logger, int count);
 
     [LoggerMessage(EventId = 4515, Level = LogLevel.Warning,
-        Message = "The replica {Node} has missed its heartbeats. Its {Count} runs go back to their queues")]
+        Message = "The replica {Node} missed its heartbeats. Its {Count} runs are returned to their queues")]
     internal static partial void Rescued(ILogger logger, string? node, int count);
 
     [LoggerMessage(EventId = 4516, Level = LogLevel.Warning,
-        Message = "Work is stuck. {Problems}")]
+        Message = "Background work is stuck. {Problems}")]
     internal static partial void StandsStill(ILogger logger, string problems);
 
     [LoggerMessage(EventId = 4517, Level = LogLevel.Warning,
-        Message = "This process cannot maintain the queues and the history. The next attempt is in {Pause}")]
+        Message = "Failed to maintain the job queues and the run history. Retrying in {Pause}")]
     internal static partial void UpkeepFailed(ILogger logger, Exception exception, TimeSpan pause);
 
     [LoggerMessage(EventId = 4518, Level = LogLevel.Warning,
-        Message = "Runs wait in the queue {Queue}, which no handler of this process names. It takes them all the same")]
+        Message = "Runs are waiting in the queue {Queue}, which no handler in this process declares. This process runs "
+            + "them anyway")]
     internal static partial void ServesLeftQueue(ILogger logger, string queue);
 
     [LoggerMessage(EventId = 4519, Level = LogLevel.Error,
-        Message = "The job {Job}, which the application has saved before its start, was refused: {Reason}")]
+        Message = "The job {Job}, which the application saved before startup, was rejected: {Reason}")]
     internal static partial void NotSaved(ILogger logger, string job, string reason);
 
     [LoggerMessage(EventId = 4520, Level = LogLevel.Warning,
-        Message = "{Command} runs although a value may be lost. {Problem}")]
+        Message = "The stored command {Command} runs even though a value may be lost. {Problem}")]
     internal static partial void MayBeRenamed(ILogger logger, string command, string problem);
 
     [LoggerMessage(EventId = 4521, Level = LogLevel.Warning,
-        Message = "{Command} takes the place of the cancelled command {Id}. If a cancelled id must stay cancelled, set "
+        Message = "{Command} replaces the canceled command {Id}. If a canceled ID must stay canceled, set "
             + "Catga:Jobs:ReplacesCancelled to false. Either value turns this warning off")]
     internal static partial void ReplacesCancelled(ILogger logger, string command, Guid id);
 
     [LoggerMessage(EventId = 4522, Level = LogLevel.Warning,
-        Message = "The call that enqueues or schedules {Command} has returned an error: {Error}")]
+        Message = "Failed to enqueue or schedule {Command}: {Error}")]
     internal static partial void NotAdded(ILogger logger, string command, CatgaError error);
 
     [LoggerMessage(EventId = 4523, Level = LogLevel.Information,
-        Message = "The job {Job} now has the schedule \"{Schedule}\" of this process instead of \"{Former}\". Its next "
-            + "run is due at {NextRun:u}")]
+        Message = "The job {Job} now has the schedule \"{Schedule}\" from this process instead of \"{Former}\". Its "
+            + "next run is due at {NextRun:u}")]
     internal static partial void Rescheduled(
         ILogger logger, string job, string schedule, string former, DateTimeOffset? nextRun);
 
     [LoggerMessage(EventId = 4540, Level = LogLevel.Error,
-        Message = "The end of the run {RunId} of {Message} cannot be stored. The other runs go on, and this process "
-            + "keeps trying. If the store will never take it, stop the run")]
+        Message = "Failed to store the result of the run {RunId} of {Message}. Other runs continue, and this process "
+            + "keeps retrying. If the store will never accept the result, stop the run")]
     internal static partial void EndRefused(ILogger logger, Exception exception, string message, Guid runId);
 
     [LoggerMessage(EventId = 4541, Level = LogLevel.Warning,
-        Message = "{Caller} has paused the queue {Queue}. No replica begins its runs until it is resumed")]
+        Message = "{Caller} paused the queue {Queue}. No replica starts its runs until the queue is resumed")]
     internal static partial void QueuePaused(ILogger logger, string caller, string queue);
 
-    [LoggerMessage(EventId = 4542, Level = LogLevel.Information, Message = "{Caller} has resumed the queue {Queue}")]
+    [LoggerMessage(EventId = 4542, Level = LogLevel.Information, Message = "{Caller} resumed the queue {Queue}")]
     internal static partial void QueueResumed(ILogger logger, string caller, string queue);
 
     [LoggerMessage(EventId = 4530, Level = LogLevel.Warning,
-        Message = "This process cannot record its handlers, so others may not keep their events. The next attempt is "
-            + "in {Pause}")]
+        Message = "This process failed to record its event handlers, so other processes may not keep events for them. "
+            + "Retrying in {Pause}")]
     internal static partial void HandlersNotRecorded(ILogger logger, Exception exception, TimeSpan pause);
 
     [LoggerMessage(EventId = 4531, Level = LogLevel.Warning,
-        Message = "Other processes of this application have had handlers that this one lacks, so their events are "
-            + "kept: {Handlers}. If one was renamed, put its old name into [HandlerName(FormerNames)], or both get "
-            + "each event. If it was removed, retire it after the update with "
-            + "IJobScheduler.RetireHandlerAsync")]
+        Message = "Other processes of this application recorded event handlers that this process does not have, so "
+            + "their events are kept: {Handlers}. If a handler was renamed, add its old name to "
+            + "[HandlerName(FormerNames)], or both receive each event. If it was removed, retire it after the update "
+            + "with IJobScheduler.RetireHandlerAsync")]
     internal static partial void HandlersAreGone(ILogger logger, string handlers);
 
     [LoggerMessage(EventId = 4532, Level = LogLevel.Warning,
-        Message = "The handler {Handler} was retired, but this process has it, and has recorded it again. It may have "
-            + "missed events in between")]
+        Message = "The handler {Handler} was retired, but this process still has it and recorded it again. The handler "
+            + "may have missed events in the meantime")]
     internal static partial void RetiredTooEarly(ILogger logger, string handler);
 
     [LoggerMessage(EventId = 4533, Level = LogLevel.Warning,
-        Message = "No process has the handler {Handler} any more, so it is retired, and its {Count} waiting runs are "
-            + "stopped. With Catga:Defaults = 2, they would wait until you retire it")]
+        Message = "No process has the handler {Handler} anymore, so Catga retired it and stopped its {Count} waiting "
+            + "runs. With Catga:Defaults = 2, the runs would wait until you retire the handler")]
     internal static partial void Retired(ILogger logger, string handler, int count);
 
     [LoggerMessage(EventId = 4534, Level = LogLevel.Warning,
-        Message = "This application has removed the handler {Handler}. It is also retired for {Application}, which "
-            + "does not run, so that its events no longer hold up other handlers. If that application starts again, "
-            + "the handler misses the events until then. With AddCatgaModel(version: 2), they would wait in a queue")]
+        Message = "This application removed the handler {Handler}. Catga also retired it for {Application}, which is "
+            + "not running, so that its events no longer block other handlers. If that application starts again, the "
+            + "handler will have missed the events in between. With UseCatga(), they would wait in a queue")]
     internal static partial void RetiredForOther(ILogger logger, string handler, string application);
 }

@@ -147,28 +147,29 @@ public static class JobRegistrationExtensions
         services.AddOptions<JobOptions>()
             .Validate(
                 static options => options.MaxParallelRuns is >= 1 and <= 1_000,
-                "JobOptions.MaxParallelRuns must be 1 to 1,000.")
+                "JobOptions.MaxParallelRuns must be between 1 and 1,000.")
             .Validate(
-                static options => options.KeptRuns is >= 1 and <= 1_000, "JobOptions.KeptRuns must be 1 to 1,000.")
+                static options => options.KeptRuns is >= 1 and <= 1_000,
+                "JobOptions.KeptRuns must be between 1 and 1,000.")
             .Validate(
                 static options => options.KeptDelayedCommands is >= 1 and <= 100_000,
-                "JobOptions.KeptDelayedCommands must be 1 to 100,000.")
+                "JobOptions.KeptDelayedCommands must be between 1 and 100,000.")
             .Validate(
                 static options => options.QueueLimits.Values.All(limit => limit is >= 0 and <= 1_000),
-                "Each of JobOptions.QueueLimits must be 0 to 1,000.")
+                "Each value in JobOptions.QueueLimits must be between 0 and 1,000.")
             .Validate(
                 static options => options.TotalQueueLimits.Values.All(limit => limit >= 1),
-                "Each of JobOptions.TotalQueueLimits must be at least 1.")
+                "Each value in JobOptions.TotalQueueLimits must be at least 1.")
             .Validate(
                 static options => options.MaxConcurrency is null or >= 1,
                 "JobOptions.MaxConcurrency must be at least 1.")
             .Validate(static options => options.MaxCommandBytes >= 1, "JobOptions.MaxCommandBytes must be at least 1.")
             .Validate(
                 static options => options.IdWindow is { Ticks: >= 0, TotalDays: <= 365 },
-                "JobOptions.IdWindow must be zero to 365 days.")
+                "JobOptions.IdWindow must be between zero and 365 days.")
             .Validate(
                 static options => options.StopTimeout is { Ticks: >= 0, TotalDays: <= 1 },
-                "JobOptions.StopTimeout must be zero to 1 day.")
+                "JobOptions.StopTimeout must be between zero and 1 day.")
             .ValidateOnStart();
     }
 

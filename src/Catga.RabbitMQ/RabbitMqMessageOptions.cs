@@ -51,5 +51,5 @@ public sealed class RabbitMqMessageOptions<TMessage> : RabbitMqMessageOptions
         : RoutingKey((TMessage)read()) is { } key && Encoding.UTF8.GetByteCount(key) <= byte.MaxValue
             ? key
             : throw new CatgaException(CatgaError.Permanent(
-                $"The RoutingKey of ForMessage<{typeof(TMessage).Name}>() must return a text of at most 255 bytes."));
+                $"The RoutingKey of ForMessage<{typeof(TMessage).Name}>() must return a string of at most 255 bytes."));
 }

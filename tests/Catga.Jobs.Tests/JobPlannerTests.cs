@@ -153,11 +153,11 @@ public sealed class JobPlannerTests
     }
 
     [Theory]
-    [InlineData("0 0 30 2 *", "UTC", "never comes true")]
+    [InlineData("0 0 30 2 *", "UTC", "never matches a date")]
     [InlineData("every night", "UTC", "neither a cron expression")]
     [InlineData("00:00:00.5", "UTC", "too short")]
     [InlineData("60", "UTC", "neither a cron expression")]
-    [InlineData("0 3 * * *", "Berlin", "does not know the time zone \"Berlin\"")]
+    [InlineData("0 3 * * *", "Berlin", "The time zone \"Berlin\" was not found")]
     public void A_wrong_schedule_is_explained(string schedule, string zone, string expected)
     {
         Assert.False(JobTiming.TryRead(schedule, zone, Three, out _, out string? mistake));

@@ -188,7 +188,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
 
     [Theory]
     [InlineData("0 3 * *", 60, 3, "neither a cron expression")]
-    [InlineData("0 3 * * *", 0, 3, "more than zero")]
+    [InlineData("0 3 * * *", 0, 3, "greater than zero")]
     [InlineData("0 3 * * *", 60, 0, "MaxAttempts must be at least 1")]
     public async Task A_wrong_schedule_stops_the_start_of_the_application(
         string text, int catchUpMinutes, int maxAttempts, string expected)
@@ -202,7 +202,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(
             () => Start(services => services.AddSchedule(new Remind("Ada"), schedule)));
 
-        Assert.Contains("The job \"shop.remind\" is wrong.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("The job \"shop.remind\" is invalid.", failure.Message, StringComparison.Ordinal);
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 

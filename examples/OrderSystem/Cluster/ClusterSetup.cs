@@ -31,7 +31,7 @@ internal static class ClusterSetup
         if (builder.Configuration[StatePath] is "")
             builder.Services.PostConfigure<RaftClusterConfiguration>(node => node.PersistentStatePath = null);
 
-        // The section Store belongs to Catga here. Under its whole name, a misspelled setting stops the start too.
+        // Catga owns the Store section here. Under its full name, a misspelled setting also fails startup.
         builder.Configuration.AddInMemoryCollection(
         [
             .. from setting in builder.Configuration.GetSection("Store").GetChildren()

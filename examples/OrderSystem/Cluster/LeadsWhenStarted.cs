@@ -2,7 +2,7 @@ using Catga.Cluster;
 
 namespace OrderSystem.Cluster;
 
-/// <summary>Waits at the start until a single node is the leader, so that it can serve the first request.</summary>
+/// <summary>Waits at startup until a single node is the leader, so that it can serve the first request.</summary>
 internal sealed class LeadsWhenStarted(IClusterCoordinator coordinator) : IHostedLifecycleService
 {
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -16,7 +16,7 @@ internal static class FailedStart
             $"{exception.Message} Choose another port, for example with --port 5001.",
         NodeStorageException or OptionsValidationException => exception.Message,
 
-        // The check at the start has found a mistake, such as --Store:MaxStoreBytes=512MB.
+        // Startup validation found an error, such as --Store:MaxStoreBytes=512MB.
         InvalidOperationException { Source: nameof(Catga) } => exception.Message,
         _ => null,
     };

@@ -58,7 +58,7 @@ internal static class ShopNode
         app.UseProblemDetails();
         if (app.Environment.IsDevelopment())
         {
-            // On one machine, each node is a website of its own. If a node fails, its page continues with another one.
+            // On one machine, each node is a separate website. If a node fails, its page switches to another node.
             app.UseCors(policy => policy.AllowClusterNodes(app.Services)
                 .WithExposedHeaders(ClusterEndpoint.HandledBy, ClusterEndpoint.TakenBy));
         }

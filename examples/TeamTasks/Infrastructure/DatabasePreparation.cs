@@ -10,7 +10,7 @@ internal static class DatabasePreparation
 
     /// <summary>Creates or changes the tables, and creates the first key that protects logins.</summary>
     /// <remarks>
-    /// With an empty database, only one process may do this. Otherwise, each node would create a key of its own, and
+    /// With an empty database, only one process may do this. Otherwise, each node would create its own key, and
     /// would not know the keys of the others for a while.
     /// </remarks>
     public static async Task MigrateAsync(this IServiceProvider services)

@@ -36,7 +36,7 @@ internal abstract class TeamContext(DbContextOptions options)
     }
 }
 
-/// <summary>The database as a file of SQLite. Each database has migrations of its own.</summary>
+/// <summary>The context for a SQLite file. Each database provider has its own migrations.</summary>
 internal sealed class SqliteContext(DbContextOptions<SqliteContext> options) : TeamContext(options);
 
 /// <summary>The database on a PostgreSQL server.</summary>

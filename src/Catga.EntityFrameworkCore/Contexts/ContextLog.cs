@@ -6,142 +6,143 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal static partial class ContextLog
 {
     [LoggerMessage(EventId = 4800,
-        Message = "{Request} has succeeded, but nobody has saved the changes in {Context}, so they are lost. Put "
-            + "[Transactional] on the handler, or call SaveChangesAsync. A query should change nothing")]
+        Message = "{Request} succeeded, but its changes in {Context} were not saved and are lost. Add [Transactional] "
+            + "to the handler, or call SaveChangesAsync. A query should not change data")]
     internal static partial void CommandLeftChanges(ILogger logger, LogLevel level, string request, string context);
 
     [LoggerMessage(EventId = 4801,
-        Message = "The handlers of {Event} have not saved their changes in {Context}, so these are lost. Call "
-            + "SaveChangesAsync, or send a command")]
+        Message = "The event handlers for {Event} did not save their changes in {Context}, so the changes are lost. "
+            + "Call SaveChangesAsync, or send a command")]
     internal static partial void EventLeftChanges(ILogger logger, LogLevel level, string @event, string context);
 
     [LoggerMessage(EventId = 4802, Level = LogLevel.Warning,
-        Message = "The handler of {Request} saves {Context} outside of its transaction, so these changes stay if it "
-            + "fails. A context takes part if it comes from the handler's scope and not from a factory, has the same "
-            + "connection string and interceptors, and Catga:Database:SharesTransaction is true. If other interceptors "
-            + "limit no privileges, set Catga:Database:SharesDespiteInterceptors to true")]
+        Message = "The handler of {Request} saves {Context} outside its transaction, so these changes are not rolled "
+            + "back if the handler fails. A context joins the transaction if it comes from the handler's scope rather "
+            + "than a factory, has the same connection string and interceptors, and Catga:Database:SharesTransaction "
+            + "is true. If the interceptors differ but do not restrict privileges, set "
+            + "Catga:Database:SharesDespiteInterceptors to true")]
     internal static partial void SavesOutside(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4803, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has succeeded, but has left unsaved changes in {Context}. They are lost "
-            + "unless its sender saves them. If that is meant, set Catga:Database:RefusesUnsavedChanges to false; "
-            + "true lets such a handler fail")]
+        Message = "The handler of {Request} succeeded, but left unsaved changes in {Context}. They are lost unless the "
+            + "caller saves them. If this is intended, set Catga:Database:RefusesUnsavedChanges to false. Set it to "
+            + "true to make such a handler fail")]
     internal static partial void MayLoseChanges(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4804, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has ignored an error of PostgreSQL, which has rolled its transaction back. "
-            + "If it had written something without Entity Framework, that is lost. Use ON CONFLICT or a savepoint, or "
-            + "set Catga:Database:RefusesUnsavedChanges to true to let such a handler fail")]
+        Message = "The handler of {Request} ignored a PostgreSQL error that rolled back its transaction. Anything that "
+            + "it wrote without Entity Framework is lost. Use ON CONFLICT or a savepoint, or set "
+            + "Catga:Database:RefusesUnsavedChanges to true to make such a handler fail")]
     internal static partial void IgnoredError(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4805, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has rolled back to a savepoint, but the events that it has enqueued since "
-            + "then are still published. With Catga:Defaults = 2, they are discarded")]
+        Message = "The handler of {Request} rolled back to a savepoint, but the events that it enqueued after the "
+            + "savepoint are still published. To discard them, set Catga:Defaults to 2")]
     internal static partial void KeepsMessages(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4806, Level = LogLevel.Warning,
-        Message = "The caller of {Request} tracks a {Entity}, whose JSON columns, optional complex values and loaded "
-            + "collections cannot be reloaded, so the handler may see old values there, and overwrite newer ones. Let "
-            + "the caller read it with AsNoTracking()")]
+        Message = "The caller of {Request} tracks a {Entity} whose JSON columns, optional complex values and loaded "
+            + "collections cannot be reloaded, so the handler may read stale values and overwrite newer ones. Use "
+            + "AsNoTracking() in the caller")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4807, Level = LogLevel.Warning, Message = "{Problem}")]
     internal static partial void ChangedDetached(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 4808, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has left changes of a {Entity} after a save that failed or did not accept "
-            + "them, so Catga saves them again. Detach the entity after the error, or call AcceptAllChanges")]
+        Message = "The handler of {Request} left pending changes to a {Entity} after a save that failed or did not "
+            + "accept them, so Catga saves them again. Detach the entity after the error, or call AcceptAllChanges")]
     internal static partial void SavesAgain(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4809, Level = LogLevel.Warning,
-        Message = "A TransactionScope around {Request} was rolled back. The command keeps a connection open in it, so "
-            + "a second connection needs a distributed transaction, and EnableRetryOnFailure needs the scope inside of "
-            + "an execution strategy. If one of these was the cause, give the handler [NotTransactional]")]
+        Message = "A TransactionScope around {Request} was rolled back. The command keeps a connection open in the "
+            + "scope, so a second connection requires a distributed transaction. EnableRetryOnFailure also requires "
+            + "the scope to be inside an execution strategy. If either was the cause, add [NotTransactional] to the "
+            + "handler")]
     internal static partial void ScopeAborted(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4810, Level = LogLevel.Warning,
-        Message = "Catga checks the id of {Request} in a Serializable transaction, so unrelated commands can fail with "
-            + "a deadlock or a serialization failure on its tables. Retry the transaction, or use ReadCommitted. A "
-            + "TransactionScope is Serializable unless its options say otherwise")]
+        Message = "Catga checks the idempotency key of {Request} in a Serializable transaction, so unrelated commands "
+            + "can fail with a deadlock or a serialization failure on Catga's tables. Retry the transaction, or use "
+            + "ReadCommitted. A TransactionScope is Serializable by default")]
     internal static partial void IsSerializable(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4811, Level = LogLevel.Warning,
-        Message = "Somebody has changed a {Entity} since the caller of {Request} loaded it. The entity keeps its "
-            + "concurrency token, so a save of it fails with a conflict. If the handler should work with the newest "
-            + "row, let the caller read with AsNoTracking(), or set Catga:Database:ReloadsConcurrencyTokens to true. "
-            + "Either value turns this warning off")]
+        Message = "A {Entity} changed in the database after the caller of {Request} loaded it. The entity keeps its "
+            + "concurrency token, so saving it fails with a concurrency conflict. If the handler should use the latest "
+            + "row, use AsNoTracking() in the caller, or set Catga:Database:ReloadsConcurrencyTokens to true. Either "
+            + "value turns this warning off")]
     internal static partial void KeepsToken(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4812, Level = LogLevel.Warning,
-        Message = "A save writes the change of a {Entity} that the caller had made before {Request} was rolled back. "
-            + "If that change belongs to the command, make it in the handler, or set "
+        Message = "SaveChanges is writing a change to a {Entity} that the caller made before {Request} was rolled "
+            + "back. If the change belongs to the command, make it in the handler, or set "
             + "Catga:Database:KeepsEntitiesOfCaller to false. Either value turns this warning off")]
     internal static partial void SavesKept(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4813, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has left changes in {Context}, which Catga does not save, because this "
-            + "context sets its connections up in another way. Save it yourself. If its interceptors limit no "
-            + "privileges, set Catga:Database:SharesDespiteInterceptors to true")]
+        Message = "The handler of {Request} has left changes in {Context}. Catga does not save them, because this "
+            + "context configures its connections differently. Call SaveChangesAsync in the handler. If the context's "
+            + "interceptors do not restrict privileges, set Catga:Database:SharesDespiteInterceptors to true")]
     internal static partial void HasOwnSetup(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4814, Level = LogLevel.Warning,
-        Message = "A transaction of {Context} has ended without a commit, which has also undone a call of "
-            + "IJobScheduler, such as CancelAsync. The run or the job is as it was before. If such calls should take "
-            + "effect at once, set Catga:Database:JobChangesJoinTransaction to false. Either value turns this warning "
-            + "off")]
+        Message = "A {Context} transaction ended without a commit, which also rolled back an IJobScheduler call, such "
+            + "as CancelAsync. The run or job is unchanged. To apply such calls immediately, set "
+            + "Catga:Database:JobChangesJoinTransaction to false. Either value turns this warning off")]
     internal static partial void UndoesJobChange(ILogger logger, string context);
 
     [LoggerMessage(EventId = 4830, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has succeeded after its cancellation, and is rolled back, so a repeat runs "
-            + "it again. Either its save took too long, or it may have broken its work off, because it or one of its "
-            + "services reads IsCancellationRequested or catches the cancellation. To have each success committed, "
-            + "call ThrowIfCancellationRequested, and let that exception pass, or add [CommitOnCancellation]")]
+        Message = "The handler of {Request} has succeeded after its cancellation and was rolled back, so a retry runs "
+            + "it again. Either the save took too long, or the handler may have stopped early, because it or one of "
+            + "its services reads IsCancellationRequested or catches the cancellation. To commit every success, call "
+            + "ThrowIfCancellationRequested and let the exception propagate, or add [CommitOnCancellation]")]
     internal static partial void IsBrokenOff(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4831, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has added a {Entity}, whose key is generated by the save, and {Place} has "
-            + "an empty id. If that is meant to be the key, call SaveChangesAsync in the handler before it reads the "
-            + "key or adds a domain event, or assign the key yourself. Either turns this warning off")]
+        Message = "The handler of {Request} has added a {Entity} whose key is generated on save, and {Place} has an "
+            + "empty id. If it should be that key, call SaveChangesAsync in the handler before it reads the key or "
+            + "adds a domain event, or assign the key yourself. Either turns this warning off")]
     internal static partial void CopiesEmptyKey(ILogger logger, string request, string entity, string place);
 
     [LoggerMessage(EventId = 4832, Level = LogLevel.Warning,
-        Message = "A {Response} cannot be written as JSON after the save, so a repeat gets its values from before, "
-            + "without generated keys. Return a type that contains no entities")]
+        Message = "A {Response} cannot be written as JSON after the save, so a duplicate request receives the values "
+            + "from before the save, without generated keys. Return a type that contains no entities")]
     internal static partial void RecordsEarlyReply(ILogger logger, Exception failure, string response);
 
     [LoggerMessage(EventId = 4833, Level = LogLevel.Warning,
         Message = "The handler of {Sender} sends {Request}, whose queries miss the changes of an earlier command, "
             + "because Catga cannot save them yet. If the sender's entities are incomplete, complete them first. If "
-            + "the database refuses a row of the earlier command, the commit fails too. To catch that error in the "
+            + "the database rejects a row from the earlier command, the commit also fails. To catch that error in the "
             + "sender, call SaveChangesAsync in the earlier handler")]
     internal static partial void HidesChanges(ILogger logger, Exception? refusal, string sender, string request);
 
     [LoggerMessage(EventId = 4834, Level = LogLevel.Warning,
-        Message = "{Context} uses the connection of {Owner} in a transaction, which may lack one of its types. Give "
-            + "both the same mappings, for example with ConfigureDataSource(source => source.MapEnum<T>()) in the "
-            + "options of the context that owns the connection")]
+        Message = "{Context} uses the connection of {Owner} in a transaction, and that connection may be missing one "
+            + "of its type mappings. Give both contexts the same mappings, for example with ConfigureDataSource(source "
+            + "=> source.MapEnum<T>()) in the options of the context that owns the connection")]
     internal static partial void LacksMapping(ILogger logger, string context, string owner);
 
     [LoggerMessage(EventId = 4835, Level = LogLevel.Information,
-        Message = "These behaviors run inside of transactions, so their code after next runs before the commit: "
-            + "{Behaviors}. IAfterCommit runs code after it")]
+        Message = "These behaviors run inside of transactions, so their code after the call to next runs before the "
+            + "commit: {Behaviors}. Use IAfterCommit to run code after the commit")]
     internal static partial void RunInside(ILogger logger, string behaviors);
 
     [LoggerMessage(EventId = 4836, Level = LogLevel.Error,
-        Message = "An action of IAfterCommit has failed. Its command stays committed, and the action is not repeated")]
+        Message = "An IAfterCommit action failed. The command remains committed, and the action is not retried")]
     internal static partial void ActionFailed(ILogger logger, Exception failure);
 
     [LoggerMessage(EventId = 4837, Level = LogLevel.Warning,
         Message = "The handler of {Request} has succeeded after its cancellation, and what it has saved is committed. "
-            + "That may be half of its work, because it or one of its services reads IsCancellationRequested or "
-            + "catches the cancellation. To have such work rolled back, call ThrowIfCancellationRequested, and let "
-            + "that exception pass, or add [RollBackOnCancellation]")]
+            + "Its work may be incomplete, because it or one of its services reads IsCancellationRequested or catches "
+            + "the cancellation. To roll back such work, call ThrowIfCancellationRequested and let the exception "
+            + "propagate, or add [RollBackOnCancellation]")]
     internal static partial void CommitsBrokenOffWork(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4838, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has caught the exception of a domain event, and is committed with what the "
-            + "handlers of that event had changed by then. The event is not published again. Let the exception pass, "
-            + "or catch it in the handler of the event")]
+        Message = "The handler of {Request} has caught the exception of a domain event handler, so Catga commits the "
+            + "changes that the event handlers had made until then. The event is not published again. Let the "
+            + "exception propagate, or catch it in the event handler")]
     internal static partial void IgnoresFailedEvent(ILogger logger, Exception failure, string request);
 
     [LoggerMessage(EventId = 4839, Level = LogLevel.Warning,

@@ -66,9 +66,9 @@ internal sealed class ContextRules(
     /// <summary>Reports a change of an entity that a rollback has detached.</summary>
     internal void ReportDetached(Type request, Type entity, bool isCertain)
     {
-        string problem = $"A change of a {entity.Name} is not saved, because the rollback of {request.Name} has "
-            + "detached its entry. Load an entity that a service keeps before the send, or load it again. Resolve a "
-            + "conflict in the handler, or send the command again.";
+        string problem = $"A change to a {entity.Name} was not saved, because the rollback of {request.Name} has "
+            + "detached its entry. If a service keeps the entity, load it before you send the command, or reload it. "
+            + "Resolve a conflict in the handler, or send the command again.";
 
         // A behavior that retries can swallow the exception.
         ContextLog.ChangedDetached(logger, problem);

@@ -12,8 +12,8 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>The list stays empty until <see cref="Begin"/>.</remarks>
 internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextRules rules, Type request) : IDisposable
 {
-    internal const string SharingRemedy = "If both use one database, give them the same connection string, and name a "
-        + "schema with HasDefaultSchema instead of Search Path. Otherwise, give the handlers that change it "
+    internal const string SharingRemedy = "If both use one database, give them the same connection string, and set the "
+        + "schema with HasDefaultSchema instead of Search Path. Otherwise, mark the handlers that change it with "
         + "[NotTransactional], and let them call SaveChangesAsync.";
 
     private const int MostSaves = 100;
@@ -63,8 +63,8 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
         }
 
         throw new InvalidOperationException(
-            $"The contexts of {request.Name} still have changes after they were saved {MostSaves} times. Look for an "
-            + "interceptor that suppresses a save, or that changes entities after it.");
+            $"The contexts of {request.Name} still have changes after they were saved {MostSaves} times. Check for an "
+            + "interceptor that suppresses the save or changes entities afterward.");
     }
 
     /// <summary>Throws an exception if the commit would leave changes of the handler behind.</summary>
@@ -153,14 +153,14 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
         && ReferenceEquals(transaction, own.Database.CurrentTransaction?.GetDbTransaction());
 
     private InvalidOperationException Refuse(DbContext context) => new(
-        $"The handler of {request.Name} has changed {context.GetType().Name}, which is not part of the transaction of "
+        $"The {request.Name} handler changed {context.GetType().Name}, which is not part of the transaction of "
         + $"{own.GetType().Name}, so nothing is saved. " + FindRemedy(context));
 
     private string FindRemedy(DbContext context) => IsOutsideForItsSetup(context)
-        ? "It sets its connections up in another way, so the handler must save it itself. If that does not limit its "
-            + "privileges, set Catga:Database:SharesDespiteInterceptors to true."
+        ? "It configures its connections differently, so the handler must save it itself. If that configuration does "
+            + "not restrict privileges, set Catga:Database:SharesDespiteInterceptors to true."
         : rules.Options.SharesTransaction
         ? SharingRemedy
-        : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, give "
-            + "the handler no transaction, and let it call SaveChangesAsync.";
+        : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, run the "
+            + "handler without a transaction, and call SaveChangesAsync in it.";
 }

@@ -40,9 +40,9 @@ internal static class TrackerInternals
         {
             throw new InvalidOperationException(
                 "This version of Catga does not work with Entity Framework Core "
-                + $"{typeof(DbContext).Assembly.GetName().Version?.ToString(3)}, whose change tracker lacks the method "
-                + $"{missing.Name}. A rollback needs it to restore the entities of its caller. Update Catga, or use "
-                + "version 10 or 11 of Entity Framework Core.");
+                + $"{typeof(DbContext).Assembly.GetName().Version?.ToString(3)}, whose change tracker has no method "
+                + $"{missing.Name}. Catga needs it to restore the caller's entities after a rollback. Update Catga, or "
+                + "use Entity Framework Core 10 or 11.");
         }
     }
 

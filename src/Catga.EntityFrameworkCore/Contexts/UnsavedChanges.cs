@@ -60,7 +60,7 @@ internal sealed class UnsavedChanges(
         if (defaults.WatchesEachHandler && options.Value.RefusesUnsavedChanges)
         {
             throw new InvalidOperationException(
-                $"The handlers of {eventType.Name} have not saved their changes in {context.GetType().Name}. Call "
+                $"The event handlers for {eventType.Name} did not save their changes in {context.GetType().Name}. Call "
                 + "SaveChangesAsync, or send a command.");
         }
 

@@ -46,11 +46,11 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
             string remedy = !services.GetRequiredService<ApplicationDatabase>().ContextType.IsInstanceOfType(context)
                 ? "Call"
                 : rule == UnsavedRule.Refuse ? "Remove [NotTransactional] from the handler, or call"
-                : "Put [Transactional] on the handler, or call";
+                : "Add [Transactional] to the handler, or call";
             throw new InvalidOperationException(
-                $"The handler of {typeof(TRequest).Name} has returned a success, but has not saved its changes in "
-                + $"{context.GetType().Name}. {remedy} SaveChangesAsync in it. If the sender "
-                + "saves them, set Catga:Database:RefusesUnsavedChanges to false.");
+                $"The {typeof(TRequest).Name} handler succeeded, but did not save its changes in "
+                + $"{context.GetType().Name}. {remedy} SaveChangesAsync in it. If the caller saves them, set "
+                + "Catga:Database:RefusesUnsavedChanges to false.");
         }
 
         watch.Command = typeof(TRequest);

@@ -148,15 +148,15 @@ public static class EntityFrameworkRegistrationExtensions
             .Validate(
                 static options => options.PollingInterval > TimeSpan.Zero
                     && options.PollingInterval <= TimeSpan.FromDays(1),
-                "EntityFrameworkOptions.PollingInterval must be more than zero and at most 1 day.")
+                "EntityFrameworkOptions.PollingInterval must be greater than zero and at most 1 day.")
             .Validate(
                 static options => options.RelayLease >= TimeSpan.FromSeconds(1)
                     && options.RelayLease <= TimeSpan.FromDays(1),
-                "EntityFrameworkOptions.RelayLease must be at least 1 s and at most 1 day.")
+                "EntityFrameworkOptions.RelayLease must be between 1 second and 1 day.")
             .Validate(
                 static options => options.StartTimeout >= TimeSpan.FromSeconds(1)
                     && options.StartTimeout <= TimeSpan.FromDays(1),
-                "EntityFrameworkOptions.StartTimeout must be at least 1 s and at most 1 day.")
+                "EntityFrameworkOptions.StartTimeout must be between 1 second and 1 day.")
             .Validate(
                 static options => options.ServiceName is null
                     or { Length: > 0 and <= EntityFrameworkOptions.LongestServiceName },

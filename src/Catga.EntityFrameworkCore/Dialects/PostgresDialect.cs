@@ -163,8 +163,8 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
     internal override string? ExplainIdleEnd(Exception failure, Type request, bool isOverLimit) =>
         Find(failure) is { } error
         && (error.SqlState == "25P03" || (error.InnerException is IOException && isOverLimit))
-            ? $"The server has ended the transaction of {request.Name}, probably because it has waited for longer than "
-                + "idle_in_transaction_session_timeout. Give a handler that waits for others [NotTransactional]."
+            ? $"The server ended the {request.Name} transaction, probably because it was idle for longer than "
+                + "idle_in_transaction_session_timeout. Add [NotTransactional] to handlers that wait long."
             : null;
 
     // The second setting counts while the server cannot send an answer, because the process does not read it.

@@ -66,9 +66,9 @@ internal sealed partial class SqlServerDialect : Dialect
 
         if (HasMars(connection.ConnectionString))
         {
-            warnings.Add("The connection has MultipleActiveResultSets, with which Entity Framework has no savepoints. "
-                + "So a nested command cannot fail alone, and no handler can join the transaction of its caller. "
-                + "Remove it from the connection string.");
+            warnings.Add("The connection enables MultipleActiveResultSets, which disables savepoints in Entity "
+                + "Framework. A nested command cannot fail on its own, and a handler cannot join its caller's "
+                + "transaction. Remove MultipleActiveResultSets from the connection string.");
         }
 
         return warnings;

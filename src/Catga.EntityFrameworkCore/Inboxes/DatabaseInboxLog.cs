@@ -6,6 +6,6 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 internal static partial class DatabaseInboxLog
 {
     [LoggerMessage(EventId = 4000, Level = LogLevel.Warning,
-        Message = "Expired replies cannot be removed from the database; the next attempt is in {Delay}")]
+        Message = "Failed to remove expired responses from the inbox in the database. Retrying in {Delay}")]
     internal static partial void CleaningFailed(ILogger logger, Exception exception, TimeSpan delay);
 }

@@ -60,9 +60,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         };
         WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
             ? null
-            : $"The model of {context.GetType().Name} does not contain the tables of the queues. Call "
-                + "modelBuilder.AddCatgaModel(version: 2) in OnModelCreating, or AddCatgaWork() beside AddCatgaJobs(), "
-                + "and add a migration.";
+            : $"The model of {context.GetType().Name} does not contain the queue tables. Call modelBuilder.UseCatga() "
+                + "in OnModelCreating, or AddCatgaWork() in addition to AddCatgaJobs(), and add a migration.";
     }
 
     public string? WhyNoQueues { get; }

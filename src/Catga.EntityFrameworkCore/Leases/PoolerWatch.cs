@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Leases;
 internal sealed class PoolerWatch
 {
     private const string Problem =
-        "The heartbeat waits for a session of a connection pooler such as PgBouncer; see the log.";
+        "The heartbeat is waiting for a session from a connection pooler such as PgBouncer. See the log.";
 
     private readonly FailureStreaks _waits = new(forgetAfter: TimeSpan.FromMinutes(1), TimeProvider.System);
     private readonly BackgroundConnections? _connections;

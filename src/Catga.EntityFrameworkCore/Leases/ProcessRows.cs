@@ -27,16 +27,16 @@ internal sealed class ProcessRows(
     ILogger<ProcessHeartbeat> logger)
 {
     private const string CannotBeat =
-        "The heartbeat of this process fails, so other processes can take it for frozen, and it cannot watch them.";
+        "The heartbeat of this process fails, so other processes may treat it as frozen, and it cannot monitor them.";
 
     private const string CannotMark =
-        "The database refuses named locks, so the transactions of a frozen process cannot be ended. Allow them, or set "
-        + "Catga:Database:EndsFrozenTransactions to false.";
+        "The database rejects named locks, so Catga cannot end the transactions of a frozen process. Allow named "
+        + "locks, or set Catga:Database:EndsFrozenTransactions to false.";
 
     private const string CannotEnd =
-        "This process may not end the database sessions of a frozen process or of a lost connection, so their locks "
-        + "stay. Give all replicas the same database user, or grant pg_signal_backend on PostgreSQL, and PROCESS and "
-        + "CONNECTION ADMIN on MariaDB.";
+        "This process may not end the database sessions of a frozen process or a lost connection (permission denied), "
+        + "so their locks remain. Give all replicas the same database user, or grant pg_signal_backend on PostgreSQL, "
+        + "or PROCESS and CONNECTION ADMIN on MariaDB.";
 
     private readonly ConcurrentDictionary<long, bool> _ended = [];
     private Dictionary<HeartbeatRow, TimeSpan> _silences = [];

@@ -39,7 +39,7 @@ internal sealed class DatabaseOutbox(
     {
         ArgumentNullException.ThrowIfNull(messages);
         if (messages.DistinctBy(message => message.Envelope.Id).Count() < messages.Count)
-            throw new ArgumentException("The list contains two messages with the same id.", nameof(messages));
+            throw new ArgumentException("The list contains two messages with the same ID.", nameof(messages));
 
         if (served.HasRelay)
         {
@@ -208,7 +208,7 @@ internal sealed class DatabaseOutbox(
             }
 
             throw new ArgumentException(
-                "A message with the same id is already in the outbox.", nameof(messages), failure);
+                "A message with the same ID is already in the outbox.", nameof(messages), failure);
         }
     }
 

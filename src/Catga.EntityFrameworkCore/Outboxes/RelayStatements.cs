@@ -164,8 +164,8 @@ internal sealed class RelayStatements(
     internal static CatgaError Fenced(FencingToken token, FencingToken newest) => new(
         CatgaErrorCodes.Fenced,
         $"The fencing token {token} is no longer valid: another relay uses the token {newest}. If each replica makes "
-        + "itself the leader, call AddDatabaseEngine(). If the cluster has lost its data and counts from the beginning "
-        + "again, delete the row 'outbox' of the table CatgaFences.");
+        + "itself the leader, call AddDatabaseEngine(). If the cluster lost its data and its tokens started over, "
+        + "delete the 'outbox' row from the CatgaFences table.");
 
     /// <summary>Removes messages without a transaction. Each statement also compares the fencing token.</summary>
     private async Task<CatgaResult<Unit>> DeleteAsync(

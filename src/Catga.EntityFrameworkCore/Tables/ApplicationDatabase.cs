@@ -34,8 +34,8 @@ internal sealed class ApplicationDatabase(
     {
         AsyncServiceScope scope = scopes.CreateAsyncScope();
         context = (DbContext?)scope.ServiceProvider.GetService(contextType) ?? throw new InvalidOperationException(
-            $"Catga needs the context {contextType.Name}. Call AddDbContext<{contextType.Name}>() where you register "
-            + "the services.");
+            $"The context {contextType.Name} is not registered. Call AddDbContext<{contextType.Name}>() when you "
+            + "register services.");
         return scope;
     }
 

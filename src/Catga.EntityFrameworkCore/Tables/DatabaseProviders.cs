@@ -17,7 +17,7 @@ internal static class DatabaseProviders
     /// <summary>Says why Catga cannot use the provider of a context; null if it can.</summary>
     internal static string? WhyUnusable(this DbContext context) => context.IsRelational()
         ? null
-        : $"Catga needs transactions and SQL, which {context.Database.ProviderName} lacks. {RemedyForTests}";
+        : $"Catga requires transactions and SQL, which {context.Database.ProviderName} lacks. {RemedyForTests}";
 
     // The model remembers the answer, because Entity Framework reads the name from an assembly each time.
     internal static Dialect Dialect(this DbContext context) => context.Model.GetOrAddRuntimeAnnotationValue(

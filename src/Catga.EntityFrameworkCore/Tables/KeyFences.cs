@@ -26,8 +26,8 @@ internal sealed class KeyFences(CommandScope commands, ApplicationDatabase datab
             cancellationToken).ConfigureAwait(false) is { } newer
             ? new CatgaError(
                 CatgaErrorCodes.Fenced,
-                $"The database has the token {newer} for the key, and this cluster has given {fence.Token}. If another "
-                + "cluster or engine has used the database before, stop it, and delete the rows 'task/…' of "
+                $"The database has the fencing token {newer} for the key, but this cluster issued {fence.Token}. If "
+                + "another cluster or engine used the database before, stop it, and delete the 'task/…' rows from "
                 + "CatgaFences.")
             : null;
 

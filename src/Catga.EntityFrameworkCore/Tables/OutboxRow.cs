@@ -77,15 +77,15 @@ public class OutboxRow : TableRow
         if (envelope.Key?.Length > LongestKey)
         {
             throw new ArgumentException(
-                $"The key of {envelope.Name} has {envelope.Key.Length} characters, and the outbox in the database "
-                + $"allows {LongestKey}.", nameof(message));
+                $"The key of {envelope.Name} has {envelope.Key.Length} characters, but the database outbox allows at "
+                + $"most {LongestKey}.", nameof(message));
         }
 
         if (envelope.Key is not null && !StorableText.IsStorable(envelope.Key))
         {
             throw new ArgumentException(
-                $"The key of {envelope.Name} contains a character that databases cannot store: the character with the "
-                + "code 0, or half a surrogate pair.", nameof(message));
+                $"The key of {envelope.Name} contains a character that databases cannot store: a null character or an "
+                + "unpaired surrogate.", nameof(message));
         }
 
         return new()

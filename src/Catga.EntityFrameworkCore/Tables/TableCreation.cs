@@ -23,9 +23,9 @@ internal sealed class TableCreation(DbContext context)
         if (Rows.Any(row => context.Model.FindEntityType(row) is null))
         {
             throw new InvalidOperationException(
-                $"The model of {context.GetType().Name} does not contain the tables of Catga. Call "
-                + "modelBuilder.UseCatga() in OnModelCreating, and add a migration. For the outbox and the inbox "
-                + "alone, modelBuilder.AddCatgaTables() is enough.");
+                $"The model of {context.GetType().Name} does not contain Catga's tables. Call modelBuilder.UseCatga() "
+                + "in OnModelCreating, and add a migration. If you need only the outbox and the inbox, call "
+                + "modelBuilder.AddCatgaTables() instead.");
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class TableCreation(DbContext context)
     internal static void RequireLeases(DbContext context) => Require(
         context,
         typeof(LeaseRow),
-        "the table CatgaLeases, with which the database elects the leader",
+        "the table CatgaLeases, which leader election needs",
         nameof(ModelBuilderExtensions.AddCatgaLeases));
 
     /// <summary>Throws an exception if the model of a context does not contain the tables of the jobs.</summary>

@@ -76,13 +76,13 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
             && batch.BatchCommands[rows.Count - 1].RecordsAffected < 1 && !CommitFailure.IsOpen(refusal, connection))
         {
             // Applications expect this type for a refused row, and that of the provider for a refused commit.
-            throw new DbUpdateException($"A message or a reply cannot be saved: {refusal.Message}", refusal);
+            throw new DbUpdateException($"A message or a response cannot be saved: {refusal.Message}", refusal);
         }
     }
 
     private static DbUpdateException CaughtError(DbException refusal) => new(
-        "The handler has returned a success after an error of PostgreSQL, which has ended its transaction, so nothing "
-        + "is saved. To go on after an error, create a savepoint before the statement, and return to it.",
+        "The handler succeeded after a PostgreSQL error aborted its transaction, so nothing is saved. To continue "
+        + "after an error, create a savepoint before the statement, and roll back to it.",
         refusal);
 
     // Interceptors of the application can change statements, or expect that nothing is committed before their turn.

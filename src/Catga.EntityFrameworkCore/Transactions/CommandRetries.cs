@@ -116,8 +116,8 @@ internal sealed class CommandRetries<TState, TResponse>(
         if (isEnlisted && !Savepoint.IsPossible(context))
         {
             throw new InvalidOperationException(
-                $"{requestType.Name} cannot run in the transaction of its caller, because this connection has no "
-                + "savepoints. Turn MultipleActiveResultSets off, or give the handler [NotTransactional].");
+                $"{requestType.Name} cannot run in its caller's transaction, because this connection has no "
+                + "savepoints. Turn off MultipleActiveResultSets, or add [NotTransactional] to the handler.");
         }
 
         bool isRepeat = _attempt is not null;

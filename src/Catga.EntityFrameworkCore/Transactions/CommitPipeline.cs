@@ -68,7 +68,7 @@ internal sealed class CommitPipeline(
 
     internal CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
         parts.Commands.Current?.CommandId ?? transactionId,
-        $"The database has not confirmed the commit: {failure.Message} {ExplainIdleEnd(failure)}".TrimEnd());
+        $"The database did not confirm the commit: {failure.Message} {ExplainIdleEnd(failure)}".TrimEnd());
 
     internal string? ExplainIdleEnd(Exception failure) => _context.Dialect()
         .ExplainIdleEnd(failure, work.Request, Stopwatch.GetElapsedTime(_start) > parts.Database.IdleLimit);
@@ -80,7 +80,7 @@ internal sealed class CommitPipeline(
         {
             throw new InvalidOperationException(
                 $"The changes of {work.Request.Name} cannot be saved, because {failed.Name} has failed in the "
-                + $"same transaction. Return the error of {failed.Name}, or send it in a service scope of its own. "
+                + $"same transaction. Return the error of {failed.Name}, or send it in a new service scope. "
                 + "With Catga:Defaults = 2 and savepoints, only the failed request is undone.");
         }
 

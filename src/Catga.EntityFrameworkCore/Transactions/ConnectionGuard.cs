@@ -18,9 +18,9 @@ internal sealed class ConnectionGuard(CurrentTransaction current) : DbConnection
         return current.Transaction is { Boundary.HasBegun: true } transaction
             && transaction.Contains(eventData.Context)
                 ? throw new TimeoutException(
-                    "The connection to the database was lost during a transaction, so nothing of it is saved. This "
-                    + "also happens if the handler disposes the transaction itself, or closes or disposes the "
-                    + $"connection of its context. The handler of {transaction.Request.Name} must leave both open.")
+                    "The database connection was lost during a transaction, so nothing is saved. This also happens if "
+                    + "the handler disposes the transaction, or closes or disposes its context's connection. The "
+                    + $"{transaction.Request.Name} handler must leave both open.")
                 : result;
     }
 

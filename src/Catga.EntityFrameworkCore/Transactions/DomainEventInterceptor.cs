@@ -44,9 +44,9 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             if (current.Transaction is not { } transaction || !transaction.Contains(context))
             {
                 throw new InvalidOperationException(
-                    $"The event {events[0].GetType().Name} cannot be published, because no transaction of Catga is "
-                    + "running. In code outside a handler, such as seeding, clear the events before you save, or send "
-                    + "a command that saves the entity. In a handler, use [Transactional].");
+                    $"The event {events[0].GetType().Name} cannot be published, because no Catga transaction is "
+                    + "active. In code outside a handler, such as seeding, clear the events before you save, or send a "
+                    + "command that saves the entity. In a handler, use [Transactional].");
             }
 
             // The event handlers can save too. Their events are then published inside this call, and count.
@@ -55,8 +55,8 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             if (depth > MaxDepth)
             {
                 throw transaction.Doom(new InvalidOperationException(
-                    $"The handlers of events have caused further events {MaxDepth} times in a row. The last one is "
-                    + $"{events[0].GetType().Name}. Look for two handlers that cause each other's events."));
+                    $"Event handlers raised further events {MaxDepth} times in a row. The last event is "
+                    + $"{events[0].GetType().Name}. Check for two handlers that cause each other's events."));
             }
 
             await transaction.PublishAsync(events, depth, cancellationToken).ConfigureAwait(false);

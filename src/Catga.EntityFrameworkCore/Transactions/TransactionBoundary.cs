@@ -25,9 +25,9 @@ internal abstract class TransactionBoundary(DbContext context)
         context.IsRelational() && context.Database.GetDbConnection().State == ConnectionState.Open;
 
     internal static InvalidOperationException DescribeEnd(Type request, Exception? cause) => new(
-        $"The transaction of {request.Name} has ended before its handler, by a commit, a rollback, a deadlock or a "
-        + "change of the schema. Some statements of the handler may be committed. Catga stores nothing more, and does "
-        + "not repeat it. Let errors of the database pass, or use [NotTransactional].",
+        $"The {request.Name} transaction has ended before its handler returned, because of a commit, rollback, "
+        + "deadlock or schema change. Some of the handler's statements may be committed. Catga stores nothing more, "
+        + "and does not retry the command. Let database errors propagate, or use [NotTransactional].",
         cause);
 
     internal static bool IsBusy(Exception failure) => Array.Exists(
@@ -42,9 +42,9 @@ internal abstract class TransactionBoundary(DbContext context)
         catch (Exception failure) when (IsBusy(failure))
         {
             throw new InvalidOperationException(
-                $"{request.Name} cannot begin its transaction, because its sender is still reading a query "
-                + $"of {context.GetType().Name}. Read all rows first, or send the command in a service scope of its "
-                + $"own. {failure.Message}",
+                $"{request.Name} cannot begin its transaction, because its sender is still reading a query from "
+                + $"{context.GetType().Name}. Read all rows first, or send the command in a service scope of its own. "
+                + $"{failure.Message}",
                 failure);
         }
     }

@@ -19,9 +19,9 @@ internal sealed class TransactionGuard(
             return result;
 
         throw own.Doom(new InvalidOperationException(
-            $"The handler of {own.Request.Name} has tried to commit the transaction that Catga commits after it, so "
-            + "nothing is saved. Let the unit of work only save while a transaction of somebody else is running, or "
-            + "give the handler [NotTransactional], and no [Transactional]."));
+            $"The {own.Request.Name} handler has tried to commit the transaction that Catga manages, so nothing is "
+            + "saved. Make your unit of work save without committing when it does not own the transaction, or add "
+            + "[NotTransactional] to the handler and remove any [Transactional]."));
     }
 
     public override ValueTask<InterceptionResult> TransactionCommittingAsync(
@@ -51,8 +51,8 @@ internal sealed class TransactionGuard(
         if (Find(eventData) is { } own)
         {
             own.Doom(new InvalidOperationException(
-                $"The handler of {own.Request.Name} has rolled its transaction back, and has gone on, so nothing is "
-                + "saved. Return an error instead, or roll back to a savepoint."));
+                $"The {own.Request.Name} handler rolled back its transaction and then continued, so nothing is saved. "
+                + "Return an error instead, or roll back to a savepoint."));
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class HandlerDirectory(
         }
         catch (OperationCanceledException late) when (limit.HasPassed)
         {
-            throw new TimeoutException($"The store has not returned the list of handlers within {LongestRead}.", late);
+            throw new TimeoutException($"The store did not return the list of handlers within {LongestRead}.", late);
         }
     }
 

@@ -7,7 +7,7 @@ internal sealed class BulkEnqueueHandler(IRunStore store, RepeatedIds repeats) :
     {
         JobRun[] runs = [.. request.Runs.DistinctBy(run => (run.Id, run.Message, run.Content))];
         if (runs.CountBy(run => run.Id).FirstOrDefault(id => id.Value > 1) is { Value: > 1, Key: var shared })
-            return CatgaError.Conflict($"Two different commands have the id {shared}. Nothing was enqueued.");
+            return CatgaError.Conflict($"Two different commands have the ID {shared}. Nothing was enqueued.");
 
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
         {

@@ -18,7 +18,7 @@ internal sealed class JobChangeHandler(
     internal const int MostAttempts = 20;
 
     internal static CatgaError KeepsChanging { get; } =
-        CatgaError.Conflict("Another process has changed the same job or run at the same time. Try again.");
+        CatgaError.Conflict("Another process changed the same job or run concurrently. Try again.");
 
     public async ValueTask<CatgaResult<Unit>> HandleAsync(ChangeJob request, CancellationToken cancellationToken)
     {
@@ -55,7 +55,7 @@ internal sealed class JobChangeHandler(
     /// <summary>Returns an error if the code of the application declares a job; otherwise null.</summary>
     internal CatgaError? RefuseDeclared(string name) => declared.Names.Contains(name)
         ? CatgaError.Conflict(
-            $"The code of the application declares the job {name}. Change it there, or pause the job.")
+            $"The application declares the job {name} in code. Change it there, or pause the job.")
         : null;
 
     private CatgaResult<JobChanges> Change(JobRecord? job, ChangeJob request)

@@ -47,7 +47,7 @@ internal sealed class JobScheduler(
         ArgumentNullException.ThrowIfNull(commands);
         (IRequest<TResponse>[] all, Guid[]? chosen) = ([.. commands], ids?.ToArray());
         if (chosen is not null && chosen.Length != all.Length)
-            throw new ArgumentException($"There are {chosen.Length} ids for {all.Length} commands.", nameof(ids));
+            throw new ArgumentException($"There are {chosen.Length} IDs for {all.Length} commands.", nameof(ids));
 
         var created = new JobRun[all.Length];
         foreach ((int index, object command) in all.Index())
@@ -82,7 +82,7 @@ internal sealed class JobScheduler(
         (RunRule rule, string content) = newRuns.Write(command);
         JobRecord job = rules.CreateJob(name, rule.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
         if (JobRecords.FindMistake(job, clock.GetUtcNow()) is { } mistake)
-            return new(CatgaError.Invalid($"The job \"{name}\" is wrong. {mistake}"));
+            return new(CatgaError.Invalid($"The job \"{name}\" is invalid. {mistake}"));
         if (jobs.RefuseDeclared(name) is { } refusal)
             return new(refusal);
 
@@ -155,8 +155,8 @@ internal sealed class JobScheduler(
             await FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false);
         return !found.IsSuccess ? found.Error
             : found.Value is [var run, ..] ? run
-            : CatgaError.NotFound($"There is no run with the id {id}. The history keeps only the newest ones. "
-                + "A run whose id you choose stays for Catga:Jobs:IdWindow.");
+            : CatgaError.NotFound($"There is no run with the ID {id}. The history keeps only the newest runs. A run "
+                + "with an ID that you choose is kept for Catga:Jobs:IdWindow.");
     }
 
     public ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(

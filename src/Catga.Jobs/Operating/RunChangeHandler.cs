@@ -67,7 +67,7 @@ internal sealed class RunChangeHandler(
             IReadOnlyList<JobRun> runs =
                 await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false);
             if (runs.Count == 0)
-                return CatgaError.NotFound($"There is no run or delayed command with the id {request.Id}.");
+                return CatgaError.NotFound($"There is no run or delayed command with the ID {request.Id}.");
 
             // Of two runs with one id, the first one is meant to which the action applies.
             CatgaResult<JobChanges> plan = runs.Select(run => Plan(run, request.Action)).MaxBy(ChangesSomething);
@@ -173,7 +173,7 @@ internal sealed class RunChangeHandler(
             (RunAction.RetryNow, JobRunState.Waiting) => run.StartAt > now
                 ? To(run with { StartAt = now, DueAt = run.DueAt > now ? now : run.DueAt })
                 : new JobChanges(),
-            (RunAction.RetryNow, _) => CatgaError.Conflict($"The run does not wait: its state is {run.State}."),
+            (RunAction.RetryNow, _) => CatgaError.Conflict($"The run is not waiting: its state is {run.State}."),
             _ => CatgaError.Conflict($"The run has not failed: its state is {run.State}."),
         };
     }

@@ -31,13 +31,13 @@ internal static class JobPlanner
         DateTimeOffset newest = timing.Newest(now, due);
         List<JobRun> runs = [];
         if (newest > due)
-            runs.Add(Ended(job, due, now, JobRunState.Missed, $"The run that was due at {newest:u} took its place."));
+            runs.Add(Ended(job, due, now, JobRunState.Missed, $"The run that was due at {newest:u} replaced it."));
 
         runs.Add(
             now - newest > job.CatchUpWithin
                 ? Ended(job, newest, now, JobRunState.Missed, "No node could start the run in time.")
                 : isBusy
-                    ? Ended(job, newest, now, JobRunState.Skipped, "The previous run had not ended.")
+                    ? Ended(job, newest, now, JobRunState.Skipped, "The previous run had not finished.")
                     : Create(job, newest));
         return Advance(job, timing.Next(now > newest ? now : newest, newest), runs);
     }
@@ -121,7 +121,7 @@ internal static class JobPlanner
 
         List<JobRun> runs = [];
         if (oldest > due)
-            runs.Add(Ended(job, due, now, JobRunState.Missed, $"Only the last {MostMissedRuns} runs are made up for."));
+            runs.Add(Ended(job, due, now, JobRunState.Missed, $"Only the last {MostMissedRuns} runs are caught up."));
         runs.Add(Create(job, oldest));
         return Advance(job, timing.Next(oldest, oldest), runs);
     }

@@ -21,9 +21,9 @@ internal static class JobRecords
     internal static string? FindMistake(JobRecord job, DateTimeOffset now)
     {
         if (job.Name.Length is 0 or > LongestName || job.Name.Any(char.IsControl))
-            return $"A name has 1 to {LongestName} characters, and no control characters.";
+            return $"The name must have 1 to {LongestName} characters, and no control characters.";
         if (job.CatchUpWithin <= TimeSpan.Zero)
-            return "The time for catching up must be more than zero.";
+            return "The catch-up time must be greater than zero.";
         if (job.MaxAttempts < 1)
             return $"{nameof(JobSchedule.MaxAttempts)} must be at least 1.";
         JobTiming.TryRead(job.Schedule, job.TimeZone, now, out _, out string? mistake);

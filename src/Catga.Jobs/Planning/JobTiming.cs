@@ -33,8 +33,8 @@ internal sealed class JobTiming
         schedule ??= "";
         if (timeZone is null || !TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out TimeZoneInfo? zone))
         {
-            mistake = $"This machine does not know the time zone \"{timeZone}\". Use an IANA name such as "
-                + "Europe/Berlin. A small container image may lack the package tzdata.";
+            mistake = $"The time zone \"{timeZone}\" was not found on this machine. Use an IANA name such as "
+                + "Europe/Berlin. A small container image may be missing the tzdata package.";
             return false;
         }
 
@@ -42,7 +42,7 @@ internal sealed class JobTiming
             && schedule.Contains(':', StringComparison.Ordinal))
         {
             mistake = interval < TimeSpan.FromSeconds(1)
-                ? $"The interval {schedule} is too short. The shortest one is 1 second; for less, use a singleton task."
+                ? $"The interval {schedule} is too short. The minimum is 1 second; for less, use a singleton task."
                 : null;
             timing = mistake is null ? new JobTiming(null, zone, interval) : null;
             return timing is not null;
@@ -54,7 +54,7 @@ internal sealed class JobTiming
             CronExpression expression =
                 CronExpression.Parse(schedule, fields == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
             mistake = expression.GetNextOccurrence(now, zone) is null
-                ? $"The cron expression \"{schedule}\" never comes true."
+                ? $"The cron expression \"{schedule}\" never matches a date."
                 : null;
             timing = mistake is null ? new JobTiming(expression, zone, default) : null;
             return timing is not null;
@@ -65,7 +65,7 @@ internal sealed class JobTiming
                 + $"nor an interval, such as \"00:00:30\". " + failure switch
                 {
                     MissingSeedException => "Write a number instead of H.",
-                    _ when fields == FieldsWithYear => "Leave the year out.",
+                    _ when fields == FieldsWithYear => "Omit the year.",
                     _ => fields == 0 ? "It is empty." : failure.Message,
                 };
             return false;

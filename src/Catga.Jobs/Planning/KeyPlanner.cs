@@ -36,7 +36,7 @@ internal static class KeyPlanner
             if (last is { State: JobRunState.Waiting } && run.Starts == 0 && skipsDuplicates(run)
                 && AreEqual(run, last))
             {
-                string reason = $"The equal command {last.Id} was waiting.";
+                string reason = $"The identical command {last.Id} was already waiting.";
                 steps.Add([last, run with { State = JobRunState.Skipped, EndedAt = now, Error = reason }]);
                 continue;
             }

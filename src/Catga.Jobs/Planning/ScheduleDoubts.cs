@@ -15,7 +15,7 @@ internal static class ScheduleDoubts
             && int.TryParse(time[0], NumberStyles.None, CultureInfo.InvariantCulture, out int hour)
             && int.TryParse(time[1], NumberStyles.None, CultureInfo.InvariantCulture, out int minute))
         {
-            return $"it is an interval of hours and minutes, and no time of day. Write \"{schedule}:00\" for the "
+            return $"it is an interval in hours and minutes, not a time of day. Write \"{schedule}:00\" for the "
                 + $"interval, or \"{minute} {hour} * * *\" for every day at this time";
         }
 
@@ -23,8 +23,8 @@ internal static class ScheduleDoubts
         string[] fields = schedule.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
         return fields.Length == FieldsOfQuartz && fields[3] == "?"
             && fields[5].Split(',').Any(item => item.Split('#', '/')[0].Any(char.IsDigit))
-            ? "Quartz counts the days of the week from 1 for Sunday, but here 1 is Monday. Write the name of the day, "
-                + "such as MON"
+            ? "Quartz numbers the days of the week from 1 for Sunday, but in Catga 1 is Monday. Use the name of the "
+                + "day, such as MON"
             : null;
     }
 }

@@ -32,7 +32,7 @@ internal sealed class DeclaredJobWatch(IRunStore store, DeclaredJobs declared)
         string[] standing = [.. _late.Where(job => job.Value > LooksOfPatience).Select(job => job.Key.Name)];
         return standing.Length == 0
             ? null
-            : $"This process declares jobs that no process runs: {StartReport.List(standing)}. Any process can get the "
-                + "scheduler, so all of them must declare the same jobs.";
+            : $"This process declares jobs that no process runs: {StartReport.List(standing)}. Any process can become "
+                + "the scheduler, so all processes must declare the same jobs.";
     }
 }

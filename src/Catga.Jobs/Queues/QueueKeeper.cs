@@ -41,7 +41,7 @@ internal sealed class QueueKeeper : IDisposable
             () => _queues.Select(queue => new Measurement<double>(
                 (_surveyedAt - queue.OldestDue)?.TotalSeconds ?? 0, RunMetrics.QueueTag(queue.Name))),
             "s",
-            "How long the next run of a queue has been due.");
+            "How long the next run in a queue has been due.");
     }
 
     /// <summary>The queues, as they were at the last survey.</summary>

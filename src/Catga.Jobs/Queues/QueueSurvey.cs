@@ -70,8 +70,8 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
             {
                 return queue with
                 {
-                    Problem = $"The queue {queue.Name} is paused, but {late.Node} has begun its runs since then. An "
-                        + "older release of Catga ignores a pause. Update or stop the replicas that have one.",
+                    Problem = $"The queue {queue.Name} is paused, but {late.Node} has started runs from it since then. "
+                        + "Older Catga releases ignore a pause. Update or stop the replicas that run an older release.",
                 };
             }
         }
@@ -103,9 +103,9 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
         if (next is not null && await StandsAsync(name: null, longest).ConfigureAwait(false))
         {
             problems.Add(queue.Running == 0
-                ? $"Runs are due in {subject}, and no replica takes them."
-                : $"Runs are due in {subject}, and none has begun for {longest.TotalMinutes} minutes, because the "
-                    + "running ones do not end.");
+                ? $"Runs are due in {subject}, but no replica is processing them."
+                : $"Runs are due in {subject}, but none has started for {longest.TotalMinutes} minutes, because the "
+                    + "active runs have not finished.");
         }
 
         return queue with

@@ -87,9 +87,9 @@ internal sealed class ActiveRuns
     private IEnumerable<string> FindTroubles() =>
     [
         .. All.Where(active => active.IsEndRefused)
-            .Select(active => $"The store refuses the end of a run of {active.Run.Message}; see the log."),
+            .Select(active => $"The store rejects the result of a {active.Run.Message} run. See the log."),
         .. _givenUp.Find(AttemptPolicy.MostUnanswered, TimeSpan.Zero).Select(streak =>
-            $"Runs of {streak.Name} keep beginning without an end: they were cancelled {streak.Count} times in a row, "
+            $"Runs of {streak.Name} keep starting without finishing: they were canceled {streak.Count} times in a row, "
             + "because this process could not store its heartbeat."),
     ];
 }
@@ -125,7 +125,7 @@ internal sealed class ActiveRun(JobRun run)
     internal bool IsEndRefused { get; set; }
 
     internal void ShowHang() =>
-        Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was cancelled, and has not returned.");
+        Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was canceled, but has not returned.");
 
     // The callbacks of a handler must not run on the thread of the heartbeat.
     internal void Cancel() => _ = _cancelled.CancelAsync();

@@ -128,7 +128,7 @@ internal sealed class DeclaredJobs
         if (NeedsValues(json.GetTypeInfo(command.Type)) is { } member)
         {
             throw new InvalidOperationException(
-                $"The handler of {command.Type} has a [Schedule], but the command needs a value for {member}. Remove "
+                $"The {command.Type} handler has a [Schedule], but the command requires a value for {member}. Remove "
                 + "the attribute, and call AddSchedule with the command and its values.");
         }
 
@@ -149,14 +149,14 @@ internal sealed class DeclaredJobs
     private void Add(JobRecord job)
     {
         if (JobRecords.FindMistake(job, _clock.GetUtcNow()) is { } mistake)
-            throw new InvalidOperationException($"The job \"{job.Name}\" is wrong. {mistake}");
+            throw new InvalidOperationException($"The job \"{job.Name}\" is invalid. {mistake}");
         if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
             JobLog.HasTwoMeanings(_logger, job.Name, job.Schedule, doubt);
         if (!_jobs.TryAdd(job.Name, job))
         {
             throw new InvalidOperationException(
-                $"Two jobs have the name {job.Name}. Give one of them another name, with the property Name of "
-                + "[Schedule] or the argument of AddSchedule.");
+                $"Two jobs have the name {job.Name}. Rename one of them with the Name property of [Schedule] or the "
+                + "name argument of AddSchedule.");
         }
     }
 }

@@ -114,7 +114,7 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
         State = JobRunState.Failed,
         EndedAt = run.StartAt,
         Content = "",
-        Error = "The command is too large for one transaction of the store.",
+        Error = "The command is too large for a single store transaction.",
     };
 
     // The answer to an earlier attempt of the same change may have been lost; the store then has exactly these runs.

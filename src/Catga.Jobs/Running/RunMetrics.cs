@@ -16,10 +16,10 @@ internal static class RunMetrics
         new() { HistogramBucketBoundaries = [0.005, 0.025, 0.1, 0.5, 2.5, 10, 60, 300, 1_800, 7_200] };
 
     private static readonly Histogram<double> Duration = Meter.CreateHistogram(
-        CatgaTelemetry.RunDuration, "s", "How long the attempts of runs took.", tags: null, Buckets);
+        CatgaTelemetry.RunDuration, "s", "The duration of run attempts.", tags: null, Buckets);
 
     private static readonly Histogram<double> WaitingTime = Meter.CreateHistogram(
-        CatgaTelemetry.RunWaitingTime, "s", "How long runs were due before they began.", tags: null, Buckets);
+        CatgaTelemetry.RunWaitingTime, "s", "How long due runs waited before they started.", tags: null, Buckets);
 
     private static readonly Counter<long> GivenUp = Meter.CreateCounter<long>(
         CatgaTelemetry.RunGivenUp, "{run}", "Runs that have failed permanently, or were skipped or missed.");

@@ -42,8 +42,8 @@ internal sealed class RunRules(
 
     internal static string? FindMistake(BackgroundAttribute settings) => settings switch
     {
-        _ when !IsQueueName(settings.Queue) => "the name of a queue has 1 to 50 lowercase letters, digits, "
-            + $"hyphens, underscores or dots, but is \"{settings.Queue}\"",
+        _ when !IsQueueName(settings.Queue) => "a queue name must have 1 to 50 lowercase letters, digits, hyphens, "
+            + $"underscores or dots, but is \"{settings.Queue}\"",
         { MaxAttempts: < 1 } => "MaxAttempts must be at least 1",
         { FirstPauseSeconds: < 0 } or { LongestPauseSeconds: < 0 } or { TimeLimitSeconds: < 0 } =>
             "a number of seconds must not be negative",

@@ -10,8 +10,8 @@ internal sealed class ApplicationJobStore(IJobStore store, JobSignals signals) :
     public bool IsInTransaction => store.IsInTransaction;
 
     public string WhyNoQueues =>
-        $"The application has its own IJobStore, {store.GetType().Name}, which cannot keep queues. Use the store of "
-        + "the database, or the replicated one.";
+        $"The application has a custom IJobStore, {store.GetType().Name}, which does not support queues. Use the "
+        + "database store or the replicated store.";
 
     public IHandlerStore? Handlers => null;
 

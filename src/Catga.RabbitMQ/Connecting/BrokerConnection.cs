@@ -75,7 +75,7 @@ internal sealed class BrokerConnection(
     private async Task ConnectAgainAndAgainAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = FirstPause;
-        string consequence = " A handler that is new can miss the events before this process's first connection.";
+        string consequence = " A new handler may miss events that are published before this process first connects.";
         while (true)
         {
             try
@@ -115,7 +115,7 @@ internal sealed class BrokerConnection(
             foreach (ISessionPart part in parts)
                 await part.StartAsync(session, cancellationToken).ConfigureAwait(false);
             connection.ConnectionBlockedAsync += (_, blocked) =>
-                ReportAsync($"The broker accepts no messages at the moment: {blocked.Reason}.");
+                ReportAsync($"The broker is not accepting messages at the moment: {blocked.Reason}.");
             connection.ConnectionUnblockedAsync += (_, _) => ReportAsync(problem: null);
             Problem = null;
             RabbitMqLog.Connected(logger, connection.Endpoint.HostName, connection.Endpoint.Port);

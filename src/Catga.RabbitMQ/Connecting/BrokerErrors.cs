@@ -19,8 +19,8 @@ internal static class BrokerErrors
         OperationInterruptedException { ShutdownReason: { } reason } => Describe(reason),
         BrokerUnreachableException { InnerException: { } inner } => Describe(inner),
         AggregateException { InnerExceptions: [var only] } => Describe(only),
-        AuthenticationException => $"TLS has failed: {failure.Message} The broker needs a trusted certificate for the "
-            + "host in its address. To expect another name, set Ssl.ServerName in RabbitMqOptions.ConfigureConnection.",
+        AuthenticationException => $"TLS failed: {failure.Message} The broker needs a trusted certificate for the host "
+            + "in its address. To expect another name, set Ssl.ServerName in RabbitMqOptions.ConfigureConnection.",
         IOException => failure.Message,
         _ => $"{failure.GetType().Name}: {failure.Message}",
     };
@@ -28,21 +28,21 @@ internal static class BrokerErrors
     /// <summary>Describes why the broker has closed a connection or a channel.</summary>
     internal static string Describe(ShutdownEventArgs reason) => reason.ReplyCode switch
     {
-        AccessRefused => $"The user of the connection lacks a permission: {reason.ReplyText}. Grant it. If "
-            + "only declaring is forbidden, set RabbitMqOptions.DeclaresTopology to false. Catga then only checks that "
-            + "exchanges and queues exist, for which RabbitMQ 4.2.6 and 4.3.0 still demand the permission configure. "
-            + "Later versions accept any permission on them.",
-        NotFound => $"Something does not exist on the broker: {reason.ReplyText}.",
+        AccessRefused => $"The RabbitMQ user lacks a permission: {reason.ReplyText}. Grant it. If the user is only "
+            + "forbidden to declare, set RabbitMqOptions.DeclaresTopology to false. Catga then only checks that "
+            + "exchanges and queues exist. RabbitMQ 4.2.6 and 4.3.0 still require the configure permission for that "
+            + "check. Later versions accept any permission on them.",
+        NotFound => $"A resource does not exist on the broker: {reason.ReplyText}.",
         PreconditionFailed when reason.ReplyText.Contains("timed out", StringComparison.Ordinal) =>
-            $"The broker has waited too long for the end of a handler: {reason.ReplyText}. This "
-            + "process now keeps to that time. Set RabbitMqOptions.AcknowledgementTimeout to it, or consumer_timeout "
-            + "of the broker to a longer one.",
+            $"The broker timed out waiting for a handler to finish: {reason.ReplyText}. This process now observes that "
+            + "timeout. Set RabbitMqOptions.AcknowledgementTimeout to the same value, or increase the broker's "
+            + "consumer_timeout.",
         PreconditionFailed when FindMaxMessageBytes(reason) is not null =>
-            $"The broker refuses a message because of its size: {reason.ReplyText}.",
-        PreconditionFailed => $"The broker refuses the settings: {reason.ReplyText}. If somebody else has declared "
-            + "this exchange or queue, use the same settings, or set RabbitMqOptions.DeclaresTopology to false. The "
-            + "exchange of one message has its type in RabbitMqOptions.ForMessage<T>().ExchangeType.",
-        _ => $"The broker has closed the connection: {reason.ReplyText}",
+            $"The broker rejected a message because of its size: {reason.ReplyText}.",
+        PreconditionFailed => $"The broker rejected the settings: {reason.ReplyText}. If another application declared "
+            + "this exchange or queue, use the same settings, or set RabbitMqOptions.DeclaresTopology to false. To set "
+            + "the exchange type for one message type, use RabbitMqOptions.ForMessage<T>().ExchangeType.",
+        _ => $"The broker closed the connection: {reason.ReplyText}",
     };
 
     /// <summary>Finds how long the broker waits for an acknowledgement, if it has waited in vain.</summary>

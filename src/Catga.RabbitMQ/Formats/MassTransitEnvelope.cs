@@ -65,8 +65,8 @@ internal sealed record MassTransitEnvelope(
             or FormatException or ArgumentNullException)
         {
             throw new FormatException(
-                "The content is not an envelope of MassTransit with an id. Its sender has to use the JSON serializer "
-                + $"of MassTransit. {failure.Message}",
+                "The content is not a MassTransit envelope with an ID. The sender must use MassTransit's JSON "
+                + $"serializer. {failure.Message}",
                 failure);
         }
     }
@@ -148,7 +148,7 @@ internal sealed record MassTransitEnvelope(
                 ? urn[MassTransitNames.Urn.Length..]
                 : urn,
         ];
-        return names.Length > 0 ? names : throw new FormatException("Its member messageType names no type.");
+        return names.Length > 0 ? names : throw new FormatException("Its messageType property lists no type.");
     }
 
     private static string? FindText(JsonElement parent, string name) => FindText(Find(parent, name) ?? default);

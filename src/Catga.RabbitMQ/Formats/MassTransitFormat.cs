@@ -74,7 +74,7 @@ internal sealed class MassTransitFormat(
     public Publication Write(MessageEnvelope envelope)
     {
         if (!registry.TryGetType(envelope.Name, out Type? type))
-            throw new UndeliverableMessageException(envelope, "Its type is not registered here any more.");
+            throw new UndeliverableMessageException(envelope, "Its type is no longer registered in this process.");
 
         MassTransitEnvelope content = new(
             envelope.Id,

@@ -48,8 +48,8 @@ internal sealed class MessageIds(RabbitMqOptions options, ILogger logger)
         return properties.MessageId switch
         {
             null or "" => throw new FormatException(
-                "The message has no id, so a repeat could not be recognized. Let its sender set the property "
-                + "message_id, or set RabbitMqOptions.MessageId to a function that finds the id in the content."),
+                "The message has no ID, so Catga cannot detect duplicates. Set the message_id property in the sender, "
+                + "or set RabbitMqOptions.MessageId to a function that finds the ID in the content."),
             var text when Guid.TryParse(text, out Guid id) => id,
             var text => new(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 16)),
         };
@@ -66,7 +66,7 @@ internal sealed class MessageIds(RabbitMqOptions options, ILogger logger)
         {
             // The function belongs to the application, and can throw anything.
             throw new FormatException(
-                $"RabbitMqOptions.MessageId finds no id in the content. {failure.Message}", failure);
+                $"RabbitMqOptions.MessageId found no ID in the content. {failure.Message}", failure);
         }
     }
 }

@@ -114,8 +114,8 @@ internal sealed class MessageAttempts(
         {
             throw new UndeliverableMessageException(
                 envelope,
-                $"It comes from the queue '{arrival.Queue}', which this replica does not read. If you send it again, "
-                + "it goes to all handlers of its type.")
+                $"The message came from the queue '{arrival.Queue}', which this replica does not read. If you resend "
+                + "it, it goes to all handlers for its type.")
             {
                 IsUnknown = true,
             };

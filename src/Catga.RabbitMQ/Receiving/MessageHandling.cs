@@ -98,8 +98,8 @@ internal sealed class MessageHandling(
     // The content is not read, because that can be what crashes the process.
     private Replacement ReplaceAfterCrash(Arrival arrival)
     {
-        const string Reason = "The process has ended several times while it handled this message, for example by a "
-            + "stack overflow or a lack of memory.";
+        const string Reason = "The process exited several times while handling this message, for example because of a "
+            + "stack overflow or insufficient memory.";
         IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
         if (arrival.Verdict != CrashVerdict.Poison)
         {

@@ -75,7 +75,7 @@ internal sealed class MessageMoves(QueueTopology queues, TimeProvider clock, ILo
     private async Task PauseAsync(
         BrokerSession session, string queue, Exception refusal, CancellationToken cancellationToken)
     {
-        string problem = $"The queue '{queue}' does not accept a message that has failed. " + refusal switch
+        string problem = $"The queue '{queue}' did not accept a failed message. " + refusal switch
         {
             PublishException { IsReturn: true } => "It does not exist.",
             PublishException => "It may be full.",

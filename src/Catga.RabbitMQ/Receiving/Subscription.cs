@@ -47,7 +47,7 @@ internal sealed class Subscription
         _consumer.UnregisteredAsync += (_, _) =>
         {
             Fail(new IOException(
-                $"The broker has stopped the deliveries from the queue '{lane.Queue}'. Somebody may have deleted it."));
+                $"The broker stopped delivering from the queue '{lane.Queue}'. The queue may have been deleted."));
             return Task.CompletedTask;
         };
     }

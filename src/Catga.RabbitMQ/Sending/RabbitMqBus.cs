@@ -43,9 +43,9 @@ internal sealed class RabbitMqBus(
         {
             throw new InvalidOperationException(
                 $"No queue receives the message '{envelope.Name}' from the exchange '{publication.Exchange}' with the "
-                + $"routing key '{publication.RoutingKey}'. Start its receiver once, so that there is a queue. If a "
-                + "handler of this service should get it, add [FromBus] to its type. If nobody has to receive it, set "
-                + $"RabbitMqOptions.RequiresQueue to false, or only that of ForMessage<{type?.Name}>().",
+                + $"routing key '{publication.RoutingKey}'. Start its receiver once to create the queue. If a handler "
+                + "in this service should receive it, add [FromBus] to the message type. If it needs no receiver, set "
+                + $"RabbitMqOptions.RequiresQueue to false, for all messages or only in ForMessage<{type?.Name}>().",
                 refusal);
         }
         catch (OperationInterruptedException closed)

@@ -50,7 +50,7 @@ public sealed class NextVersionTests
             ["-method", $"*.{nameof(The_registration_accepts_this_version_of_Entity_Framework)}"]));
 
         Assert.Contains(
-            "does not work with Entity Framework Core 11.0.0, whose change tracker lacks the method SetTemporaryValue",
+            "does not work with Entity Framework Core 11.0.0, whose change tracker has no method SetTemporaryValue",
             refusal?.Message);
     }
 

@@ -48,7 +48,7 @@ public sealed class HeldLeaseTests(TestServers servers) : IDisposable
         await RenewAsync(lease, held);
 
         Assert.True(held.Ending.IsCancellationRequested);
-        Assert.Single(_log, line => line.Contains("has lost the lease of the work 'outbox'", StringComparison.Ordinal));
+        Assert.Single(_log, line => line.Contains("lost the lease for 'outbox'", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -70,7 +70,7 @@ public sealed class DomainEventTests(TestServers servers)
         InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(
             () => database.SendAsync(new Work(Guid.NewGuid())));
 
-        Assert.Contains("Look for two handlers that cause each other's events", error.Message);
+        Assert.Contains("Check for two handlers that cause each other's events", error.Message);
         Assert.Empty(await SavedItems(database));
     }
 

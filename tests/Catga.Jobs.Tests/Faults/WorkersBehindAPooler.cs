@@ -47,7 +47,7 @@ public sealed class WorkersBehindAPooler(TestServers servers)
             $"{workers} workers: {runs} runs began {Count("A handler begins")} times in {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s.");
         Assert.InRange(Count("A handler begins"), runs, mostBeginnings);
         Assert.Equal(runs, (await effects.ReadAsync()).DistinctBy(effect => effect.Text).Count());
-        Assert.InRange(Count("waits in a connection pooler such as PgBouncer"), 1, 10);
+        Assert.InRange(Count("waiting in a connection pooler such as PgBouncer"), 1, 10);
 
         int Count(string text) => all.Sum(worker => Regex.Count(worker.Log, text, RegexOptions.None, Timeout.InfiniteTimeSpan));
 

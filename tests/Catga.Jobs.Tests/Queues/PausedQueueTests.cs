@@ -39,7 +39,7 @@ public sealed class PausedQueueTests(TestServers servers)
 
         Assert.Equal(0, (await site.FindAsync(waiting)).Starts);
         Assert.True(await site.ReadQueueAsync("mails") is { IsPaused: true, Waiting: 1, Problem: null });
-        Assert.Single(site.Log.Split('\n'), line => line.Contains("has paused the queue mails", StringComparison.Ordinal));
+        Assert.Single(site.Log.Split('\n'), line => line.Contains("paused the queue mails", StringComparison.Ordinal));
         (await site.Jobs.ResumeQueueAsync("mails", Cancelled)).GetValueOrThrow();
         await site.WaitForStateAsync(waiting, JobRunState.Succeeded);
         Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
@@ -72,7 +72,7 @@ public sealed class PausedQueueTests(TestServers servers)
         Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [ended] }, Cancelled));
 
         await site.AdvanceUntilAsync(
-            "the warning", () => Task.FromResult(site.Log.Contains("is paused, but old-pod has begun", StringComparison.Ordinal)), steps: 4);
+            "the warning", () => Task.FromResult(site.Log.Contains("is paused, but old-pod has started", StringComparison.Ordinal)), steps: 4);
         Assert.Contains("older release", (await site.ReadQueueAsync("mails")).Problem, StringComparison.Ordinal);
     }
 }

@@ -41,8 +41,8 @@ public sealed class TroubledStoreTests(TestServers servers)
         Guid refused = await site.EnqueueAsync(new Mail("failing"));
         await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("sound")), JobRunState.Succeeded);
 
-        await WaitForHealthAsync(site, "refuses the end of a run of WorkNode.Mail");
-        Assert.Contains($"The end of the run {refused}", site.Log, StringComparison.Ordinal);
+        await WaitForHealthAsync(site, "rejects the result of a WorkNode.Mail run");
+        Assert.Contains($"store the result of the run {refused}", site.Log, StringComparison.Ordinal);
         (await site.Jobs.StopRunAsync(refused, Cancelled)).GetValueOrThrow();
         await site.WaitForStateAsync(refused, JobRunState.Cancelled);
         await WaitForHealthAsync(site, "No work is stalled");
@@ -66,7 +66,7 @@ public sealed class TroubledStoreTests(TestServers servers)
             await ExecuteAsync(site, """ALTER TABLE "CatgaWorkers" DROP CONSTRAINT no_beats""");
         }
 
-        await WaitForHealthAsync(site, "Runs of WorkNode.Book keep beginning without an end: they were cancelled 3 times");
+        await WaitForHealthAsync(site, "Runs of WorkNode.Book keep starting without finishing: they were canceled 3 times");
         site.Gate.SetResult();
         await site.WaitForStateAsync(id, JobRunState.Succeeded);
         await WaitForHealthAsync(site, "No work is stalled");

@@ -135,7 +135,7 @@ public sealed class WorkerTests(TestServers servers)
             clock.Advance(TimeSpan.FromSeconds(20));
             return (await health.CheckHealthAsync(check => check.Name == "catga-work", Cancelled)).Entries["catga-work"]
                 .Description!
-                .Contains("Runs are due in the queue mails, and no replica takes them.", StringComparison.Ordinal);
+                .Contains("Runs are due in the queue mails, but no replica is processing them.", StringComparison.Ordinal);
         });
 
         Assert.Contains("The queue mail has a limit, but no handler names it", site.Log, StringComparison.Ordinal);

@@ -118,7 +118,7 @@ public sealed class MisleadingTheScheduler(TestServers servers)
     }
 
     [Theory]
-    [InlineData("0 0 12 ? * 2", "Quartz counts the days of the week from 1 for Sunday")]
+    [InlineData("0 0 12 ? * 2", "Quartz numbers the days of the week from 1 for Sunday")]
     [InlineData("03:00", "or \"0 3 * * *\" for every day at this time")]
     public async Task A_schedule_with_two_meanings_is_named_in_the_log(string schedule, string expected)
     {
@@ -131,7 +131,7 @@ public sealed class MisleadingTheScheduler(TestServers servers)
 
     [Theory]
     [InlineData("H 3 * * *", "Write a number instead of H.")]
-    [InlineData("0 0 12 * * ? 2030", "Leave the year out.")]
+    [InlineData("0 0 12 * * ? 2030", "Omit the year.")]
     [InlineData("", "It is empty.")]
     [InlineData(null, "It is empty.")]
     public async Task A_wrong_schedule_is_a_result(string? schedule, string expected)
@@ -175,9 +175,9 @@ public sealed class MisleadingTheScheduler(TestServers servers)
 
         Guid id = await office.SendLaterAsync(new Note("print"));
         await office.WaitForLogAsync(
-            $"Error: The run {id} of office.note has failed permanently, after 3 attempts", step: 5);
+            $"Error: The run {id} of office.note failed permanently after 3 attempts", step: 5);
 
-        Assert.Matches("Warning: The run of the job hangs .* The previous run had not ended", office.Log);
+        Assert.Matches("Warning: The run of the job hangs .* The previous run had not finished", office.Log);
     }
 
     [Fact]

@@ -92,7 +92,7 @@ public sealed class StoppingTheScheduler(TestServers servers)
             await office.SendLaterAsync(new Note("short"), TimeSpan.FromSeconds(1));
 
             await server.CrashAsync();
-            await office.WaitForLogAsync("The jobs cannot be read or written", step: 1);
+            await office.WaitForLogAsync("Failed to read or write jobs", step: 1);
             await server.ContinueAsync();
 
             await office.WaitForAsync("short", step: 1);

@@ -48,7 +48,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
         while (await channel.BasicGetAsync(Failed, autoAck: true, Cancelled) is { } message)
         {
             dead.Add(int.Parse(message.Body.Span));
-            Assert.StartsWith("The process has ended several times", message.BasicProperties.ReadText("catga-error"));
+            Assert.StartsWith("The process exited several times", message.BasicProperties.ReadText("catga-error"));
         }
 
         Assert.Equal(Enumerable.Range(-poison, poison), dead.Order());

@@ -41,7 +41,7 @@ public sealed class SlowHandlers(TestBroker shared) : IAsyncLifetime
 
         await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Contains("a2"), "the next message");
         Assert.Equal(["a1", "a2"], shop.Get<Journal>().Lines.Distinct());
-        Assert.StartsWith("The broker has waited too long for the end of a handler", reason.Message);
+        Assert.StartsWith("The broker timed out waiting for a handler to finish", reason.Message);
     }
 
     public async ValueTask DisposeAsync()

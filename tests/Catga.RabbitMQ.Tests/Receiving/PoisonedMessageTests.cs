@@ -21,8 +21,8 @@ public sealed class PoisonedMessageTests(TestBroker broker)
 
     public static TheoryData<string, string?, string> Envelopes => new()
     {
-        { "[]", null, "names no type" },
-        { "[null]", null, "names no type" },
+        { "[]", null, "lists no type" },
+        { "[null]", null, "lists no type" },
         { """["urn:message:Shop:Changed[["]""", null, "does not receive messages with this name" },
         { Paid, "nowhere", "The bank is closed." },
         { Paid, "rabbitmq://broker/gone", "The bank is closed." },
@@ -49,7 +49,7 @@ public sealed class PoisonedMessageTests(TestBroker broker)
         FailedDelivery failed = await SendUntilFailedAsync(
             bus => bus.MessageId = content => Guid.Parse(content.GetProperty("Id").GetString()!), """{"Id":null}""", id: null);
 
-        Assert.StartsWith("RabbitMqOptions.MessageId finds no id", failed.LastError);
+        Assert.StartsWith("RabbitMqOptions.MessageId found no ID", failed.LastError);
     }
 
     [Theory]

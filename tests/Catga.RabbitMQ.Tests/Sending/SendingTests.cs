@@ -159,7 +159,7 @@ public sealed class SendingTests(TestBroker broker)
         await using TestService refused =
             await TestService.StartAsync(broker, bus => bus.Broker = address, name: owner.Name);
         await refused.WaitForHealthAsync(HealthStatus.Unhealthy, "lacks a permission");
-        await refused.WaitForHealthAsync(HealthStatus.Unhealthy, "4.2.6 and 4.3.0 still demand the permission");
+        await refused.WaitForHealthAsync(HealthStatus.Unhealthy, "4.2.6 and 4.3.0 still require the configure");
         await using TestService guest = await TestService.StartAsync(
             broker,
             bus =>

@@ -55,7 +55,7 @@ public sealed class DefaultTests(Databases databases)
         await using TestService service = await With(static services => services.AddRequestHandler<Ask, bool, AskHandler>()).StartAsync();
 
         Assert.False((await service.SendAsync(new Ask())).Value);
-        Assert.Contains("Ask has succeeded, but nobody has saved", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("Ask succeeded, but its changes in", service.Warnings, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class DefaultTests(Databases databases)
             Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "coffee" }))));
 
         Assert.True(saved.IsSuccess);
-        Assert.Contains("has not saved its changes in ShopContext", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("did not save its changes in ShopContext", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(1, await service.CountOrdersAsync());
     }
 
@@ -137,7 +137,7 @@ public sealed class DefaultTests(Databases databases)
 
         OutboxMessage dead = await Poll.UntilAsync("a dead letter", async () =>
             await service.Services.Get<IOutboxDeadLetters>().GetDeadAsync(1, Cancelled) is [{ } letter] ? letter : null);
-        Assert.Contains("have not saved their changes in ShopContext", dead.LastError, StringComparison.Ordinal);
+        Assert.Contains("did not save their changes in ShopContext", dead.LastError, StringComparison.Ordinal);
     }
 
     [Fact]

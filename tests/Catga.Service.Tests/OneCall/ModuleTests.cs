@@ -62,7 +62,7 @@ public sealed class ModuleTests(Databases databases)
                 return saves ? services.Get<StockContext>().SaveChangesAsync(Cancelled) : Task.CompletedTask;
             })));
 
-        Assert.Contains("has changed StockContext", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("handler changed StockContext", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(0, await service.CountOrdersAsync());
         Assert.Equal(0, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(Cancelled)));
     }

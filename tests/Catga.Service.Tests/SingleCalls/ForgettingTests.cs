@@ -32,7 +32,7 @@ public sealed class ForgettingTests(Databases databases)
 
         Assert.True((await service.SendAsync(Work.That(AddOrder))).IsSuccess);
 
-        Assert.Contains("Error: Work has succeeded, but nobody has saved the changes in ShopContext", service.Log, StringComparison.Ordinal);
+        Assert.Contains("Error: Work succeeded, but its changes in ShopContext were not saved", service.Log, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class SettingTests(Databases databases)
 {
     [Theory]
     [InlineData("Catga:Jobs:MaxParallelRuns=abc", "Catga:Jobs:MaxParallelRuns is 'abc'; it must be a whole number")]
-    [InlineData("Catga:Jobs:MaxParallelRuns=0", "MaxParallelRuns must be 1 to 1,000")]
+    [InlineData("Catga:Jobs:MaxParallelRuns=0", "MaxParallelRuns must be between 1 and 1,000")]
     [InlineData("Catga:Jobs:KeptRuns:0=3", "Catga:Jobs:KeptRuns contains settings")]
     [InlineData("Catga:Job:KeptRuns=3", "Catga has no settings with these names: Catga:Job")]
     [InlineData("Catga:Jobs=3", "Catga:Jobs has a value")]

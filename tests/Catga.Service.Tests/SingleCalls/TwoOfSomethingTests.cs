@@ -52,7 +52,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
                 services.Get<StockContext>().Reservations.Add(new());
             })));
 
-        Assert.Contains("has changed StockContext", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("handler changed StockContext", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(0, await service.CountOrdersAsync());
     }
 
@@ -69,7 +69,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
         }));
 
         Assert.True(result.IsSuccess);
-        Assert.Contains("saves StockContext outside of its transaction", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("saves StockContext outside its transaction", service.Warnings, StringComparison.Ordinal);
     }
 
     [Theory]

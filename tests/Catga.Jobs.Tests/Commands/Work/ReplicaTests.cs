@@ -64,7 +64,7 @@ public sealed class ReplicaTests : IDisposable
         // The last part fails. If one statement took all rows, none of them would be gone.
         replica.Clock.Advance(TimeSpan.FromSeconds(30));
         await Eventually.HoldsAsync(
-            () => replica.Log.Lines.Any(line => line.Contains("Expired replies", StringComparison.Ordinal)),
+            () => replica.Log.Lines.Any(line => line.Contains("expired responses", StringComparison.Ordinal)),
             "the failure of the last part");
         int afterFailure = Count("CatgaReplies");
         _database.Execute("DROP TRIGGER KeepLast");

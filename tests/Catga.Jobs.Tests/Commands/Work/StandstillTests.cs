@@ -16,8 +16,8 @@ public sealed class StandstillTests : IDisposable
     public void Dispose() => _database.Dispose();
 
     [Theory]
-    [InlineData("CatgaJobRuns", "jobs", "Error: The jobs cannot be read or written")]
-    [InlineData("CatgaOutbox", "outbox", "Error: The outbox in the database cannot be read or written")]
+    [InlineData("CatgaJobRuns", "jobs", "Error: Failed to read or write jobs")]
+    [InlineData("CatgaOutbox", "outbox", "Error: The relay failed to read or write the outbox")]
     public async Task A_failure_is_logged_at_once_and_reaches_health_and_metrics_until_it_is_repaired(
         string table, string work, string logged)
     {

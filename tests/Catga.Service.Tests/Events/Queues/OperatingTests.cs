@@ -96,7 +96,7 @@ public sealed class OperatingTests(TestBroker broker)
 
         CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => shop.PublishAsync(new Billed(7)));
 
-        Assert.Contains("RoutingKey of ForMessage<Billed>() must return a text of at most 255 bytes", refusal.Message);
+        Assert.Contains("RoutingKey of ForMessage<Billed>() must return a string of at most 255 bytes", refusal.Message);
     }
 
     private static Task FailUnlessFirst(Call call)

@@ -109,7 +109,7 @@ public sealed class OwnBrokerTests(OwnBroker broker) : IClassFixture<OwnBroker>
 
         Assert.Equal(Enumerable.Range(0, 40), handled.Distinct());
         Assert.InRange(handled.Count, 40, 40 + lostChannels);
-        Assert.Equal(lostChannels, shop.Log.Split("has waited too long").Length - 1);
+        Assert.Equal(lostChannels, shop.Log.Split("broker timed out waiting").Length - 1);
     }
 
     [FromBus]

@@ -125,7 +125,7 @@ public sealed class OwnQueueTests(TestBroker broker)
 
         Assert.Equal(Enumerable.Range(0, 100), handled);
         Assert.Equal(49u, withBroker);
-        Assert.Contains("now delivers 4 messages in advance", shop.Log);
+        Assert.Contains("is now 4, which is the number of messages", shop.Log);
     }
 
     [Fact]

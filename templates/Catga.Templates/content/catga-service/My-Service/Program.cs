@@ -20,6 +20,6 @@ await using (AsyncServiceScope scope = app.Services.CreateAsyncScope())
 app.MapPost<PlaceOrder>("/orders");
 app.MapGet<ListOrders>("/orders");
 
-// Outside of Development, the page is closed until you add RequireAuthorization("your policy").
+// Outside Development, the dashboard denies access until you add RequireAuthorization("your policy").
 app.MapCatgaDashboard("/catga");
 app.Run();
