@@ -18,8 +18,8 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
 
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.ForgottenCall,
-        "A call that registers a service is missing",
-        "'{0}' needs {1}, but the program does not call {2}(). Add this call where you register the services.",
+        "A service registration call is missing",
+        "'{0}' needs {1}, but the program does not call {2}(). Add this call when you register services.",
         "Catga.Cluster",
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

@@ -17,7 +17,7 @@ internal sealed class HttpContextAnalyzer() : ClusterAnalyzer(Rule)
         Category,
         DiagnosticSeverity.Info,
         isEnabledByDefault: true,
-        description: "Headers, route and connection stay on the node that received the HTTP request.",
+        description: "The headers, route and connection stay on the node that received the HTTP request.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.HttpContext + ".md");
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)

@@ -37,7 +37,7 @@ internal static class JsonMembers
         if ((used is not null && unknown is null) || constructors.Any(each => each.Parameters.Length == 0))
             return null;
         return unknown is null
-            ? "has no public constructor, or several ones and none with [JsonConstructor]"
+            ? "has no public constructor, or has several and none with [JsonConstructor]"
             : $"has the constructor parameter '{unknown.Name}', but no public property with this name and type";
     }
 

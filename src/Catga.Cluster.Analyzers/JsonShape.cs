@@ -62,9 +62,9 @@ internal static class JsonShape
         }
 
         if (!type.IsAbstract && JsonMembers.ExplainCreation(type) is { } problem)
-            return $"{path} can be written, but not read back: {type.Name} {problem}";
+            return $"{path} can be serialized but not deserialized: {type.Name} {problem}";
         if (!type.IsAbstract && JsonMembers.HidesItsValue(type))
-            return $"{path} can be written, but not read back: {type.Name} keeps its value in private fields";
+            return $"{path} can be serialized but not deserialized: {type.Name} keeps its value in private fields";
         return JsonMembers.PropertiesOf(type)
             .Select(property => Explain(property.Type, $"{path}.{property.Name}", seen))
             .Concat(JsonMembers.FieldsOf(type).Select(field => Explain(field.Type, $"{path}.{field.Name}", seen)))
@@ -84,14 +84,14 @@ internal static class JsonShape
             or "Microsoft.AspNetCore.Http.HttpResponse" or "System.Security.Claims.ClaimsPrincipal"
             or "System.IO.Pipelines.PipeReader")
         {
-            return $"{path} is {type.Name}, which exists only on the node that has received the HTTP request";
+            return $"{path} is {type.Name}, which exists only on the node that received the HTTP request";
         }
 
         return isStream || name is "System.Type" or "System.Threading.CancellationToken" or "System.IntPtr"
             or "System.UIntPtr" or "System.Threading.Tasks.Task" or "System.Threading.Tasks.Task<TResult>"
             or "System.Threading.Tasks.ValueTask" or "System.Threading.Tasks.ValueTask<TResult>"
             or "System.Collections.Generic.IAsyncEnumerable<T>" or "System.IServiceProvider"
-                ? $"{path} is {type.ToDisplayString(Short)}, which cannot be written as JSON"
+                ? $"{path} is {type.ToDisplayString(Short)}, which cannot be serialized to JSON"
                 : null;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class LostValueAnalyzer : DiagnosticAnalyzer
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.LostValue,
-        "A forwarded handler reads a value that does not arrive",
+        "A forwarded handler reads a value that is not forwarded",
         "When a follower forwards the command, {0}",
         "Catga.Cluster",
         DiagnosticSeverity.Warning,

@@ -39,7 +39,7 @@ internal sealed class RequestUses(ITypeSymbol[] requests)
         let member = FindOrigin(value)
         where member is not null && HoldsObjects(member is IPropertySymbol property ? property.Type : null)
         select (test.Syntax.GetLocation(), $"the value from {NameOf(member)} is a JsonElement, because it is declared "
-            + "as object. Declare its real type, or JsonElement.");
+            + "as object. Declare it as its actual type or as JsonElement.");
 
     /// <summary>Finds the member of the request that an expression reads; null if it reads something else.</summary>
     private ISymbol? FindOrigin(IOperation? value)

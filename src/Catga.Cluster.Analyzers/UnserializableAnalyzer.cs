@@ -14,7 +14,7 @@ internal sealed class UnserializableAnalyzer() : ClusterAnalyzer(Rule)
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "The leader does not get values that cannot be serialized, or it refuses the command.",
+        description: "The leader does not get values that cannot be serialized, or it rejects the command.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.Unserializable + ".md");
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)

@@ -44,8 +44,9 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
 
     public string? FencingRefusal => _raft.AuditTrail is WriteAheadLog
         ? null
-        : "DotNext keeps no log on disk here, so its terms start again at 1 when all nodes restart, and fencing "
-            + "tokens would fall. Set Cluster:PersistentStatePath, or call UsePersistentLog for a cluster of your own.";
+        : "DotNext has no persistent log, so its terms restart at 1 when all nodes restart, and fencing tokens would "
+            + "decrease. Set Cluster:PersistentStatePath, or call UsePersistentLog if you configure the cluster "
+            + "yourself.";
 
     public EngineLeadership? Leadership => Volatile.Read(ref _lease)?.Leadership;
 
@@ -89,7 +90,8 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
     public async ValueTask<CatgaError?> StepDownAsync(string? successor, CancellationToken cancellationToken)
     {
         if (successor is not null)
-            return CatgaError.Invalid("DotNext elects the next leader itself. Hand leadership over without a name.");
+            return CatgaError.Invalid("DotNext elects the next leader itself. Hand leadership over without naming a "
+                + "successor.");
 
         try
         {
@@ -114,14 +116,14 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         MemberChange change, string member, CancellationToken cancellationToken)
     {
         if (change == MemberChange.Demote)
-            return CatgaError.Invalid("DotNext cannot take the vote of a member away. Remove the member instead.");
+            return CatgaError.Invalid("DotNext cannot remove a member's vote. Remove the member instead.");
 
         // Otherwise DotNext reports a success, but the members stay as they are.
         if (_raft.AuditTrail is not WriteAheadLog)
         {
             return CatgaError.Invalid(
-                "DotNext can change its members only with a log on disk. Set Cluster:PersistentStatePath, or call "
-                + "UsePersistentLog for a cluster of your own.");
+                "DotNext can change its members only with a persistent log. Set Cluster:PersistentStatePath, or call "
+                + "UsePersistentLog if you configure the cluster yourself.");
         }
 
         try

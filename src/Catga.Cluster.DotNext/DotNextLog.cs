@@ -8,7 +8,7 @@ internal static partial class DotNextLog
     internal static partial void Stopped(ILogger logger, Exception failure);
 
     [LoggerMessage(EventId = 3801, Level = LogLevel.Warning,
-        Message = "A request from {Address} to the cluster's endpoint was refused. Either it comes from a stranger, or "
-            + "the node there has another Cluster:Secret, or a clock that differs by more than {Tolerance}")]
+        Message = "This node rejected a request from {Address} to the cluster endpoint. Either the caller is not a "
+            + "cluster node, or it has a different Cluster:Secret, or its clock differs by more than {Tolerance}")]
     internal static partial void Refused(ILogger logger, string address, TimeSpan tolerance);
 }

@@ -38,8 +38,8 @@ internal sealed class PeerGuard(
         {
             handler = (handler as DelegatingHandler)?.InnerHandler ?? throw new InvalidOperationException(
                 $"The requests of DotNext's HTTP client '{node.Value.ClientHandlerName}' would not be signed. Leave "
-                + $"ClientHandlerName as it is ({PeerSigner.ClientName}), and configure that client "
-                + "with AddHttpClient instead of an IHttpMessageHandlerFactory of your own.");
+                + $"ClientHandlerName as it is ({PeerSigner.ClientName}), and configure that client with AddHttpClient "
+                + "instead of a custom IHttpMessageHandlerFactory.");
         }
     }
 

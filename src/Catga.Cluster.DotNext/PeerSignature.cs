@@ -53,8 +53,8 @@ internal sealed class PeerSignature(ClusterSecret secret, TimeProvider clock)
 
     private static byte[] DeriveKey(string? secret) => secret is null
         ? throw new InvalidOperationException(
-            "Cluster:Secret is missing. The nodes sign their requests to each other with it. Set it to the same text "
-            + "on all nodes, with at least 16 characters.")
+            "Cluster:Secret is missing. The nodes use it to sign their requests to each other. Set it to the same "
+            + "value on all nodes, with at least 16 characters.")
         : HKDF.DeriveKey(
             HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(secret), HMACSHA256.HashSizeInBytes,
             info: "catga dotnext requests 1"u8.ToArray());

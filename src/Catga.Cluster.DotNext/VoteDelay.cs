@@ -12,6 +12,6 @@ internal sealed class VoteDelay(OwnPort port, HttpClusterMemberConfiguration nod
         && types.First() is "PreVote"
         && !port.MayCampaign(TimeSpan.FromMilliseconds(node.LowerElectionTimeout))
             ? Task.FromException<HttpResponseMessage>(
-                new HttpRequestException("This node asks for no votes before its server listens."))
+                new HttpRequestException("This node does not request votes until its server is listening."))
             : base.SendAsync(request, cancellationToken);
 }

@@ -56,8 +56,9 @@ internal sealed class LeaderProxy(
         else if (context.Features.Get<IFormFeature>()?.Form is { Count: > 0 } or { Files.Count: > 0 })
         {
             throw new InvalidOperationException(
-                "The form of this request has been read, so it cannot be passed on to the leader. Call UseLeaderProxy "
-                + "before the middleware that reads it, such as UseHttpMethodOverride or UseAntiforgery.");
+                "The request cannot be proxied to the leader because its form has already been read. Call "
+                + "UseLeaderProxy before the middleware that reads the form, such as UseHttpMethodOverride or "
+                + "UseAntiforgery.");
         }
     }
 

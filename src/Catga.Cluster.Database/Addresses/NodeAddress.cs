@@ -23,11 +23,11 @@ internal static class NodeAddress
         }
         catch (FormatException)
         {
-            return (null, $"the server's address '{url}' cannot be read");
+            return (null, $"the server's address '{url}' cannot be parsed");
         }
 
         if (bound.IsUnixPipe || bound.IsNamedPipe || bound.Port == 0)
-            return (null, $"the server listens on {url}, which does not name a port");
+            return (null, $"the server listens on {url}, which does not specify a port");
         if (bound.Host is not ("+" or "*" or "0.0.0.0" or "[::]" or "::"))
             return ($"{bound.Scheme}://{bound.Host}:{bound.Port}", null);
         return own switch

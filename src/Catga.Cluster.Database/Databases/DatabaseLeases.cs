@@ -13,8 +13,8 @@ namespace Catga.Cluster.Database.Databases;
 /// </remarks>
 internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
 {
-    private const string FileLock = "the write lock of the database's file";
-    private const string RowLock = "the lock of the row 'leader' in CatgaLeases or CatgaFences";
+    private const string FileLock = "the write lock on the database file";
+    private const string RowLock = "the lock on the row 'leader' in CatgaLeases or CatgaFences";
 
     private readonly ApplicationDatabase _database;
     private readonly TimeSpan _longestStatement;
@@ -51,7 +51,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
     public long? Own { get; }
 
     public string? AwaitedLock => _isLocked
-        ? $"This node waits for {_lock}. A frozen process can hold it. End that process, or its session."
+        ? $"This node is waiting for {_lock}. A frozen process may hold it. End that process or its session."
         : null;
 
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
@@ -127,7 +127,7 @@ internal sealed class DatabaseLeases : ILeaseStore, ISessionLocks, IDisposable
             if (failure is DbException { SqlState: "42P01" or "42S02" } || IsSqliteWithoutTable(failure))
             {
                 throw new InvalidOperationException(
-                    "The database does not have the table CatgaLeases. Add a migration, or call CreateCatgaTablesAsync "
+                    "The database does not have the CatgaLeases table. Add a migration, or call CreateCatgaTablesAsync "
                     + "once.", failure);
             }
 

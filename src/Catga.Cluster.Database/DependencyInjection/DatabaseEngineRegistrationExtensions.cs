@@ -39,8 +39,8 @@ public static class DatabaseEngineRegistrationExtensions
         services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddDatabaseEngine)), configure);
         services.TryAddSingleton<ILeaseStore>(static provider => new DatabaseLeases(
             provider.GetService<ApplicationDatabase>() ?? throw new InvalidOperationException(
-                "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() too, where you "
-                + "register the services."),
+                "AddDatabaseEngine() needs a database. Call AddCatgaEntityFramework<TDbContext>() when you register "
+                + "services."),
             provider.GetService<ProcessHeartbeat>(),
             provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value,
             provider.GetService<ThreadPoolWatch>()));
@@ -74,7 +74,7 @@ public static class DatabaseEngineRegistrationExtensions
             && services.Any(service => service.ServiceType == typeof(ITransactionFence)))
         {
             throw new InvalidOperationException(
-                "The database elects the leader already. Call AddEtcdEngine before UseDatabase or WithDatabase.");
+                "The database already elects the leader. Call AddEtcdEngine before WithDatabase or UseDatabase.");
         }
 
         services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddEtcdEngine)), configure);
@@ -139,7 +139,7 @@ public static class DatabaseEngineRegistrationExtensions
             return;
 
         SocketsHttpHandler sockets = handler as SocketsHttpHandler ?? throw new InvalidOperationException(
-            $"The certificates of Cluster:Etcd need a SocketsHttpHandler, but the client has {handler.GetType()}.");
+            $"The certificates in Cluster:Etcd need a SocketsHttpHandler, but the client has {handler.GetType()}.");
         EtcdCertificates.Apply(options, sockets.SslOptions);
     }
 

@@ -37,7 +37,7 @@ internal sealed class EtcdCertificates(IReadOnlyList<Uri> members) : IValidateOp
         if ((options.CertificateFile ?? options.AuthorityFile) is not null
             && members.FirstOrDefault(member => member.Scheme == Uri.UriSchemeHttp) is { } plain)
         {
-            return ValidateOptionsResult.Fail($"Cluster:Etcd names a certificate, but {plain} does not use https.");
+            return ValidateOptionsResult.Fail($"Cluster:Etcd specifies a certificate, but {plain} does not use https.");
         }
 
         try
@@ -48,7 +48,7 @@ internal sealed class EtcdCertificates(IReadOnlyList<Uri> members) : IValidateOp
         catch (Exception failure) when (failure
             is IOException or CryptographicException or UnauthorizedAccessException or ArgumentException)
         {
-            return ValidateOptionsResult.Fail($"A file that Cluster:Etcd names cannot be used: {failure.Message}");
+            return ValidateOptionsResult.Fail($"A file specified in Cluster:Etcd cannot be used: {failure.Message}");
         }
     }
 
@@ -56,6 +56,6 @@ internal sealed class EtcdCertificates(IReadOnlyList<Uri> members) : IValidateOp
     {
         X509Certificate2Collection all = [];
         all.ImportFromPemFile(file);
-        return all.Count > 0 ? all : throw new IOException($"{file} contains no certificate in the format PEM.");
+        return all.Count > 0 ? all : throw new IOException($"{file} contains no certificate in PEM format.");
     }
 }

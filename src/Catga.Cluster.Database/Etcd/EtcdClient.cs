@@ -51,7 +51,7 @@ internal sealed class EtcdClient(Func<HttpClient> createClient, IReadOnlyList<Ur
             }
         }
 
-        throw new IOException($"No member of etcd accepts the request. {string.Join("; ", reasons)}.");
+        throw new IOException($"No etcd member accepted the request. {string.Join("; ", reasons)}.");
     }
 
     private async Task<T> AskAsync<T>(Func<EtcdCall, Task<T>> ask, EtcdCall call)

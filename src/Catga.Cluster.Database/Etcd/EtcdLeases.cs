@@ -94,8 +94,8 @@ internal sealed class EtcdLeases(EtcdClient etcd, string cluster, ILogger<EtcdLe
         catch (JsonException failure)
         {
             throw new InvalidOperationException(
-                $"The key {Encoding.UTF8.GetString(pair.Key)} of etcd is not a lease of Catga. Give the cluster a name "
-                + "with which no other keys begin.",
+                $"The etcd key {Encoding.UTF8.GetString(pair.Key)} is not a Catga lease. Give the cluster a name that "
+                + "is not a prefix of other keys.",
                 failure);
         }
     }

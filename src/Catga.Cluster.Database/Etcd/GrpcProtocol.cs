@@ -61,7 +61,7 @@ internal sealed class GrpcProtocol : IEtcdProtocol
         using HttpResponseMessage response = await call.Client.SendAsync(request, call.Cancelled).ConfigureAwait(false);
         byte[] answer = await response.Content.ReadAsByteArrayAsync(call.Cancelled).ConfigureAwait(false);
         if (!int.TryParse(Find(response, "grpc-status"), CultureInfo.InvariantCulture, out int status))
-            throw new EtcdException(0, $"The answer is not one of gRPC, but HTTP {(int)response.StatusCode}");
+            throw new EtcdException(0, $"Expected a gRPC response, but received HTTP {(int)response.StatusCode}");
         return status == 0 && answer.Length >= FrameBytes
             ? ProtoMessage.Parse(answer[FrameBytes..])
             : throw new EtcdException(status, Uri.UnescapeDataString(Find(response, "grpc-message") ?? "no reason"));

@@ -54,7 +54,7 @@ internal sealed class JsonProtocol : IEtcdProtocol
         }
 
         string advice = text.Contains("CommonName", StringComparison.Ordinal)
-            ? ". Name the certificate in Cluster:Etcd:CertificateFile, and not in the handler of the HTTP client"
+            ? ". Set the certificate in Cluster:Etcd:CertificateFile, not in the HTTP client's handler"
             : "";
         return new(0, $"HTTP {status}: {text[..int.Min(text.Length, LongestReason)]}{advice}");
     }

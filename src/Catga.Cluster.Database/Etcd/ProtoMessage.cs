@@ -25,7 +25,7 @@ internal sealed class ProtoMessage
                 NumberKind => message.With(tag >> KindBits, number),
                 BytesKind when number >= 0 && number <= bytes.Length - reader.BaseStream.Position =>
                     message.With(tag >> KindBits, reader.ReadBytes((int)number)),
-                _ => throw new IOException("The answer is not a message of etcd."),
+                _ => throw new IOException("The response is not an etcd message."),
             };
         }
 

@@ -47,8 +47,8 @@ internal sealed class LeaseEngine : IClusterEngine, IStartsEarly, IHostedLifecyc
     public EngineLeadership? Leadership => _node.Leadership;
 
     private string? Problem => _store.AwaitedLock
-        ?? (_isFailing ? "This node cannot reach the leases of the cluster. Its log says why." : null)
-        ?? (_rival is null ? null : "Another process has the name of this node. The log says which one.");
+        ?? (_isFailing ? "This node cannot reach the cluster leases. See its log for details." : null)
+        ?? (_rival is null ? null : "Another process has the same name as this node. See the log for details.");
 
     public IDisposable OnChanged(Action changed) => _subscribers.Add(_ => changed());
 
@@ -82,14 +82,14 @@ internal sealed class LeaseEngine : IClusterEngine, IStartsEarly, IHostedLifecyc
         MemberChange change, string member, CancellationToken cancellationToken)
     {
         if (change == MemberChange.Demote)
-            return CatgaError.Invalid("Members have no votes here. Remove the member instead.");
+            return CatgaError.Invalid("Members do not vote with this engine. Remove the member instead.");
         if (Leadership is null)
             return ClusterErrors.NotLeader(Status.LeaderEndpoint);
         if (change == MemberChange.Add)
         {
             return Status.Members.Any(known => known.Endpoint == member)
                 ? null
-                : CatgaError.Unavailable($"No node runs at {member}. A node adds itself when it starts.");
+                : CatgaError.Unavailable($"No node is running at {member}. A node adds itself when it starts.");
         }
 
         try
@@ -97,7 +97,7 @@ internal sealed class LeaseEngine : IClusterEngine, IStartsEarly, IHostedLifecyc
             return await OnPoolAsync(_node.RemoveAsync(member, cancellationToken)).ConfigureAwait(false) switch
             {
                 true => null,
-                false => CatgaError.Unavailable("The member changed at the same time. Try again."),
+                false => CatgaError.Unavailable("The member was changed concurrently. Try again."),
                 null => ClusterErrors.NotLeader(Status.LeaderEndpoint),
             };
         }

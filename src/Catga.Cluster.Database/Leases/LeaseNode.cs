@@ -121,8 +121,8 @@ internal sealed class LeaseNode
             if (next is null)
             {
                 return successor is null
-                    ? CatgaError.Unavailable("No other node runs, so leadership was not handed over.")
-                    : CatgaError.Invalid($"{successor} does not run or cannot lead, so it did not take over.");
+                    ? CatgaError.Unavailable("No other node is running, so leadership was not handed over.")
+                    : CatgaError.Invalid($"{successor} is not running or cannot lead, so it did not take over.");
             }
 
             // The others need a moment to see that the lease is free.
@@ -259,7 +259,7 @@ internal sealed class LeaseNode
             }
             catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
             {
-                throw new TimeoutException("There was no answer in time.", late);
+                throw new TimeoutException("The request timed out.", late);
             }
         }
         finally

@@ -51,7 +51,7 @@ public static class KubernetesEngineRegistrationExtensions
         ?? (KubernetesClientConfiguration.IsInCluster()
             ? KubernetesClientConfiguration.InClusterConfig()
             : throw new InvalidOperationException(
-                "AddKubernetesEngine() finds no service account, so this process does not run in a pod, or the pod has "
-                + "automountServiceAccountToken: false. Outside of Kubernetes, leave the call out, or register a "
+                "AddKubernetesEngine() found no service account. Either this process is not running in a pod, or the "
+                + "pod has automountServiceAccountToken: false. Outside Kubernetes, remove the call or register a "
                 + "KubernetesClientConfiguration."));
 }

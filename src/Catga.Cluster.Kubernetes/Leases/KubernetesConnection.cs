@@ -51,14 +51,14 @@ internal sealed class KubernetesConnection : IDisposable
             Dispose();
             _hasRights &= refusal.Response.StatusCode != HttpStatusCode.Forbidden;
             throw new IOException(
-                $"Kubernetes has answered {(int)refusal.Response.StatusCode}: {ReasonOf(refusal)}", refusal);
+                $"Kubernetes responded with {(int)refusal.Response.StatusCode}: {ReasonOf(refusal)}", refusal);
         }
         catch (HttpRequestException failure)
         {
             string server = client.BaseUri.Authority;
             Dispose();
             throw new IOException(
-                $"Kubernetes does not answer at {server}: {failure.GetBaseException().Message}", failure);
+                $"Kubernetes is not responding at {server}: {failure.GetBaseException().Message}", failure);
         }
         catch (Exception)
         {
@@ -84,7 +84,7 @@ internal sealed class KubernetesConnection : IDisposable
         if (!_hasRights)
         {
             throw new InvalidOperationException(
-                $"The service account of this pod may not {string.Join(" or ", missing)} leases in the namespace "
+                $"This pod's service account may not {string.Join(" or ", missing)} leases in the namespace "
                 + $"{Namespace}. Bind it to a Role with the verbs {string.Join(", ", Verbs)} for the resource leases "
                 + $"of the API group {V1Lease.KubeGroup}.");
         }

@@ -16,7 +16,7 @@ internal sealed class KubernetesLeases(KubernetesConnection server, LeaseObjects
             leases => leases.ListNamespacedLeaseAsync(
                 server.Namespace, labelSelector: objects.Selector, cancellationToken: cancellationToken),
             cancellationToken).ConfigureAwait(false)
-            ?? throw new IOException("The server does not know leases, so it is not an API server of Kubernetes.");
+            ?? throw new IOException("The server does not support leases, so it is not a Kubernetes API server.");
 
         // Somebody can copy an object under another name.
         _known = list.Items.Select(lease => (Record: LeaseObjects.Read(lease), Object: lease))
@@ -71,7 +71,7 @@ internal sealed class KubernetesLeases(KubernetesConnection server, LeaseObjects
         return _known.ContainsKey(next.Name) ? false : throw new InvalidOperationException(
             $"The lease {objects.NameOf(next.Name)} cannot be created in the namespace {server.Namespace}. Another "
             + $"program has a lease with this name and without the label {objects.Selector}, or the namespace does not "
-            + "exist. Give AddKubernetesEngine another name.");
+            + "exist. Pass a different name to AddKubernetesEngine.");
     }
 
     private bool Keep(LeaseRecord record, V1Lease? written)

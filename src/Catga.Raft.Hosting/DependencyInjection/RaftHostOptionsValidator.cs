@@ -138,7 +138,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
 
         if (problem is not null)
             yield return Sentence(
-                nameof(options.PersistentStatePath), path, $"a folder that can be written: {problem}");
+                nameof(options.PersistentStatePath), path, $"a writable folder: {problem}");
     }
 
     private static bool IsEndpoint(Uri endpoint) =>

@@ -53,10 +53,10 @@ internal ref struct ByteReader(ReadOnlyMemory<byte> bytes)
     {
         long count = Unsigned();
         if (count > most)
-            throw new InvalidDataException($"A list has {count} items, and at most {most} are allowed.");
+            throw new InvalidDataException($"A list has {count} items, but at most {most} are allowed.");
         return count <= Remaining / leastBytesEach
             ? (int)count
-            : throw new InvalidDataException($"A list has {count} items, and only {Remaining} bytes follow.");
+            : throw new InvalidDataException($"A list has {count} items, but only {Remaining} bytes follow.");
     }
 
     public ulong Fixed() => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)));
@@ -81,7 +81,7 @@ internal ref struct ByteReader(ReadOnlyMemory<byte> bytes)
         ReadOnlySpan<byte> text = Take(Count(most: mostBytes));
         return Utf8.IsValid(text)
             ? Encoding.UTF8.GetString(text)
-            : throw new InvalidDataException("A text is not UTF-8.");
+            : throw new InvalidDataException("A string is not valid UTF-8.");
     }
 
     public string? OptionalText() => Flag() ? Text() : null;
@@ -100,7 +100,7 @@ internal ref struct ByteReader(ReadOnlyMemory<byte> bytes)
     private ReadOnlySpan<byte> Take(int count)
     {
         if (count > Remaining)
-            throw new InvalidDataException($"{count} bytes are expected, and only {Remaining} follow.");
+            throw new InvalidDataException($"{count} bytes were expected, but only {Remaining} follow.");
         _position += count;
         return _bytes.Slice(_position - count, count);
     }

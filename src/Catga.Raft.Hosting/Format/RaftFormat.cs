@@ -13,7 +13,7 @@ internal static class RaftFormat
     public static void Count(this ByteWriter writer, int count, int most)
     {
         if (count > most)
-            throw new InvalidDataException($"A list has {count} items, and at most {most} are allowed.");
+            throw new InvalidDataException($"A list has {count} items, but at most {most} are allowed.");
         writer.Number(count);
     }
 

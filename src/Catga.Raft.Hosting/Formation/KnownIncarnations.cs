@@ -20,11 +20,11 @@ internal sealed class KnownIncarnations
         {
             if (_ended.Contains(peer.Self))
             {
-                return $"The node {peer.Self.Node} at {peer.Endpoint} runs with an old state folder. It has run with a "
-                    + "newer one since, and the cluster uses that one. Stop the node, delete the folder "
-                    + $"{FolderName.Of(peer.Self.Node)} in its PersistentStatePath, and start it again. That is safe: "
-                    + "the cluster does not count on the old folder any more, and the node learns the whole state from "
-                    + "the other nodes.";
+                return $"The node {peer.Self.Node} at {peer.Endpoint} is running with an old state folder. It has "
+                    + "since run with a newer one, which the cluster uses. Stop the node, delete the folder "
+                    + $"{FolderName.Of(peer.Self.Node)} in its PersistentStatePath, and start it again. This is safe: "
+                    + "the cluster no longer relies on the old folder, and the node receives the whole state from the "
+                    + "other nodes.";
             }
 
             foreach ((MemberId member, Uri endpoint) in _newest.Values)

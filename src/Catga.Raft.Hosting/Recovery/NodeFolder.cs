@@ -27,7 +27,7 @@ internal static class NodeFolder
         return folders switch
         {
             [string only] => Path.GetFullPath(only),
-            [] => throw new NodeStorageException($"The folder {statePath} contains no state of a node."),
+            [] => throw new NodeStorageException($"The folder {statePath} contains no node state."),
             _ => throw new NodeStorageException(
                 $"The folder {statePath} contains the state of several nodes: "
                 + $"{string.Join(", ", folders.Select(Path.GetFileName).Order())}. Choose one of them."),
@@ -46,7 +46,7 @@ internal static class NodeFolder
         {
             throw new NodeStorageException(
                 $"The folder {folder} is not empty: it contains {first}. A backup needs a new folder. Move this "
-                + "one away, or choose another one.");
+                + "folder, or choose a different one.");
         }
     }
 
@@ -100,14 +100,14 @@ internal static class NodeFolder
     public static NodeStorage Open(string folder, NodeId? node)
     {
         if (!File.Exists(Path.Combine(folder, IdentityFile.Name)))
-            throw new NodeStorageException($"The folder {folder} contains no state of a node.");
+            throw new NodeStorageException($"The folder {folder} contains no node state.");
 
         NodeStorage storage = NodeStorage.Open(DiskFiles.Take(folder), new StorageSettings(), NullLogger.Instance);
         NodeId found = storage.Identity!.Self.Node;
         if (node is null || found == node)
             return storage;
         storage.Dispose();
-        throw new NodeStorageException($"The folder {folder} contains the state of {found}, and not of {node}.");
+        throw new NodeStorageException($"The folder {folder} contains the state of {found}, not of {node}.");
     }
 
     private static void Move(string from, string to)

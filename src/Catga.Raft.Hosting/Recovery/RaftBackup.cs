@@ -65,7 +65,7 @@ public static class RaftBackup
             if (reader.Header.Cluster is not null)
                 return reader;
             reader.Dispose();
-            throw new NodeStorageException("The file is a node's snapshot, and not a backup.", path, 0);
+            throw new NodeStorageException("The file is a node's snapshot, not a backup.", path, 0);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

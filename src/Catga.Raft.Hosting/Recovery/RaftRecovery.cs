@@ -111,7 +111,7 @@ public static class RaftRecovery
         return level <= FeatureLevels.Newest
             ? reader.Header
             : throw new NodeStorageException(
-                $"The backup is at feature level {level}, and this version supports levels up to "
+                $"The backup is at feature level {level}, but this version supports levels up to "
                 + $"{FeatureLevels.Newest}: use a newer version.", backup, 0);
     }
 

@@ -27,7 +27,7 @@ internal sealed class NodeMetrics : IDisposable
         _elections = _meter.CreateCounter<long>(
             RaftTelemetry.Elections, "{election}", "Elections that this node has started.");
         _lateHeartbeats = _meter.CreateCounter<long>(
-            RaftTelemetry.LateHeartbeats, "{heartbeat}", "Messages of the leader that arrived late.");
+            RaftTelemetry.LateHeartbeats, "{heartbeat}", "Messages from the leader that arrived late.");
         _responseTime = _meter.CreateHistogram<double>(
             RaftTelemetry.ResponseTime, "s", "The time until a member replies to the leader.", tags: null,
             new InstrumentAdvice<double>

@@ -125,8 +125,8 @@ internal sealed class RunningNode
             return identity.Self.Node == name
                 ? identity
                 : throw new InvalidOperationException(
-                    $"The stored state belongs to the node {identity.Self.Node}, and this node is {name}. Give "
-                    + "each node its own folder, or start it with the name of its state.");
+                    $"The stored state belongs to the node {identity.Self.Node}, but this node is {name}. Give each "
+                    + "node its own folder, or start it with the name in its stored state.");
         }
 
         Incarnation incarnation = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));

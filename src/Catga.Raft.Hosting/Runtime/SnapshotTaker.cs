@@ -98,7 +98,7 @@ internal static class SnapshotContent
         if (version < 0)
             return false;
         if (version != Version)
-            throw new InvalidDataException($"The snapshot has the format {version}, and this program reads {Version}.");
+            throw new InvalidDataException($"The snapshot has format {version}, but this program reads {Version}.");
 
         state.Restore(content);
         return true;

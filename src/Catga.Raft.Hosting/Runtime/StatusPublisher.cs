@@ -98,13 +98,14 @@ internal sealed class StatusPublisher(
     {
         if (membership is { Phase: ClusterPhase.Joining, Consensus: null, Self.JoinsExisting: false })
         {
-            return "The other nodes have a cluster, and have not added this node. If it is new, set JoinsExisting to "
-                + "true. If all nodes are new, give them the same Members, and start them without state.";
+            return "The other nodes already form a cluster and have not added this node. If it is new, set "
+                + "JoinsExisting to true. If all nodes are new, give them the same Members, and start them without "
+                + "state.";
         }
 
         return membership.Phase is ClusterPhase.Forming or ClusterPhase.Joining && _refused is var (peer, reason)
             && membership.KnownPeers.Connected.All(each => each.Endpoint != peer)
-            ? $"This node belongs to no cluster yet, because a connection is refused: {reason}"
+            ? $"This node has not joined a cluster yet because a connection was rejected: {reason}"
             : null;
     }
 

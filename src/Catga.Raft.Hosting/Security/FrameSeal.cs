@@ -50,7 +50,7 @@ internal sealed class FrameSeal(ReadOnlySpan<byte> key) : IDisposable
     {
         int length = BinaryPrimitives.ReadInt32LittleEndian(start);
         if (length < OverheadBytes - LengthBytes || length > maxFrameBytes - LengthBytes)
-            throw new InvalidDataException($"a frame has {length} bytes, and at most {maxFrameBytes} are allowed");
+            throw new InvalidDataException($"a frame has {length} bytes, but at most {maxFrameBytes} are allowed");
         return length + LengthBytes;
     }
 
@@ -59,7 +59,7 @@ internal sealed class FrameSeal(ReadOnlySpan<byte> key) : IDisposable
     {
         ReadOnlySpan<byte> header = frame[..HeaderBytes];
         if (header[4] != Version)
-            throw new InvalidDataException($"a frame has version {header[4]} and not {Version}");
+            throw new InvalidDataException($"a frame has version {header[4]} instead of {Version}");
         long sequence = BinaryPrimitives.ReadInt64LittleEndian(header[6..]);
         if (sequence != _sequence)
             throw new InvalidDataException($"frame {sequence} was received instead of frame {_sequence}");

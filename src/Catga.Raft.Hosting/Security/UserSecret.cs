@@ -116,13 +116,13 @@ internal static partial class UserSecret
         catch (InvalidDataException wrong)
         {
             throw new NodeStorageException(
-                $"The secret in {file} cannot be trusted. {wrong.Message} Stop the nodes of this user and delete the "
-                + $"file: the next start makes a new one. Or: {Advice}.", wrong);
+                $"The secret in {file} cannot be trusted. {wrong.Message} Stop this user's nodes and delete the file: "
+                + $"the next startup creates a new one. Or: {Advice}.", wrong);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new NodeStorageException(
-                $"There is no Cluster:Secret, and the file that takes its place cannot be used: {failure.Message} "
+                $"Cluster:Secret is not set, and the fallback secret file cannot be used: {failure.Message} "
                 + $"{Advice}.", failure);
         }
     }

@@ -232,6 +232,6 @@ internal sealed class NodeStorage : IRaftStorage
         exception is IOException or UnauthorizedAccessException;
 
     private static NodeStorageException AccessFailed(string folder, Exception exception) => new(
-        $"The node's state in {folder} cannot be read or written: {exception.Message} The node stops, "
-        + "and acknowledges nothing that is not stored.", exception);
+        $"The node's state in {folder} cannot be read or written: {exception.Message} The node is stopping and does "
+        + "not acknowledge unstored data.", exception);
 }

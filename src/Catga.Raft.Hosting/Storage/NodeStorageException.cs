@@ -36,8 +36,8 @@ public sealed class NodeStorageException : Exception
 
     /// <summary>Adds the folder and the remedy to an exception about a damaged file.</summary>
     internal NodeStorageException In(string folder) => new(
-        $"{Message} The state in {folder} is damaged. If a majority of the nodes has its state, move this folder away "
-        + "and start again: the node then joins as a new member, and gets the state from the others. Otherwise, "
-        + "recover a surviving node, or restore a backup.",
+        $"{Message} The state in {folder} is damaged. If a majority of the nodes still have their state, move this "
+        + "folder elsewhere and restart: the node then joins as a new member and gets the state from the others. "
+        + "Otherwise, recover a surviving node, or restore a backup.",
         this);
 }

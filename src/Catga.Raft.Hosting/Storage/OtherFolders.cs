@@ -34,9 +34,9 @@ internal sealed class OtherFolders(string? statePath, IReadOnlyList<(string Name
             return null;
 
         string folders = string.Join(", ", left.Select(each => $"'{each.Name}' (NodeId {each.Identity.Self.Node})"));
-        string problem = "This cluster lacks the data that an earlier name or address has left in PersistentStatePath, "
-            + $"in {folders}. To go on with that data, stop all nodes, move their new folders away, and start with "
-            + "that NodeId. Otherwise, move the old data away, and restart.";
+        string problem = "This cluster lacks the data that an earlier name or address left in PersistentStatePath, in "
+            + $"{folders}. To keep using that data, stop all nodes, move their new folders elsewhere, and start with "
+            + "that NodeId. Otherwise, move the old data elsewhere and restart.";
         NodeStorageLog.LeftBehind(logger, Path.GetFullPath(statePath!), problem);
         return problem;
     }

@@ -60,7 +60,7 @@ internal static class CertificateProblems
 
 /// <summary>Thrown while a connection opens, when this node does not accept the certificate of the server.</summary>
 internal sealed class CertificateRefusedException(CertificateProblem problem, X509Certificate2? certificate)
-    : AuthenticationException($"its certificate is refused: {problem.Describe(certificate)}")
+    : AuthenticationException($"its certificate was rejected: {problem.Describe(certificate)}")
 {
     public CertificateProblem Problem => problem;
 

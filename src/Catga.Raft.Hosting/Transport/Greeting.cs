@@ -53,7 +53,7 @@ internal sealed class HandshakeChannel(Stream stream)
         if (length < minBytes || length > maxBytes)
         {
             throw new InvalidDataException(
-                $"A handshake message has {length} bytes, and {minBytes} to {maxBytes} are allowed.");
+                $"A handshake message has {length} bytes, but {minBytes} to {maxBytes} are allowed.");
         }
 
         ReadOnlyMemory<byte> part =

@@ -33,7 +33,7 @@ internal static class HelloCodec
         return writer.Length <= WireLimits.HelloBytes
             ? writer.ToArray()
             : throw new InvalidDataException(
-                $"A hello has {writer.Length} bytes, and at most {WireLimits.HelloBytes} are allowed.");
+                $"A hello message has {writer.Length} bytes, but at most {WireLimits.HelloBytes} are allowed.");
     }
 
     public static PeerHello Decode(ReadOnlyMemory<byte> bytes)

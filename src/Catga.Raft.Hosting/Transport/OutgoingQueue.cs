@@ -192,7 +192,7 @@ internal sealed class FrameFiller(OutgoingQueue queue, int maxPayloadBytes)
     {
         if (_writer.Length <= maxPayloadBytes)
             return true;
-        _dropped = $"it has {_writer.Length} bytes, and a frame has room for {maxPayloadBytes}";
+        _dropped = $"it has {_writer.Length} bytes, but a frame has room for {maxPayloadBytes}";
         return false;
     }
 }

@@ -39,7 +39,7 @@ internal sealed class PeerCertificates
         context.Response.Headers.Connection = "close";
         CertificateProblem problem = CertificateProblems.Find(certificate, clock.GetUtcNow());
         context.Response.Headers[Header] = problem.ToString();
-        return $"the caller shows no certificate that this node accepts: {problem.Describe(certificate)}";
+        return $"the caller presented no certificate that this node accepts: {problem.Describe(certificate)}";
     }
 
     /// <summary>Reads the notice of another node that refuses the certificate of this server.</summary>
@@ -86,7 +86,7 @@ internal sealed class PeerCertificates
             : null;
 
     private string RefusalOf(CertificateProblem problem) =>
-        $"it refuses the certificate of this node: {problem.Describe(Own)}";
+        $"it rejected the certificate of this node: {problem.Describe(Own)}";
 
     // The request contains nothing secret, because the receiver has not proved who it is.
     private static async Task SendNoticeAsync(Uri node, CertificateRefusedException refusal)

@@ -55,7 +55,7 @@ internal sealed class PeerConnector : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new PeerConnectionException(PeerConnectionFailure.Unreachable, "it did not answer in time");
+            throw new PeerConnectionException(PeerConnectionFailure.Unreachable, "it did not respond in time");
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class PeerConnector : IDisposable
         if (_certificates.Explain(response) is { } refusal)
             throw new PeerConnectionException(PeerConnectionFailure.NotAuthenticated, refusal);
 
-        string answer = $"it answers {(int)response.StatusCode} instead of opening a connection";
+        string answer = $"it responded with {(int)response.StatusCode} instead of opening a connection";
         throw response.StatusCode switch
         {
             HttpStatusCode.ServiceUnavailable => new PeerConnectionException(PeerConnectionFailure.Unreachable, answer),

@@ -55,7 +55,7 @@ internal sealed class PeerEndpoint
         }
         else if (!_failedProofs.Allows(address))
         {
-            Reject(context, "too many authentications from there have failed");
+            Reject(context, "too many authentication attempts from that address have failed");
         }
         else if (!_transport.IsOpen)
         {
@@ -129,11 +129,11 @@ internal static class UpgradeRequestCheck
         }
         else if (options.Secret is null)
         {
-            return "the caller shows no certificate, and this node has no Cluster:Secret";
+            return "the caller presented no certificate, and this node has no Cluster:Secret";
         }
 
         return UpgradeProof.IsRight(secret, context.Request.Headers[UpgradeProof.Header].ToString())
             ? null
-            : "the caller does not prove that it knows the secret: is Cluster:Secret the same on both nodes?";
+            : "the caller did not prove that it knows the secret: is Cluster:Secret the same on both nodes?";
     }
 }

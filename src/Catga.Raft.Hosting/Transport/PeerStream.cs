@@ -146,7 +146,7 @@ internal sealed class PeerStream
                 return true;
             case FrameKind.Closing:
                 string closingMessage = PeerCheckResult.DecodeReason(payload.Span);
-                TryEnd(new StreamEnd($"it says: {closingMessage}", IsFault: false, ClosingMessage: null));
+                TryEnd(new StreamEnd($"it reported: {closingMessage}", IsFault: false, ClosingMessage: null));
                 _queue.Complete();
                 return false;
             default:

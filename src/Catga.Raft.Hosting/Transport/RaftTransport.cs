@@ -143,7 +143,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         _spares.CloseAll();
         PeerStream[] streams = [.. _table.All];
         foreach (PeerStream stream in streams)
-            stream.Close("this node stops");
+            stream.Close("this node is stopping");
 
         // The wait is limited, because the node must also stop if an event handler never returns.
         await Task.WhenAll([.. streams.Select(stream => stream.Ended), .. dialers.Select(dialer => dialer.Ended)])
@@ -174,7 +174,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         if (SpareStreams.IsSpare(peer))
             return _spares.Check(peer);
         if (_isDisposed)
-            return new PeerCheckResult(PeerCheckOutcome.Refused, "this node stops");
+            return new PeerCheckResult(PeerCheckOutcome.Refused, "this node is stopping");
         if (events.CheckPeer(peer) is { } refusal)
             return new PeerCheckResult(PeerCheckOutcome.Refused, refusal);
         return _table.IsDuplicate(description) ? PeerCheckResult.Duplicate : PeerCheckResult.Accepted;
@@ -241,7 +241,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     private async Task RunAsync(PeerStream stream, Action breakOff, ITransportEvents events)
     {
         if (Volatile.Read(ref _isDisposed))
-            stream.Close("this node stops");
+            stream.Close("this node is stopping");
         _logThrottle.Forget($"{stream.Member} at {stream.Peer.Endpoint}");
         TransportLog.Connected(_logger, stream.Member, stream.Peer.Endpoint);
         try

@@ -151,7 +151,7 @@ internal sealed class StreamOpening(
         (PeerConnectionFailure Failure, string Reason)? refusal = (own.Kind, other.Kind) switch
         {
             (PeerCheckOutcome.Refused, _) => (PeerConnectionFailure.Refused, own.Reason),
-            (_, PeerCheckOutcome.Refused) => (PeerConnectionFailure.Refused, $"it refuses this node: {other.Reason}"),
+            (_, PeerCheckOutcome.Refused) => (PeerConnectionFailure.Refused, $"it rejected this node: {other.Reason}"),
             (PeerCheckOutcome.Accepted, PeerCheckOutcome.Accepted) => null,
             _ => (PeerConnectionFailure.Duplicate, "there is already a connection to it"),
         };

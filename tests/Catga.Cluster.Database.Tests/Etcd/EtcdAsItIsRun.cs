@@ -9,7 +9,7 @@ namespace Catga.Cluster.Database.Tests.Etcd;
 [Trait("Suite", "Full")]
 public sealed class EtcdAsItIsRun
 {
-    private const string Problem = "The leases cannot be read";
+    private const string Problem = "This node cannot read or update the cluster leases";
 
     private static readonly string[] User = ["Cluster:Etcd:User=shop", "Cluster:Etcd:Password=secret"];
 

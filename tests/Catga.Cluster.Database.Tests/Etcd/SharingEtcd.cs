@@ -52,7 +52,7 @@ public sealed class SharingEtcd
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Open(etcd, "shop").ReadAsync(Cancelled));
 
-        Assert.StartsWith("The key shop/colour of etcd is not a lease of Catga.", refusal.Message);
+        Assert.StartsWith("The etcd key shop/colour is not a Catga lease.", refusal.Message);
     }
 
     private EtcdLeases Open(EtcdMembers etcd, string cluster) => new(

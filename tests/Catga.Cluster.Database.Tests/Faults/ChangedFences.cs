@@ -32,6 +32,6 @@ public sealed class ChangedFences(TestServers servers)
 
         Assert.Null((await writing).Error);
         Assert.True((await database.Notes.SingleAsync(Cancelled)).Term > term);
-        Assert.Single(replicas.Log, line => line.Contains("'leader' of CatgaFences", StringComparison.Ordinal));
+        Assert.Single(replicas.Log, line => line.Contains("'leader' row in CatgaFences", StringComparison.Ordinal));
     }
 }

@@ -118,7 +118,7 @@ public sealed class FrozenLocks(TestServers servers)
         {
             await Poll.UntilAsync("the health check names the lock", async () =>
                 await replicas.CheckHealthAsync(follower) is { Status: HealthStatus.Unhealthy, Description: { } text }
-                && text.StartsWith("This node waits for the write lock of the database", StringComparison.Ordinal));
+                && text.StartsWith("This node is waiting for the write lock on the database", StringComparison.Ordinal));
         }
 
         await replicas.LeaderAsync();

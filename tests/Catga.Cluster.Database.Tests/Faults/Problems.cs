@@ -24,7 +24,7 @@ public sealed class Problems(TestServers servers)
             kind == DatabaseKind.MariaDb ? "DROP TABLE `CatgaLeases`" : "DROP TABLE \"CatgaLeases\"", Cancelled);
 
         await RecoverAsync(
-            kind, connection, "The database does not have the table CatgaLeases.",
+            kind, connection, "The database does not have the CatgaLeases table.",
             () => database.CreateCatgaTablesAsync(Cancelled));
     }
 
@@ -78,7 +78,7 @@ public sealed class Problems(TestServers servers)
         await replica.UntilAsync("the node has renewed its lease", () => database.Database
             .SqlQuery<long>($"""SELECT "Version" AS "Value" FROM "CatgaLeases" """).AnyAsync(version => version > 5, Cancelled));
 
-        Assert.Single(replica.Log, line => line.Contains("The leases can", StringComparison.Ordinal));
+        Assert.Single(replica.Log, line => line.Contains("update the cluster leases", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class Problems(TestServers servers)
         int second = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 1 : 0;
         HealthReportEntry health = await replicas.CheckHealthAsync(second).WaitAsync(PatienceOfProbe, Cancelled);
         Assert.Equal(
-            (HealthStatus.Unhealthy, "Another process has the name of this node. The log says which one."),
+            (HealthStatus.Unhealthy, "Another process has the same name as this node. See the log for details."),
             (health.Status, health.Description));
     }
 
@@ -103,11 +103,11 @@ public sealed class Problems(TestServers servers)
     private static async Task RecoverAsync(DatabaseKind kind, string connection, string reason, Func<Task> repair)
     {
         await using Replicas replica = await Replicas.StartAsync(kind, connection, count: 1);
-        string[] Reports() => [.. replica.Log.Where(line => line.Contains("The leases cannot", StringComparison.Ordinal))];
+        string[] Reports() => [.. replica.Log.Where(line => line.Contains("cannot read or update", StringComparison.Ordinal))];
         await replica.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
         HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, Cancelled);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.StartsWith("This node cannot reach the leases", health.Description, StringComparison.Ordinal);
+        Assert.StartsWith("This node cannot reach the cluster leases", health.Description, StringComparison.Ordinal);
 
         await repair();
 

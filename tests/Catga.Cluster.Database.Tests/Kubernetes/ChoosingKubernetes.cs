@@ -61,6 +61,6 @@ public sealed class ChoosingKubernetes
             "Setup=Kubernetes", "Database=Host=/nowhere", "urls=http://127.0.0.1:1");
 
         Assert.NotEqual(0, exitCode);
-        Assert.Contains("AddKubernetesEngine() finds no service account", output);
+        Assert.Contains("AddKubernetesEngine() found no service account", output);
     }
 }

@@ -17,7 +17,7 @@ namespace Catga.Cluster.Database.Tests.Kubernetes;
 [Trait("Kind", "RealTime")]
 public sealed class PodFaults(TestServers servers)
 {
-    private const string Problem = "The service account";
+    private const string Problem = "This pod's service account";
 
     [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_when_leaders_are_killed() => RunAsync(async (_, replicas) =>
@@ -57,7 +57,7 @@ public sealed class PodFaults(TestServers servers)
         Assert.True(await replicas.TermAsync() > term);
         TestContext.Current.SendDiagnosticMessage("A leader {0:0.0} s after the server was ready", Stopwatch.GetElapsedTime(ready).TotalSeconds);
         await replicas.RunAWhileAsync();
-        Assert.Contains("Kubernetes does not answer at", await replicas.ReadLogAsync(replicas.Nodes[0]));
+        Assert.Contains("Kubernetes is not responding at", await replicas.ReadLogAsync(replicas.Nodes[0]));
         await replicas.JudgeAsync();
     });
 
@@ -93,7 +93,7 @@ public sealed class PodFaults(TestServers servers)
             foreach (LedgerProcess node in replicas.Nodes)
             {
                 Assert.Contains(
-                    "The service account of this pod may not update leases in the namespace shops. Bind it to a Role",
+                    "This pod's service account may not update leases in the namespace shops. Bind it to a Role",
                     Assert.Single((await replicas.ReadLogAsync(node)).Split('\n'), line => line.Contains(Problem, StringComparison.Ordinal)));
             }
 

@@ -16,7 +16,7 @@ public sealed class ForgottenCallTests
     public async Task A_program_that_does_not_register_the_store_is_told_which_call_is_missing() => Assert.Equal(
         [
             "CATGA104: 'CountHandler' needs IStoreReader, but the program does not call AddReplicatedStore(). Add this "
-            + "call where you register the services.",
+            + "call when you register services.",
         ],
         await ClusterAnalyzerTest.SayAboutAsync("new ServiceCollection().AddCatga();\n" + Handler));
 

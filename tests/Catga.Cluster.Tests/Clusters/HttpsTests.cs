@@ -68,7 +68,7 @@ public sealed class HttpsTests : IDisposable
             () => members.Log.Lines.Any(line => line.Contains("accepts: it is not trusted (CN=stranger, valid until ")), "it is refused");
         await Eventually.HoldsAsync(
             () => cluster.Log.Lines.Any(line => line.StartsWith("Warning: No connection to ", StringComparison.Ordinal)
-                && line.Contains("it refuses the certificate of this node: it is not trusted (CN=stranger")),
+                && line.Contains("it rejected the certificate of this node: it is not trusted (CN=stranger")),
             "the refused node knows the reason");
         CatgaResult<string> refused =
             await RealCluster.MediatorOf(stranger).SendAsync(new PlaceOrder("gin")).InTimeAsync();

@@ -94,8 +94,8 @@ public sealed class RenewedCertificateTests : IDisposable
         await one.AddAsync(endpoints[0], endpoints, builder => Configure(builder, isMutual: true));
         await two.AddAsync(endpoints[1], endpoints, builder => Configure(builder, isMutual: true));
 
-        await LoggedAsync(one, "Warning: No connection to https://", "its certificate is refused: it has expired (CN=node");
-        await LoggedAsync(two, "Warning: The node at 127.0.0.1 refuses", "it has expired (CN=node, valid until ");
+        await LoggedAsync(one, "Warning: No connection to https://", "its certificate was rejected: it has expired (CN=node");
+        await LoggedAsync(two, "Warning: The node at 127.0.0.1 rejected", "it has expired (CN=node, valid until ");
     }
 
     [Fact(Timeout = 120_000)]
@@ -115,8 +115,8 @@ public sealed class RenewedCertificateTests : IDisposable
             builder.Services.Configure<RaftHostOptions>(options => options.Tls.CertificateFile = expired.Open());
         });
 
-        await LoggedAsync(one, "Warning: The server refuses the certificate of 127.0.0.1", "it has expired (CN=node");
-        await LoggedAsync(two, "Warning: No connection to https://", "refuses the certificate of this node: it has expired");
+        await LoggedAsync(one, "Warning: The server rejected the certificate of 127.0.0.1", "it has expired (CN=node");
+        await LoggedAsync(two, "Warning: No connection to https://", "rejected the certificate of this node: it has expired");
     }
 
     [Fact]

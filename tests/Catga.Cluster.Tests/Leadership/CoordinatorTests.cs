@@ -66,7 +66,7 @@ public sealed class CoordinatorTests
 
         await told.Task.InTimeAsync();
         slow.SetResult();
-        await Eventually.HoldsAsync(() => node.Log.Lines.Any(line => line.Contains("A callback for changes of the status or the leadership failed")), "the log");
+        await Eventually.HoldsAsync(() => node.Log.Lines.Any(line => line.Contains("A status or leadership change callback failed")), "the log");
     }
 
     [Fact]

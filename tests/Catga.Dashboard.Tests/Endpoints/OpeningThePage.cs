@@ -70,6 +70,6 @@ public sealed class OpeningThePage
         await using DashboardApplication application =
             await DashboardApplication.StartAsync("Production", page => page.RequireAuthorization("misspelled"));
 
-        Assert.Single(application.Log.Lines, line => line.Contains("Warning: The authorization policy"));
+        Assert.Single(application.Log.Lines, line => line.Contains("Warning: Catga cannot read the dashboard's authorization policy"));
     }
 }

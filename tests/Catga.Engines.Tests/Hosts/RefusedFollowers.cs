@@ -77,7 +77,7 @@ public sealed class RefusedFollowers(Servers servers)
         await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 2, configure: firewall.AddTo);
 
         string warning = await Poll.UntilAsync("a node warns", () => Task.FromResult(
-            shop.Nodes.SelectMany(node => node.Warnings).FirstOrDefault(line => line.Contains("answers 418"))));
+            shop.Nodes.SelectMany(node => node.Warnings).FirstOrDefault(line => line.Contains("responded with 418"))));
 
         Assert.DoesNotContain("Cluster:Secret", warning);
     }

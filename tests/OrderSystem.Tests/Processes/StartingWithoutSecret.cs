@@ -34,7 +34,7 @@ public sealed class StartingWithoutSecret
             OrderSystemProcess.Program, "--port", "5001");
 
         Assert.Equal(1, run.ExitCode);
-        Assert.StartsWith("There is no Cluster:Secret", run.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("Cluster:Secret is not set", run.Errors, StringComparison.Ordinal);
         Assert.Single(run.Errors.TrimEnd().Split('\n'));
     }
 

@@ -28,7 +28,7 @@ public sealed class RunningTheCommands : IDisposable
     {
         CommandRun run = await RunAsync("recover", "--data", _root);
 
-        Assert.Equal((3, $"The folder {_root} contains no state of a node."), (run.ExitCode, run.Errors.TrimEnd()));
+        Assert.Equal((3, $"The folder {_root} contains no node state."), (run.ExitCode, run.Errors.TrimEnd()));
     }
 
     [Fact]

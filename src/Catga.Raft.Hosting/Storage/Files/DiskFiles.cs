@@ -127,7 +127,7 @@ internal sealed class DiskFiles : IFileSystem
     {
         try
         {
-            return $" (the last one had the process id {File.ReadAllText(Path.Combine(folder, HolderName))})";
+            return $" (the last one had process ID {File.ReadAllText(Path.Combine(folder, HolderName))})";
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -177,5 +177,5 @@ internal static class StorageInstruments
 
     /// <summary>The number of syncs of the log. One sync can store many entries.</summary>
     public static Counter<long> LogSyncs { get; } = Meter.CreateCounter<long>(
-        RaftTelemetry.LogSyncs, "{sync}", "Batches of the log that were made durable");
+        RaftTelemetry.LogSyncs, "{sync}", "Log batches that were flushed to disk");
 }

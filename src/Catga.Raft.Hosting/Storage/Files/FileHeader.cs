@@ -46,7 +46,7 @@ internal static class FileHeader
         if (file.Read(0, header) < FixedBytes || !header.AsSpan().StartsWith(type))
             throw new InvalidDataException($"The file is not a {name}.");
         if (BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(VersionAt)) is var version && version != Version)
-            throw new InvalidDataException($"The {name} has version {version}, and this program reads {Version}.");
+            throw new InvalidDataException($"The {name} has version {version}, but this program reads {Version}.");
 
         length = BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(LengthAt));
         header = new byte[Math.Clamp(length, FixedBytes, MaxBytes)];

@@ -74,7 +74,7 @@ internal sealed class JournalOpener(IFileSystem files, StorageSettings settings,
 
         // The first batch is durable before anything refers to the segment.
         if (batches == 0)
-            throw new NodeStorageException("Term and vote are missing at the beginning.", name, Sector.Bytes);
+            throw new NodeStorageException("The initial term and vote are missing.", name, Sector.Bytes);
 
         segment.End = reader.End;
         _nextBatch = reader.NextBatch;

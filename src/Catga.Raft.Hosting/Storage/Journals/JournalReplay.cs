@@ -96,7 +96,7 @@ internal sealed class JournalReplay
                 break;
             default:
                 throw new InvalidDataException(
-                    $"The record kind {(byte)kind} is unknown. A newer program has written it.");
+                    $"The record kind {(byte)kind} is unknown. A newer version wrote it.");
         }
     }
 }

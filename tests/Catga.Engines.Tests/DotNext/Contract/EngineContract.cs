@@ -106,7 +106,7 @@ public abstract class EngineContract
         {
             CatgaError? refusal = await (await cluster.LeaderAsync()).ChangeMemberAsync(
                 MemberChange.Add, "http://127.0.0.1:5003", TestContext.Current.CancellationToken);
-            Assert.Contains("log on disk", refusal?.Message);
+            Assert.Contains("persistent log", refusal?.Message);
             return;
         }
 

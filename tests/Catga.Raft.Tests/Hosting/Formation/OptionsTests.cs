@@ -76,7 +76,7 @@ public sealed class OptionsTests
         string failure = Assert.Single(Failures(options => options.PersistentStatePath = "/proc/nothing"));
 
         Assert.StartsWith(
-            "Cluster:PersistentStatePath is /proc/nothing; it must be a folder that can be written: ",
+            "Cluster:PersistentStatePath is /proc/nothing; it must be a writable folder: ",
             failure,
             StringComparison.Ordinal);
         Assert.False(failure.EndsWith("..", StringComparison.Ordinal), failure);

@@ -23,7 +23,7 @@ public sealed class RefusalTests
 
         await Eventually.IsTrueAsync(() => Volatile.Read(ref judged) >= 5, "they have tried again and again");
         Assert.Equal(1, one.Log.Count("two is of cluster B, and this node of cluster A"));
-        Assert.Equal(1, two.Log.Count("it refuses this node: two is of cluster B, and this node of cluster A"));
+        Assert.Equal(1, two.Log.Count("it rejected this node: two is of cluster B, and this node of cluster A"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 
@@ -53,7 +53,7 @@ public sealed class RefusalTests
         one.Transport.Refuse(two.Self, "it founded another cluster");
 
         await Eventually.IsTrueAsync(
-            () => one.Log.Has("it founded another cluster") && two.Log.Has("it says: it founded another cluster"), "both know");
+            () => one.Log.Has("it founded another cluster") && two.Log.Has("it reported: it founded another cluster"), "both know");
         await Eventually.IsTrueAsync(() => one.Events.PartedCount == 1 && two.Events.PartedCount == 1, "both parted");
     }
 

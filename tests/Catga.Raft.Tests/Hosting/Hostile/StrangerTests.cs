@@ -31,7 +31,7 @@ public sealed class StrangerTests
         await using RawPeer stranger = await RawPeer.AskAsync(one, secret: secret);
 
         Assert.StartsWith("HTTP/1.1 403 ", stranger.Answer, StringComparison.Ordinal);
-        Assert.True(one.Log.Has("does not prove that it knows the secret"));
+        Assert.True(one.Log.Has("did not prove that it knows the secret"));
     }
 
     [Fact]

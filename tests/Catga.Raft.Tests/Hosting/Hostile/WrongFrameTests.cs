@@ -31,7 +31,7 @@ public sealed class WrongFrameTests
     });
 
     [Fact]
-    public Task Another_version() => ClosesAsync("a frame has version 2 and not 1", seal =>
+    public Task Another_version() => ClosesAsync("a frame has version 2 instead of 1", seal =>
     {
         byte[] frame = Seal(seal, Message);
         frame[4] = 2;
@@ -56,7 +56,7 @@ public sealed class WrongFrameTests
     public Task A_message_of_no_kind() => ClosesAsync("The message kind 250 is unknown", seal => Seal(seal, [250, 1, 2, 3]));
 
     [Fact]
-    public Task A_message_that_breaks_off() => ClosesAsync("bytes are expected", seal => Seal(seal, Message[..1]));
+    public Task A_message_that_breaks_off() => ClosesAsync("bytes were expected", seal => Seal(seal, Message[..1]));
 
     private static async Task ClosesAsync(string reason, Func<FrameSeal, byte[]> write)
     {

@@ -158,7 +158,7 @@ public sealed class RestoreTests : IDisposable
 
         NodeStorageException refused = Assert.Throws<NodeStorageException>(Restore);
 
-        Assert.Contains("version 3, and this program reads 2", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 3, but this program reads 2", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

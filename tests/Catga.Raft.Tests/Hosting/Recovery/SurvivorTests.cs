@@ -97,9 +97,9 @@ public sealed class SurvivorTests : IDisposable
     public void Where_no_node_has_state_that_is_said()
     {
         Assert.Contains(
-            "no state of a node", Assert.Throws<NodeStorageException>(Recover).Message, StringComparison.Ordinal);
+            "no node state", Assert.Throws<NodeStorageException>(Recover).Message, StringComparison.Ordinal);
         Assert.Contains(
-            "no state of a node",
+            "no node state",
             Assert.Throws<NodeStorageException>(
                 () => RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new Ledger())).Message,
             StringComparison.Ordinal);

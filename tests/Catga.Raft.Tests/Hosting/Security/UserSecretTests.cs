@@ -68,7 +68,7 @@ public sealed class UserSecretTests : IDisposable
 
         NodeStorageException refused = Assert.Throws<NodeStorageException>(() => UserSecret.ReadOrCreate(Folder));
 
-        Assert.Contains($"cannot be trusted. {reason} Stop the nodes", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"cannot be trusted. {reason} Stop this user's nodes", refused.Message, StringComparison.Ordinal);
         Assert.Equal(text, System.IO.File.ReadAllText(File));
     }
 

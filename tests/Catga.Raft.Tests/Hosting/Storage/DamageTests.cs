@@ -157,7 +157,7 @@ public sealed class DamageTests(ITestOutputHelper output) : IDisposable
 
             Assert.Equal(4, Load().Length);
 
-            Assert.Contains($"removed, at offset {first}", Assert.Single(_log.Warnings), StringComparison.Ordinal);
+            Assert.Contains($", at offset {first}. It had not been acknowledged", Assert.Single(_log.Warnings), StringComparison.Ordinal);
             Assert.Equal(4, Load().Length);
             Assert.Single(_log.Warnings);
         }

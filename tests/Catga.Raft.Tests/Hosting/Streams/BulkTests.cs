@@ -95,7 +95,7 @@ public sealed class BulkTests
 
         await Eventually.IsTrueAsync(() => two.Events.HeardCount == 1, "what follows is heard");
         Assert.Equal(new TimeoutNow(new Term(1)), two.Events.Told[^1].What);
-        await Eventually.IsTrueAsync(() => one.Log.Has("is dropped"), "the log says so");
+        await Eventually.IsTrueAsync(() => one.Log.Has("was dropped"), "the log says so");
     }
 
     private static AppendEntries Append(byte[] command) => new(

@@ -58,7 +58,7 @@ public sealed class ReconnectTests
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
         await Eventually.IsTrueAsync(
-            () => one.Log.Has("answers 503") || DialingRule.IsLower(two.Address, one.Address), "it has tried");
+            () => one.Log.Has("responded with 503") || DialingRule.IsLower(two.Address, one.Address), "it has tried");
 
         two.Transport.Start(two.Events);
 
@@ -120,6 +120,6 @@ public sealed class ReconnectTests
         await Eventually.IsTrueAsync(() => one.Events.MetCount > 1 && two.Events.MetCount > 1, "they have met again");
         Assert.Equal((2, 2), (one.Events.MetCount, two.Events.MetCount));
         Assert.True(two.Log.Has("a bug of the node"));
-        Assert.True(one.Log.Has("it says: a message could not be handled"));
+        Assert.True(one.Log.Has("it reported: a message could not be handled"));
     }
 }

@@ -46,8 +46,8 @@ public sealed class TlsTests : IDisposable
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(() => one.Log.Has("its certificate is refused: it is") && two.Log.Has("refuses the certificate of this server")
-                || two.Log.Has("its certificate is refused: it is") && one.Log.Has("refuses the certificate of this server"), "the log says so");
+        await Eventually.IsTrueAsync(() => one.Log.Has("its certificate was rejected: it is") && two.Log.Has("rejected the certificate of this server")
+                || two.Log.Has("its certificate was rejected: it is") && one.Log.Has("rejected the certificate of this server"), "the log says so");
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 
@@ -76,7 +76,7 @@ public sealed class TlsTests : IDisposable
             () => one.Log.Has("no certificate that this node accepts") || two.Log.Has("no certificate that this node accepts"),
             "the log says so");
         await Eventually.IsTrueAsync(
-            () => one.Log.Has("refuses the certificate of this node") || two.Log.Has("refuses the certificate of this node"),
+            () => one.Log.Has("rejected the certificate of this node") || two.Log.Has("rejected the certificate of this node"),
             "it is forbidden");
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
