@@ -96,8 +96,6 @@
   items:
   - name: Architecture
     href: ../ARCHITECTURE.md
-  - name: Code walkthroughs
-    href: ../docs/walks.md
   - name: Cluster design
     href: ../docs/design/cluster.md
   - name: Command execution
