@@ -75,7 +75,7 @@ public sealed class ThreeNodeTests
 
         WebApplication leader = await cluster.LeaderAsync();
         Assert.Contains(cluster.Log.Lines, line => line.Contains("is handing leadership over"));
-        Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("without having handed leadership over"));
+        Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("could not hand leadership over"));
         foreach (WebApplication node in cluster.Nodes)
             Assert.True((await RealCluster.MediatorOf(node).SendAsync(new PlaceOrder("tea")).InTimeAsync()).IsSuccess);
         Assert.Equal(2, RealCluster.JournalOf(leader).Lines.Length);
