@@ -28,9 +28,10 @@ internal sealed class FailureOfUnknownRequest<TResponse>(TResponse response, Cat
         if (requests.Select(ResultType.FindAttribute).Any(each => each is null ? !kind.IsDeclared : IsOptOut(each)))
         {
             httpContext.RequestServices.GetService<Pitfalls>()?.Warn(
-                $"{httpContext.GetEndpoint()?.DisplayName ?? "An endpoint"} has answered a failure in a result type "
-                + "with problem details, because ToHttpResult() does not know the request. To apply the request's "
-                + "[RecognizeResultType], pass its type to ToHttpResult. To get 200 and the whole object, call "
+                WarningCode.ResultWithoutRequest,
+                $"{httpContext.GetEndpoint()?.DisplayName ?? "An endpoint"} returned problem details for a failure in "
+                + "a result type, because ToHttpResult() does not know the request. To apply the request's "
+                + "[RecognizeResultType], pass its type to ToHttpResult. To return 200 and the whole object, call "
                 + "ToHttpResult(TypedResults.Ok).");
         }
 

@@ -106,9 +106,11 @@ public static class RequestEndpointExtensions
         if (method == HttpMethods.Get && catalog.Has(route, typeof(TransactionalBehavior<,>))
             && catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is null)
         {
-            pitfalls?.Warn($"GET {pattern} runs in a transaction, so each change of a loaded entity is saved, also one "
-                + $"for display. Make {typeof(TRequest).Name} an IQuery<T>. [Transactional] on its handler turns this "
-                + "warning off.");
+            pitfalls?.Warn(
+                WarningCode.TransactionalGet,
+                $"GET {pattern} runs in a transaction, so Catga saves every change to a loaded entity, even one made "
+                + $"only for display. Make {typeof(TRequest).Name} an IQuery<T>. [Transactional] on its handler turns "
+                + "off this warning.");
         }
 
         return endpoint.Map();

@@ -45,17 +45,21 @@ internal sealed class ResponseRules<TResponse>
 
         if (HasConverter(json))
         {
-            Pitfalls?.Warn($"The endpoint of {_request!.Name} does not use the JSON converter of its result type for "
-                + $"{(_unwraps ? "successes or failures" : "failures")}. To use it, put [RecognizeResultType(Http = "
-                + "ResultTypeHttpMode.WholeObject)] on the request or its assembly. To answer with the value or with "
-                + "problem details, use [RecognizeResultType].");
+            Pitfalls?.Warn(
+                WarningCode.ResultConverterIgnored,
+                $"The endpoint of {_request!.Name} does not use the JSON converter of its result type for "
+                + $"{(_unwraps ? "successes or failures" : "failures")}. To use the converter, add "
+                + "[RecognizeResultType(Http = ResultTypeHttpMode.WholeObject)] to the request or its assembly. To "
+                + "return the value or problem details, use [RecognizeResultType].");
         }
         else if (!_unwraps)
         {
-            Pitfalls?.Warn($"Mapped endpoints answer a failure of {typeof(TResponse).Namespace} with problem details, "
-                + "and a success with 200 and the whole object. To answer only its value, add [assembly: "
-                + "RecognizeResultType] to the project of the requests. Its option Http = ResultTypeHttpMode.Detailed "
-                + "also keeps success statuses and error codes, and WholeObject answers failures with 200 too.");
+            Pitfalls?.Warn(
+                WarningCode.ResultNotUnwrapped,
+                $"Mapped endpoints respond to a failure of {typeof(TResponse).Namespace} with problem details, and to "
+                + "a success with 200 and the whole object. To return only the value, add [assembly: "
+                + "RecognizeResultType] to the project of the requests. With Http = ResultTypeHttpMode.Detailed, it "
+                + "also keeps success statuses and error codes. With WholeObject, failures also return 200.");
         }
     }
 
@@ -93,9 +97,11 @@ internal sealed class ResponseRules<TResponse>
 
         if (!IsDetailed)
         {
-            Pitfalls?.Warn($"{_request!.Name} has returned the status {status} of Ardalis.Result, which its endpoint "
-                + "ignores. To use it, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, "
-                + "return Result.Success.");
+            Pitfalls?.Warn(
+                WarningCode.ResultStatusIgnored,
+                $"{_request!.Name} returned the Ardalis.Result status {status}, which its endpoint ignores. To use the "
+                + "status, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, return "
+                + "Result.Success.");
             return null;
         }
 

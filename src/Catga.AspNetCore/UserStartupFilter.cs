@@ -20,10 +20,10 @@ internal sealed class UserStartupFilter(IOptions<CatgaHttpOptions> options, Rout
         if (catalog?.Routes.Any(route => UserSource.MarkedIn(route.MessageType).Any()) == true)
             RefuseOpenClaims(application.ApplicationServices.GetService<EndpointDataSource>()?.Endpoints ?? []);
         if (catalog is not null && options.Value.Attributes != EndpointAttributeMode.Ignore)
-            NameUnchecked(catalog, application.ApplicationServices);
+            WarnAboutUnchecked(catalog, application.ApplicationServices);
     };
 
-    private static void NameUnchecked(RouteCatalog catalog, IServiceProvider services)
+    private static void WarnAboutUnchecked(RouteCatalog catalog, IServiceProvider services)
     {
         string names = StartReport.List(
             from route in catalog.Routes.OfType<HandlerRoute>()
@@ -36,8 +36,9 @@ internal sealed class UserStartupFilter(IOptions<CatgaHttpOptions> options, Rout
         if (names.Length > 0)
         {
             services.GetService<Pitfalls>()?.Warn(
-                $"Nothing checks [Authorize] on these requests, because it protects only a mapped endpoint: {names}. "
-                + "Map them with MapPost<T>() or one of its siblings, or protect the endpoints that send them.");
+                WarningCode.AuthorizeNotEnforced,
+                $"[Authorize] is not enforced for these requests, because it protects only a mapped endpoint: {names}. "
+                + "Map them with MapPost<T>() or a similar method, or protect the endpoints that send them.");
         }
     }
 
@@ -58,7 +59,7 @@ internal sealed class UserStartupFilter(IOptions<CatgaHttpOptions> options, Rout
             {
                 throw new InvalidOperationException(
                     $"Clients of '{endpoint.DisplayName}' could set {open}, which has [FromUserClaim]. Map the request "
-                    + "with MapPost<T>() or one of its siblings, or take a type without this member and create the "
+                    + "with MapPost<T>() or a similar method, or bind a type without this member and create the "
                     + "request from it.");
             }
         }

@@ -15,10 +15,19 @@ internal sealed class LeaseEngineCheck(
     {
         string[] calls = [.. choices.Select(choice => choice.Call).Distinct(StringComparer.Ordinal)];
         if (calls is [var first, var second, ..])
-            report.Warn($"The application calls {first} and {second}, but only one engine can elect. Remove one call.");
+        {
+            report.Warn(
+                WarningCode.TwoEngines,
+                $"The application calls {first} and {second}, but only one engine can elect the leader. Remove one "
+                + "call.");
+        }
 
         if (options.Value.QuickTakeover && calls[0] != nameof(DatabaseEngineRegistrationExtensions.AddDatabaseEngine))
-            report.Warn($"Cluster:QuickTakeover has no effect with {calls[0]}. It needs PostgreSQL or MariaDB.");
+        {
+            report.Warn(
+                WarningCode.QuickTakeoverIgnored,
+                $"Cluster:QuickTakeover has no effect with {calls[0]}. It requires PostgreSQL or MariaDB.");
+        }
 
         return default;
     }

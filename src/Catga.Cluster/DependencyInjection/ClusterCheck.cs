@@ -25,20 +25,27 @@ internal sealed class ClusterCheck(
     {
         // Other programs are warned when the settings are read.
         if (report.IsStrict && cluster.Value.UnknownSettings.Count > 0)
-            report.Refuse(SettingsCheck.DescribeUnknown(cluster.Value.UnknownSettings));
+        {
+            report.Object(
+                WarningCode.UnknownClusterSetting, SettingsCheck.DescribeUnknown(cluster.Value.UnknownSettings));
+        }
 
         if (database is not null && engine is EmbeddedRaft && cluster.Value.IsAlone)
         {
-            report.Object("This node makes itself the leader, and so would every other replica with the same database. "
-                + "Jobs and messages could then take effect twice. "
-                + (report.IsStrict ? "Call UseLeader() instead of AddCatgaCluster()" : "Call AddDatabaseEngine()")
-                + ", so that the database elects the leader.");
+            report.Object(
+                WarningCode.EveryReplicaLeads,
+                "This node makes itself the leader, and so would every other replica with the same database. Jobs and "
+                + "messages could then take effect twice. Call "
+                + $"{(report.IsStrict ? "UseLeader() instead of AddCatgaCluster()" : "AddDatabaseEngine()")}, so that "
+                + "the database elects the leader.");
         }
 
         if (report.IsStrict && database?.ElectsLeader == true && cluster.Value.Members.Count > 0)
         {
-            report.Warn("Cluster:Members has no effect, because the database elects the leader. To keep the embedded "
-                + $"Raft, call AddCatgaCluster() before {report.Call}.");
+            report.Warn(
+                WarningCode.MembersIgnored,
+                "Cluster:Members has no effect, because the database elects the leader. To keep the embedded Raft "
+                + $"engine, call AddCatgaCluster() before {report.Call}.");
         }
 
         return default;

@@ -60,8 +60,10 @@ internal sealed class DatabaseCheck(
             CheckContexts(scope.ServiceProvider, context, report);
             if (TransactionSlots.FindPoolSize(context) is < TransactionSlots.FewestSpare and var size)
             {
-                report.Warn($"The connection pool has a maximum size of {size}, and Catga keeps up to three "
-                    + "connections open, so requests can find it exhausted. Raise Maximum Pool Size to 10 or more.");
+                report.Warn(
+                    WarningCode.SmallPool,
+                    $"The connection pool has a maximum size of {size}, and Catga keeps up to three connections open, "
+                    + "so requests can exhaust the pool. Raise Maximum Pool Size to 10 or more.");
             }
 
             TimeSpan longest = report.IsStrict ? options.Value.StartTimeout : ShortWait;
@@ -69,8 +71,10 @@ internal sealed class DatabaseCheck(
             if (await ConnectAsync(context, repeats: report.IsStrict, limit.Token).ConfigureAwait(false) is { } problem)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                report.Object($"The database of {database.ContextType.Name} cannot be reached, so its tables are not "
-                    + $"checked. Check the connection string, and create the database before the start. {problem}");
+                report.Object(
+                    WarningCode.DatabaseUnreachable,
+                    $"The database of {database.ContextType.Name} cannot be reached, so its tables are not checked. "
+                    + $"Check the connection string, and create the database before startup. {problem}");
                 return;
             }
 
@@ -82,7 +86,9 @@ internal sealed class DatabaseCheck(
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                report.Object($"Catga cannot record which service uses its tables. {Failures.Describe(failure)}");
+                report.Object(
+                    WarningCode.OwnerNotRecorded,
+                    $"Catga cannot record which service uses its tables. {Failures.Describe(failure)}");
             }
             finally
             {
@@ -108,11 +114,13 @@ internal sealed class DatabaseCheck(
             IReadOnlyList<string> warnings =
                 await context.Dialect().FindWarningsAsync(connection, cancellationToken).ConfigureAwait(false);
             foreach (string warning in warnings)
-                report.Warn(warning);
+                report.Warn(WarningCode.LockingReads, warning);
         }
         catch (DbException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            report.Warn($"Catga cannot read the settings of the database. {Failures.Describe(failure)}");
+            report.Warn(
+                WarningCode.DatabaseSettingsUnreadable,
+                $"Catga cannot read the database settings. {Failures.Describe(failure)}");
         }
     }
 
@@ -124,19 +132,23 @@ internal sealed class DatabaseCheck(
             .ToLookup(table => table.IsOfCatga);
         if (missing[true].Where(table => table.IsDenied).ToArray() is [var first, ..] denied)
         {
-            report.Object($"Permission denied for these tables: {string.Join(", ", denied.Select(each => each.Name))} "
+            report.Object(
+                WarningCode.PermissionDenied,
+                $"Permission denied for these tables: {string.Join(", ", denied.Select(each => each.Name))} "
                 + $"({first.Reason}). Grant SELECT, INSERT, UPDATE and DELETE on them to the application's user.");
         }
         else if (missing[true].Any())
         {
-            report.Object($"{Describe(missing[true])} Add a migration and apply it before the start, or call "
-                + "CreateCatgaTablesAsync(). A hosted service that does this must be registered before AddCatga(), and "
-                + "do it in StartAsync, because the host does not wait for ExecuteAsync of a BackgroundService.");
+            report.Object(
+                WarningCode.MissingCatgaTable,
+                $"{Describe(missing[true])} Add a migration and apply it before startup, or call "
+                + "CreateCatgaTablesAsync(). If a hosted service does this, register it before AddCatga(), and do it "
+                + "in StartAsync, because the host does not wait for ExecuteAsync of a BackgroundService.");
         }
 
         // A new version of an application can start before its own migration has run.
         if (missing[false].Any())
-            report.Warn($"{Describe(missing[false])} Add a migration and apply it.");
+            report.Warn(WarningCode.MissingTable, $"{Describe(missing[false])} Add a migration and apply it.");
 
         return !missing[true].Any();
     }
@@ -145,21 +157,23 @@ internal sealed class DatabaseCheck(
         "The database lacks these tables, or some of their columns: "
         + $"{string.Join(", ", tables.Select(each => each.Name))} ({tables.First().Reason}).";
 
-    /// <summary>Names the replacements for a database that tests often use. Returns whether there are tables.</summary>
+    /// <summary>Reports the database substitutes that tests often use. Returns whether there are tables.</summary>
     private bool CheckReplacement(DbContext context, StartReport report)
     {
         if (context.WhyUnusable() is { } reason)
         {
-            report.Object(reason);
+            report.Object(WarningCode.NonRelationalProvider, reason);
             return false;
         }
 
         using AsyncServiceScope second = database.Open(out DbContext other);
         if (!ReferenceEquals(other, context) && other.Database.GetDbConnection() == context.Database.GetDbConnection())
         {
-            Action<string> reject = defaults.RefusesSharedConnection ? report.Object : report.Warn;
-            reject($"All instances of {database.ContextType.Name} share one connection, so requests fail whenever "
-                + $"Catga uses it in the background at the same time. {DatabaseProviders.RemedyForTests}");
+            report.Add(
+                WarningCode.SharedConnection,
+                $"All instances of {database.ContextType.Name} share one connection, so requests fail whenever Catga "
+                + $"uses it in the background at the same time. {DatabaseProviders.RemedyForTests}",
+                isError: defaults.RefusesSharedConnection && report.IsStrict);
         }
 
         return true;
@@ -189,9 +203,9 @@ internal sealed class DatabaseCheck(
         if (unseen.Length > 0)
         {
             string call = report.Call ?? "AddCatgaEntityFramework";
-            report.Refuse("These contexts cannot take part in the transactions of handlers: "
-                + $"{StartReport.List(unseen)}. Register them before the call of {call}. That includes a scan of "
-                + "assemblies, if it finds contexts.");
+            report.Refuse(
+                $"These contexts cannot take part in handler transactions: {StartReport.List(unseen)}. Register them "
+                + $"before you call {call}. This also applies to an assembly scan that registers contexts.");
         }
 
         string[] keyed =
@@ -205,8 +219,10 @@ internal sealed class DatabaseCheck(
         ];
         if (keyed.Length > 0)
         {
-            report.Warn("Catga does not save a context that is registered with a key, and does not roll its changes "
-                + $"back: {StartReport.List(keyed)}. Register it without a key, as a class of its own.");
+            report.Warn(
+                WarningCode.KeyedContext,
+                $"Catga does not save or roll back a context that is registered with a key: {StartReport.List(keyed)}. "
+                + "Register it as a separate class without a key.");
         }
     }
 
@@ -239,7 +255,7 @@ internal sealed class DatabaseCheck(
             await Task.Delay(Pause, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return problem ?? "It does not answer.";
+        return problem ?? "The server does not respond.";
     }
 
     private async Task CheckOwnerAsync(DbContext context, StartReport report, CancellationToken cancellationToken)
@@ -249,8 +265,10 @@ internal sealed class DatabaseCheck(
         records.AreChecked = owner is null;
         if (owner is not null)
         {
-            report.Object($"The tables of Catga in this database belong to the service '{owner}', and this one is "
-                + $"'{ServiceName}'. They would take each other's messages and jobs. {RemedyFor(owner)}");
+            report.Object(
+                WarningCode.TablesOfOtherService,
+                $"The Catga tables in this database belong to the service '{owner}', but this service is "
+                + $"'{ServiceName}'. They would process each other's messages and jobs. {RemedyFor(owner)}");
         }
 
         if (report.Refusals.Count > 0)
@@ -263,16 +281,18 @@ internal sealed class DatabaseCheck(
                 && await claims.ClaimRepliesAsync(message.Name, cancellationToken).ConfigureAwait(false) is { } other)
             {
                 // The other name can be a former one of this service, or that of its second context.
-                Action<string> reject = defaults.NeedsOwnDatabase ? report.Refuse : report.Warn;
-                reject($"The service '{other}' also receives {message.Name}, and has the same tables as "
-                    + $"'{ServiceName}'. Each would take the other's message for a repeat. {RemedyFor(other)}");
+                report.Add(
+                    WarningCode.CommandOfOtherService,
+                    $"The service '{other}' also receives {message.Name}, and uses the same tables as '{ServiceName}'. "
+                    + $"Each would treat the other's message as a duplicate. {RemedyFor(other)}",
+                    isError: defaults.NeedsOwnDatabase);
                 return;
             }
         }
     }
 
     private static string RemedyFor(string owner) =>
-        "Give this service tables of its own with modelBuilder.UseCatga(prefix: \"…\"), or its own schema or "
+        "Give this service its own tables with modelBuilder.UseCatga(prefix: \"…\"), or its own schema or "
         + $"database. If it is the same service, set Catga:Database:ServiceName to '{owner}'.";
 }
 
@@ -280,6 +300,6 @@ internal sealed class DatabaseCheck(
 internal static partial class DatabaseStartLog
 {
     [LoggerMessage(EventId = 4900, Level = LogLevel.Warning,
-        Message = "The start waits for the database, at most for {Timeout}: {Reason}")]
+        Message = "Startup is waiting up to {Timeout} for the database: {Reason}")]
     internal static partial void Waiting(ILogger logger, TimeSpan timeout, string reason);
 }

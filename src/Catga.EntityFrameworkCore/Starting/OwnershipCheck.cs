@@ -11,12 +11,12 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Starting;
 
-/// <summary>Names the code of the application that does not fit into the transactions that Catga begins.</summary>
+/// <summary>Reports application code that conflicts with the transactions that Catga begins.</summary>
 internal sealed class OwnershipCheck(
     RouteCatalog catalog, EventTargets events, HandlerReach reach, ApplicationDatabase database, ContextRules rules)
     : IStartCheck
 {
-    private const string Silence = "[Transactional] on a handler turns this warning off.";
+    private const string Silence = "[Transactional] on a handler turns off this warning.";
     private const string Behavior = "IPipelineBehavior`2";
 
     public async ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
@@ -51,15 +51,18 @@ internal sealed class OwnershipCheck(
                 .FirstOrDefault(each => each.Name.EndsWith(":ValueGenerationStrategy", StringComparison.Ordinal))
                 ?.Value?.ToString() == "SequenceHiLo")
         {
-            report.Warn("UseHiLo() applies to the outbox, so the messages of several processes lose their order. Call "
-                + "it on the keys of your own entities, and not on the model.");
+            report.Warn(
+                WarningCode.HiLoOutbox,
+                "UseHiLo() applies to the outbox, so messages from different processes can be published out of order. "
+                + "Call it on the keys of your own entities instead of on the model.");
         }
     }
 
-    private static void Warn(StartReport report, IEnumerable<Part> parts, string problem, string remedy)
+    private static void Warn(
+        StartReport report, IEnumerable<Part> parts, WarningCode code, string problem, string remedy)
     {
         if (StartReport.List(parts.Select(part => NameOf(part.Type))) is { Length: > 0 } names)
-            report.Warn($"{problem}: {names}. {remedy}");
+            report.Warn(code, $"{problem}: {names}. {remedy}");
     }
 
     // Many applications nest a class with the name Handler in each feature.
@@ -80,21 +83,24 @@ internal sealed class OwnershipCheck(
         Warn(
             report,
             parts.Where(part => part.Reached.Any(HandlerReach.IsOtherWay)),
+            WarningCode.SeparateConnection,
             "These handlers can open connections beside their transaction, so a rollback does not undo what they write",
-            $"Let them use {database.ContextType.Name} and its connection, or give them [NotTransactional]. {Silence}");
+            $"Use {database.ContextType.Name} and its connection, or add [NotTransactional] to them. {Silence}");
         Warn(
             report,
             parts.Where(part => CallsOf(part).Any(name => name is "AccessFailedAsync"
                 || (name.EndsWith("SignInAsync", StringComparison.Ordinal)
                     && name is not ("SignInAsync" or "RefreshSignInAsync")))),
-            "These handlers can count failed logins, but their refusal rolls the count back, so nobody is locked out",
-            $"Give those that check passwords [NotTransactional]. {Silence}");
+            WarningCode.LockoutRolledBack,
+            "These handlers can count failed logins, but a failure rolls back the count, so nobody is locked out",
+            $"Add [NotTransactional] to those that check passwords. {Silence}");
         Warn(
             report,
             parts.Where(part => CallsOf(part)
                 .Any(name => name is "BeginTransaction" or "BeginTransactionAsync" or "TransactionScope")),
-            "These handlers or behaviors can begin a transaction, which fails inside of the one that Catga has begun",
-            $"Remove that call and its commit, or give the handlers [NotTransactional]. {Silence}");
+            WarningCode.OwnTransaction,
+            "These handlers or behaviors can begin a transaction, which fails inside the one that Catga has begun",
+            $"Remove that call and its commit, or add [NotTransactional] to the handlers. {Silence}");
     }
 
     private void CheckConnections(StartReport report, Part[] parts)
@@ -102,12 +108,14 @@ internal sealed class OwnershipCheck(
         Warn(
             report,
             parts.Where(part => Calls(part, "CreateScope", "CreateAsyncScope")),
-            "These handlers can create a scope, whose context is outside of their transaction and misses their changes",
-            $"Let them use the services of their own scope, or give them [NotTransactional]. {Silence}");
+            WarningCode.OwnScope,
+            "These handlers can create a scope, whose context is outside their transaction and misses their changes",
+            $"Use the services of the handler's own scope, or add [NotTransactional] to them. {Silence}");
         Warn(
             report,
             parts.Where(part => Calls(part, "GetDbConnection") && !Calls(part, "Connection.get_State")
                 && Calls(part, "Connection.Open", "Connection.OpenAsync", "Connection.Close", "Connection.CloseAsync")),
+            WarningCode.ConnectionOpenedOrClosed,
             "These handlers can open or close the connection of a context, which their transaction keeps open",
             $"Call Database.OpenConnectionAsync and CloseConnectionAsync instead. {Silence}");
         Warn(
@@ -115,8 +123,9 @@ internal sealed class OwnershipCheck(
             parts.Where(part => rules.Options.SharesTransaction
                 && part.Reached.Where(service => service.IsSubclassOf(typeof(DbContext))).Skip(1).Any()
                 && Calls(part, "WhenAll", "AsAsyncEnumerable")),
-            "These handlers can use two contexts at the same time, which fails if these share a transaction",
-            $"Let one query end before the next begins, or give the handlers [NotTransactional]. {Silence}");
+            WarningCode.ConcurrentContexts,
+            "These handlers can use two contexts at the same time, which fails if the contexts share a transaction",
+            $"Await each query before you start the next, or add [NotTransactional] to the handlers. {Silence}");
     }
 
     private void CheckCookies(StartReport report) => Warn(
@@ -129,8 +138,9 @@ internal sealed class OwnershipCheck(
         where CallsOf(part).Any(name => name is not ("CanSignInAsync" or "CheckPasswordSignInAsync")
             && name.EndsWith("SignInAsync", StringComparison.Ordinal))
         select part,
-        "These handlers can sign a user in, but a repeated command gets their recorded reply without the cookie",
-        "Give them [NotHandledOnce]. [HandledOnce] on a handler turns this warning off.");
+        WarningCode.SignInNotRepeated,
+        "These handlers can sign a user in, but a duplicate command gets the stored response without the cookie",
+        "Add [NotHandledOnce] to them. [HandledOnce] on a handler turns off this warning.");
 
     private bool Calls(Part part, params string[] names) =>
         CallsOf(part).Intersect(names, StringComparer.Ordinal).Any();
@@ -148,8 +158,9 @@ internal sealed class OwnershipCheck(
             behaviors.Where(part => part.Type.GetConstructors().SelectMany(each => each.GetParameters())
                 .Select(need => need.ParameterType).ToArray() is var needs && !needs.Contains(typeof(IAfterCommit))
                 && Array.Exists(needs, need => need.Name.Contains("Cache", StringComparison.Ordinal))),
-            "These behaviors use a cache inside of a transaction, so it can keep values from before the commit",
-            "Let them evict it with IAfterCommit, or give them an order below BehaviorOrder.Transaction.");
+            WarningCode.CacheInTransaction,
+            "These behaviors use a cache inside a transaction, so it can keep values from before the commit",
+            "Evict the entries with IAfterCommit, or give the behaviors an order below BehaviorOrder.Transaction.");
     }
 
     // Only the registrations in the service collection tell a scope of its contexts.
@@ -168,9 +179,11 @@ internal sealed class OwnershipCheck(
         ];
         if (unseen.Length > 0)
         {
-            report.Warn("Another container creates contexts that Catga neither saves nor rolls back, so the changes "
-                + $"of handlers are lost there: {StartReport.List(unseen)}. Register each context only with "
-                + "AddDbContext, and let its interfaces resolve that one, such as AddScoped<IShop>(services => "
+            report.Warn(
+                WarningCode.ContextOfOtherContainer,
+                "Another container creates contexts that Catga neither saves nor rolls back, so changes that handlers "
+                + $"make in them are lost: {StartReport.List(unseen)}. Register each context only with AddDbContext, "
+                + "and resolve its interfaces to that instance, such as AddScoped<IShop>(services => "
                 + "services.GetRequiredService<Shop>()).");
         }
 
@@ -201,10 +214,11 @@ internal sealed class OwnershipCheck(
         string name = own.GetType().Name;
         string remedy =
             $"Register it with AddDbContext<{name}>(options => …), and pass these options to its base class.";
+        string cause = $"The options of {name} are built by hand";
         if (rules.Options.DomainEvents.Count > 0)
-            report.Object($"The options of {name} are built by hand, so its domain events are lost. {remedy}");
+            report.Object(WarningCode.DomainEventsLost, $"{cause}, so its domain events are lost. {remedy}");
         else
-            report.Warn($"The options of {name} are built by hand, so Catga cannot guard its transactions. {remedy}");
+            report.Warn(WarningCode.UnguardedContext, $"{cause}, so Catga cannot guard its transactions. {remedy}");
     }
 
     private void CheckOtherContexts(StartReport report, Part[] parts, IServiceProvider scope, DbContext own)
@@ -224,11 +238,12 @@ internal sealed class OwnershipCheck(
                 Warn(
                     report,
                     users,
+                    WarningCode.ContextOutsideTransaction,
                     $"{other.GetType().Name} is not part of the transactions of these handlers",
                     BorrowedConnection.IsPossible(other, own)
-                        ? "It sets its connections up in another way, so they must save it themselves. If that does "
+                        ? "It sets up its connections differently, so the handlers must save it. If that setup does "
                             + "not limit its privileges, set Catga:Database:SharesDespiteInterceptors to true."
-                        : $"It has another connection string. {OtherContexts.SharingRemedy}");
+                        : $"It has a different connection string. {OtherContexts.SharingRemedy}");
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)
             {

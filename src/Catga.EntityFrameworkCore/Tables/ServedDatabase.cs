@@ -19,6 +19,7 @@ internal sealed class ServedDatabase(
     IEnumerable<ProcessPart> parts,
     IOptions<EntityFrameworkOptions> options,
     DatabaseDefaults defaults,
+    IServiceProvider services,
     ILogger<ServedDatabase> logger)
 {
     // A password in a connection string can change again and again.
@@ -78,7 +79,7 @@ internal sealed class ServedDatabase(
     /// <summary>Throws an exception, or warns, if this process would never read what the caller stores.</summary>
     /// <param name="isElsewhere">What the running transaction has found; null if there is none.</param>
     /// <param name="what">What the caller wants to store.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     internal async ValueTask RequireAsync(bool? isElsewhere, string what, CancellationToken cancellationToken)
     {
         if (options.Value.TenantsHaveWorkers || _hasWarned || !(isElsewhere ?? await database.RunAsync(
@@ -88,18 +89,20 @@ internal sealed class ServedDatabase(
             return;
         }
 
-        const string Remedy = "Keep the tables of Catga in one place for all tenants, or run processes for each tenant "
+        const string Remedy = "Keep the Catga tables in one place for all tenants, or run processes for each tenant "
             + "and set Catga:Database:TenantsHaveWorkers to true.";
-        string problem = $"This request's {database.ContextType.Name} uses another database or schema than a context "
-            + "outside of requests, and Catga reads only that one.";
+        string problem = $"This request's {database.ContextType.Name} uses a different database or schema than a "
+            + "context outside a request, and Catga reads only the latter.";
         if (Refuses)
         {
-            throw new InvalidOperationException(
-                $"{problem} So {what} would stay there for ever, and nothing is saved. {Remedy}");
+            throw new InvalidOperationException(WarningFilter.Format(
+                WarningCode.TenantDatabase,
+                $"{problem} Nothing was saved, because {what} would never be processed. {Remedy}"));
         }
 
         _hasWarned = true;
-        StartLog.Problem(logger, $"{problem} So {what} wait there for another process. {Remedy}");
+        new WarningFilter(services).Warn(
+            logger, WarningCode.TenantDatabase, $"{problem} As a result, {what} wait for another process. {Remedy}");
     }
 
     private static (string?, IModel) PlaceOf(DbContext context) =>

@@ -2,6 +2,7 @@ using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
 using Catga.Inbox;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -59,14 +60,15 @@ internal sealed class CommandAttempt<TResponse>(
         catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
         {
             throw new InvalidOperationException(
-                $"{failure.Message} {Failures.HasTransaction(_request)} Remove your own one from the handler of "
-                + $"{_request} and from its behaviors, or give the handler [NotTransactional], and no [Transactional].",
+                $"{failure.Message} {Failures.HasTransaction(_request)} Remove your own transaction from the handler "
+                + $"of {_request} and from its behaviors, or give the handler [NotTransactional] and no "
+                + "[Transactional].",
                 failure);
         }
         catch (Exception failure) when (Commit.ExplainIdleEnd(failure) is { } remedy)
         {
             // Programs catch these types. The message of the driver's own one cannot be changed.
-            parts.Pitfalls?.Warn(remedy);
+            parts.Pitfalls?.Warn(WarningCode.IdleTransactionEnded, remedy);
             if (failure is DbUpdateException)
                 throw new DbUpdateException(remedy, failure.InnerException);
             if (failure is InvalidOperationException)
@@ -92,8 +94,8 @@ internal sealed class CommandAttempt<TResponse>(
             && _request.GetProperties().Any(member => member.PropertyType.IsAssignableTo(typeof(Stream))))
         {
             throw new InvalidOperationException(
-                $"{_request.Name} has met a transient error, and is not repeated, because its handler may have read "
-                + "its stream. Nothing is saved. To allow retries, give the command the bytes or an IFormFile.",
+                $"{_request.Name} failed with a transient error and is not retried, because its handler may have read "
+                + "its stream. Nothing was saved. To allow retries, use a byte array or an IFormFile in the command.",
                 _failure);
         }
 
@@ -102,9 +104,9 @@ internal sealed class CommandAttempt<TResponse>(
             && (parts.Defaults.RefusesUnsafeRepeats || parts.Reach.BeginsLate(_request)))
         {
             throw new InvalidOperationException(
-                $"{_request.Name} has met a transient error, and is not repeated, because its handler has saved a "
-                + $"{other.Name} outside of the transaction. Let it use the context of its scope, or give it "
-                + "[NotTransactional].",
+                $"{_request.Name} failed with a transient error and is not retried, because its handler saved a "
+                + $"{other.Name} outside the transaction. Use the context from the handler's scope, or add "
+                + "[NotTransactional] to the handler.",
                 _failure);
         }
     }

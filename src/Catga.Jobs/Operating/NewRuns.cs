@@ -47,20 +47,21 @@ internal sealed class NewRuns(
     {
         ArgumentNullException.ThrowIfNull(command);
         if (_checked.TryAdd(command.GetType(), true) && HiddenMembers.DescribeLost(command.GetType()) is { } lost)
-            StartLog.Problem(logger, lost);
+            new WarningFilter(root).Warn(logger, WarningCode.IgnoredMember, lost);
 
         return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
             ? rule
             : throw new InvalidOperationException(
-                $"{command.GetType()} has no handler in this process, so it cannot be sent later. If only a worker "
-                + "should run it, register the handler in both, and set Catga:Jobs:QueueLimits of its queue to 0 here. "
-                + "Or enqueue an event in the outbox, which needs its handler only in the worker.");
+                $"{command.GetType()} has no handler in this process, so it cannot be enqueued or scheduled. To run it "
+                + "only in a worker, register the handler in both processes, and set Catga:Jobs:QueueLimits for its "
+                + "queue to 0 in this one. Alternatively, enqueue an event in the outbox, which needs a handler only "
+                + "in the worker.");
     }
 
     /// <summary>Creates the run of a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="time">When it is due; null if it is enqueued now.</param>
-    /// <param name="id">The id that the caller has chosen; null for a new one.</param>
+    /// <param name="id">The ID that the caller has chosen; null for a new one.</param>
     /// <param name="services">The services of the caller.</param>
     internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
     {
@@ -73,7 +74,7 @@ internal sealed class NewRuns(
                 ClusterErrorCodes.TooLarge,
                 $"{rule.Target.Name} is larger than JobOptions.MaxCommandBytes ({limit}) or "
                 + "MessageSerializerOptions.MaxPayloadBytes allows. Nothing was enqueued. Store large values "
-                + "elsewhere, and give the command their id.");
+                + "elsewhere, and put their ID in the command.");
         }
 
         DateTimeOffset now = clock.GetUtcNow();
@@ -97,7 +98,7 @@ internal sealed class NewRuns(
         if (store.WhyNoQueues is { } reason)
             throw new InvalidOperationException($"{run.Message} cannot be enqueued. {reason}");
         if (id == Guid.Empty)
-            return CatgaError.Invalid("The id of a run must not be empty. Pass null to get a new one.");
+            return CatgaError.Invalid("The run ID must not be empty. Pass null to generate one.");
         return rule.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
     }
 
@@ -109,8 +110,10 @@ internal sealed class NewRuns(
             if (defaults.NamesUnsavedChanges && !store.IsInTransaction
                 && ScopeOf(services)?.GetService<IUnsavedChanges>() is { Exist: true })
             {
-                pitfalls.Warn($"{run.Message} is enqueued outside of a transaction while the context has unsaved "
-                    + "changes, so it can run without them. Save first, or do both in the handler of a command.");
+                pitfalls.Warn(
+                    WarningCode.EnqueuedBeforeSave,
+                    $"{run.Message} is enqueued outside a transaction while the context has unsaved changes, so it can "
+                    + "run before they are saved. Save first, or do both in a command handler.");
             }
         }
         catch (InvalidOperationException)

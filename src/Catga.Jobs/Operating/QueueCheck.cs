@@ -16,7 +16,7 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         foreach (RunRule rule in marked)
         {
             if (RunRules.FindMistake(rule.Settings) is { } mistake)
-                report.Refuse($"[Background] on {rule.Target.HandlerType.Name} is wrong: {mistake}.");
+                report.Refuse($"[Background] on {rule.Target.HandlerType.Name} is invalid: {mistake}.");
         }
 
         if (marked.Length > 0 && services.GetRequiredService<IRunStore>().WhyNoQueues is { } reason)
@@ -28,8 +28,9 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
             .Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
         {
             report.Warn(
-                $"The queue {unused} has a limit, but no handler names it with [Background(Queue = \"{unused}\")]. The "
-                + $"handlers use: {StartReport.List(rules.Queues)}.");
+                WarningCode.UnusedQueueLimit,
+                $"The queue {unused} has a limit, but no handler has [Background(Queue = \"{unused}\")]. The handlers "
+                + $"use these queues: {StartReport.List(rules.Queues)}.");
         }
 
         return default;
@@ -47,8 +48,10 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         ];
         if (ignored.Length > 0)
         {
-            report.Warn($"[Background] does not apply to the events of these handlers: {StartReport.List(ignored)}. "
-                + (services.GetRequiredService<IRunStore>().WhyNoQueues ?? "It does with Catga:Defaults = 2."));
+            report.Warn(
+                WarningCode.BackgroundIgnored,
+                $"[Background] does not apply to the events of these handlers: {StartReport.List(ignored)}. "
+                + (services.GetRequiredService<IRunStore>().WhyNoQueues ?? "To apply it, set Catga:Defaults to 2."));
         }
     }
 }

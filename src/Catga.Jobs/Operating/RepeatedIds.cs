@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Decides what becomes of a new run whose id is stored already.</summary>
+/// <summary>Decides what becomes of a new run whose ID is stored already.</summary>
 internal sealed class RepeatedIds(
     IRunStore store,
     RunRules rules,
@@ -21,7 +21,7 @@ internal sealed class RepeatedIds(
 
     private bool _hasWarned;
 
-    // Before a cancelled id could be used again, a repeated call of SendAtAsync left it cancelled.
+    // Before a canceled ID could be used again, a repeated call of SendAtAsync left it canceled.
     internal bool ReplacesCancelled(JobRun run)
     {
         if (run.IsDelivery)
@@ -33,7 +33,7 @@ internal sealed class RepeatedIds(
         return chosen ?? true;
     }
 
-    /// <summary>Puts a new run in the place of a cancelled one, whose key goes to the new or the next run.</summary>
+    /// <summary>Puts a new run in the place of a canceled one, whose key goes to the new or the next run.</summary>
     internal async ValueTask<JobChanges> ReplaceAsync(JobRun stored, JobRun run, CancellationToken cancellationToken)
     {
         bool isMoved = (stored.Queue is null) != (run.Queue is null);
@@ -56,9 +56,9 @@ internal sealed class RepeatedIds(
         };
     }
 
-    /// <summary>Finds the stored run that decides what becomes of a new one with its id; null if it is added.</summary>
+    /// <summary>Finds the stored run that decides what becomes of a new one with its ID; null if it is added.</summary>
     /// <remarks>
-    /// A delayed command that is in no queue is added beside another, enqueued one. Programs give both the id of an
+    /// A delayed command that is in no queue is added beside another, enqueued one. Programs give both the ID of an
     /// order, because they have been stored apart from the start.
     /// </remarks>
     internal JobRun? FindOwnerOfId(IReadOnlyList<JobRun> stored, JobRun run) =>
@@ -74,35 +74,38 @@ internal sealed class RepeatedIds(
         if (!IsRepeat(stored, run))
         {
             return CatgaError.Conflict(
-                $"The id {run.Id} belongs to another command, a {stored.Message}. Nothing was enqueued.");
+                $"The ID {run.Id} belongs to another command of type {stored.Message}. Nothing was enqueued.");
         }
 
         if (FindDoubt(stored, run) is not { } doubt)
             return Unit.Value;
 
-        string problem = $"{run.Message} was not added, because its id belongs to {doubt}";
+        string problem = $"{run.Message} was not added, because its ID belongs to {doubt.Owner}";
         if (defaults.RefusesStoppingIds && IsAboutToBeFree(stored))
             return CatgaError.Conflict(problem);
 
-        pitfalls.Warn(problem);
+        pitfalls.Warn(doubt.Code, problem);
         return Unit.Value;
     }
 
     private bool IsAboutToBeFree(JobRun stored) => stored.IsStopping && options.Value.ReplacesCancelled != false;
 
-    private string? FindDoubt(JobRun stored, JobRun run) => stored switch
+    private (WarningCode Code, string Owner)? FindDoubt(JobRun stored, JobRun run) => stored switch
     {
-        _ when IsAboutToBeFree(stored) => "a run that is being stopped. Wait for its end, or use another id.",
-        _ when stored.Id == current.Id => "the run of the caller itself. Give each further run another id.",
+        _ when IsAboutToBeFree(stored) =>
+            (WarningCode.IdOfStoppingRun, "a run that is being stopped. Wait until it ends, or use another ID."),
+        _ when stored.Id == current.Id =>
+            (WarningCode.IdOfCurrentRun, "the run of the caller itself. Give each follow-up run a new ID."),
         { Queue: not null } when run.Queue is not null && RunKeys.ContextOf(stored) != RunKeys.ContextOf(run) =>
-            "a run with other headers. If that is another tenant, derive the id from the tenant too.",
+            (WarningCode.IdWithOtherHeaders,
+                "a run with different headers. If it belongs to another tenant, include the tenant in the ID."),
         _ when stored.DueAt - run.DueAt > TimeOfRetry
             || (run.StartAt == run.DueAt && run.DueAt - stored.DueAt > TimeOfRetry) =>
-            "a run with another time. To reschedule it, call CancelAsync first.",
+            (WarningCode.IdWithOtherTime, "a run that is due at another time. To reschedule, call CancelAsync first."),
         _ => null,
     };
 
-    // With the version 1 defaults, an id of the scheduler says that one such command is enough, whatever it
+    // With the version 1 defaults, an ID of the scheduler says that one such command is enough, whatever it
     // contains. A name that this process lacks can be an earlier name of that command.
     private bool IsRepeat(JobRun stored, JobRun run) => run.Queue is null && !defaults.TreatsRunsAlike
         ? (FindName(stored) ?? run.Message) == run.Message

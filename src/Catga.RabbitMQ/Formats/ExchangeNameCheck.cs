@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.RabbitMQ.Formats;
 
-/// <summary>Names the types whose exchange differs between releases, because of an attribute of MassTransit.</summary>
+/// <summary>Reports the types whose exchange differs between releases because of a MassTransit attribute.</summary>
 internal sealed class ExchangeNameCheck(
     IMessageRegistry registry, IOptions<RabbitMqOptions> options, CoreDefaults defaults) : IStartCheck
 {
@@ -21,8 +21,10 @@ internal sealed class ExchangeNameCheck(
             if (MassTransitNames.FindEntityName(type) is not null
                 || (bus.NameOf is null && MassTransitNames.Of(type) != MassTransitNames.WithoutUrn(type)))
             {
-                report.Warn($"[EntityName] or [MessageUrn] chooses the exchange of {type.Name}. Services with Catga "
-                    + "19c72f5 ignore these attributes, so update the receivers before the senders. To choose the "
+                report.Warn(
+                    WarningCode.ExchangeFromAttribute,
+                    $"[EntityName] or [MessageUrn] determines the exchange of {type.Name}. Services that run Catga "
+                    + "Preview 2 ignore these attributes, so update the receivers before the senders. To choose the "
                     + $"exchange yourself, set RabbitMqOptions.ForMessage<{type.Name}>().Exchange.");
             }
         }

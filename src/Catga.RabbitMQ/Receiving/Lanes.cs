@@ -55,8 +55,10 @@ internal sealed class LaneCheck(Lanes lanes, IOptions<RabbitMqOptions> options) 
     {
         foreach (string queue in options.Value.Queues.Keys.Where(queue => lanes.Find(queue) is null))
         {
-            report.Object($"ForQueue(\"{queue}\") has no effect, because this process reads only the queues "
-                + $"{StartReport.List(lanes.All.Select(lane => lane.Queue))}. Use the name that [FromBus] has.");
+            report.Object(
+                WarningCode.UnreadQueue,
+                $"ForQueue(\"{queue}\") has no effect, because this process reads only the queues "
+                + $"{StartReport.List(lanes.All.Select(lane => lane.Queue))}. Use the queue name from [FromBus].");
         }
 
         return default;

@@ -18,9 +18,10 @@ internal sealed class ContextCheck(RouteCatalog catalog) : IStartCheck
         ];
         if (handlers.Length > 0)
         {
-            report.Warn("The replicated store does not save or undo the changes in the DbContext of these handlers: "
-                + $"{StartReport.List(handlers)}. If they change it, call "
-                + "WithDatabase<TContext>() or UseDatabase<TContext>() instead.");
+            report.Warn(
+                WarningCode.ContextWithReplicatedStore,
+                "The replicated store does not save or roll back the DbContext changes of these handlers: "
+                + $"{StartReport.List(handlers)}. If they change the context, call WithDatabase<TContext>() instead.");
         }
 
         return default;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Diagnostics;
 
 namespace Catga.Service.Web;
 
-/// <summary>Names the exception handlers of the application that come after the one of Catga.</summary>
+/// <summary>Reports the application's exception handlers that run after Catga's handler.</summary>
 internal sealed class ExceptionHandlerCheck(RouteCatalog catalog, ServiceSetup setup) : IStartCheck
 {
     public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
@@ -21,9 +21,11 @@ internal sealed class ExceptionHandlerCheck(RouteCatalog catalog, ServiceSetup s
         // An application that has registered the handler of Catga itself has chosen the order.
         if (handlers.Count(IsOfCatga) == 1 && handlers[(Array.FindIndex(handlers, IsOfCatga) + 1)..] is [_, ..] later)
         {
-            report.Warn("Catga answers each CatgaException and each unreadable request before these exception "
-                + $"handlers: {StartReport.List(later.Select(each => each.Name))}. To keep their answers, register "
-                + $"them before {setup.Call}. To keep this order, call AddCatgaExceptionHandler() before them.");
+            report.Warn(
+                WarningCode.ExceptionHandlerOrder,
+                "Catga handles each CatgaException and each unreadable request before these exception handlers: "
+                + $"{StartReport.List(later.Select(each => each.Name))}. To keep their responses, register them before "
+                + $"{setup.Call}. To keep this order, call AddCatgaExceptionHandler() before them.");
         }
 
         return default;

@@ -34,8 +34,10 @@ internal sealed class HandlerTransactions(
     {
         if (current.Transaction is not null && !requestType.IsAssignableTo(typeof(IIdentified)))
         {
-            pitfalls?.Warn($"A handler sends {requestType.Name}, which commits on its own in the replicated store, so "
-                + "a retry of that handler repeats it. Give it IIdentified with a stable id, or enqueue it.");
+            pitfalls?.Warn(
+                WarningCode.NestedCommandCommits,
+                $"A handler sends {requestType.Name}, which commits on its own in the replicated store, so a retry of "
+                + "that handler runs the command again. Implement IIdentified on it with a stable ID, or enqueue it.");
         }
 
         return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
@@ -168,7 +170,7 @@ internal sealed class HandlerTransactions(
         // If the command cannot have run, it was on its way for a long time, or its sender has old data.
         return recording.MayHaveRun
             ? ClusterErrors.OutcomeUnknown(
-                recording.Key.MessageId, "The replies from the time of the first attempt are no longer stored.")
+                recording.Key.MessageId, "The responses from the time of the first attempt are no longer stored.")
             : command.Withdraw();
     }
 
@@ -179,8 +181,8 @@ internal sealed class HandlerTransactions(
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(
                 recording.Key.MessageId,
-                "The command was executed before, but its answer was larger than StoreOptions.MaxReplyBytes and "
-                + "therefore not stored.")
+                "The command was executed before, but its response was not stored, because it was larger than "
+                + "StoreOptions.MaxReplyBytes.")
             : ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer);
     }
 

@@ -111,8 +111,10 @@ internal sealed class StoreOutbox(
         int most = options.Value.DeadLetterCapacity;
         if (log.State[StoreTable.Dead].Count + failures.Count(failure => failure.RetryAfter is null) > most)
         {
-            pitfalls?.Warn("The outbox has too many dead letters, so each new one deletes the oldest. Retry or discard "
-                + "them, or raise Catga:Store:DeadLetterCapacity.");
+            pitfalls?.Warn(
+                WarningCode.DeadLettersFull,
+                "The outbox has too many dead letters, so each new one deletes the oldest. Retry or discard them, or "
+                + "increase Catga:Store:DeadLetterCapacity.");
         }
 
         // A stack trace is often larger than its message. Those of a long backlog would leave no room for commands.

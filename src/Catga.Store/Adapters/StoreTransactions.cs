@@ -84,8 +84,11 @@ internal sealed class StoreTransactions(
         if (!catalog.HandlersOf(route).Any(handler => TokenUse.MayRead(handler.Type, request)))
             return true;
 
-        pitfalls?.Warn($"The handler of {request.Name} returned a success after it was canceled, and is rolled back "
-            + "because it uses its token. Choose the outcome with [CommitOnCancellation] or [RollBackOnCancellation].");
+        pitfalls?.Warn(
+            WarningCode.RolledBackAfterCancellation,
+            $"The handler of {request.Name} returned a success after it was canceled, and is rolled back because it "
+            + "uses its cancellation token. Choose the outcome with [CommitOnCancellation] or "
+            + "[RollBackOnCancellation].");
         return false;
     }
 

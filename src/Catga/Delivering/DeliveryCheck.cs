@@ -44,22 +44,24 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
     {
         if (!events.HasTransactions || handler.Find<NotTransactionalAttribute>() is not null)
         {
-            report.Refuse($"{handler.Type.Name} has [OneAtATime], which holds the key in a transaction. "
+            report.Refuse($"{handler.Type.Name} has [OneAtATime], which requires a transaction. "
                 + (events.HasTransactions ? "Remove [NotTransactional]." : $"Call {NeedsCallAttribute.AnyStore}."));
         }
         else if (route is HandlerRoute request && !(catalog.Has(request, typeof(OneAtATimeBehavior<,>))
             && catalog.Has(request, typeof(TransactionalBehavior<,>))))
         {
-            report.Refuse($"{handler.Type.Name} has [OneAtATime], but was registered by hand. Add "
-                + "OneAtATimeBehavior and TransactionalBehavior to it, with their orders in BehaviorOrder.");
+            report.Refuse($"{handler.Type.Name} has [OneAtATime], but was registered manually. Add "
+                + "OneAtATimeBehavior and TransactionalBehavior to it, with the orders from BehaviorOrder.");
         }
 
         try
         {
             if (LockKeyReader.Of(handler, route.MessageType).HasNoText)
             {
-                report.Warn($"The key of [OneAtATime] on {handler.Type.Name} has no ToString() of its own, so all of "
-                    + "its messages wait for each other. Make its type a record, or name another property.");
+                report.Warn(
+                    WarningCode.KeyWithoutText,
+                    $"The [OneAtATime] key of {handler.Type.Name} has no ToString() override, so all of its messages "
+                    + "wait for each other. Make the key type a record, or use another property.");
             }
         }
         catch (InvalidOperationException missing)
@@ -78,9 +80,10 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
             foreach (EventTarget[] same in events.Of(type).GroupBy(target => target.Name, StringComparer.Ordinal)
                 .Select(group => group.ToArray()).Where(group => group.Length > 1))
             {
-                report.Refuse($"Several handlers of {type.Name} have the same name, so only one of them would run: "
-                    + $"{StartReport.List(same.Select(target => $"{target.HandlerType}"))}. Give each its own "
-                    + "[HandlerName].");
+                report.Refuse(
+                    $"Several handlers of {type.Name} have the same name, so only one of them would run: "
+                    + $"{StartReport.List(same.Select(target => target.HandlerType.ToString()))}. Give each handler a "
+                    + "unique [HandlerName].");
             }
         }
     }
@@ -101,8 +104,10 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
         ];
         if (unused.Length > 0)
         {
-            report.Warn($"These attributes have no effect on the handlers of events: {StartReport.List(unused)}. A "
-                + "failed delivery is repeated anyway, and takes effect once with a store and [Transactional].");
+            report.Warn(
+                WarningCode.RequestAttributeOnEventHandler,
+                $"These attributes have no effect on event handlers: {StartReport.List(unused)}. A failed delivery is "
+                + "retried without them, and takes effect once if you use a store and [Transactional].");
         }
     }
 }

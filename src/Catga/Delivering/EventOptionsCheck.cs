@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Delivering;
 
-/// <summary>Names the options that decide between two releases, to the programs whose handlers they concern.</summary>
+/// <summary>Reports the options that choose between the behavior of two releases, if they affect a handler.</summary>
 internal sealed class EventOptionsCheck(
     RouteCatalog catalog,
     MediatorRoot mediator,
@@ -22,8 +22,10 @@ internal sealed class EventOptionsCheck(
         if (targets.Length > 0 && mediator.Decoration is not null && options.Value.UsesMediator is null)
         {
             (string does, string other) = report.IsStrict ? ("do not pass", "true") : ("pass", "false");
-            report.Warn($"The events of the outbox and of buses {does} through the application's own IMediator. Set "
-                + $"Catga:Events:UsesMediator to {other} to change that. Either value turns this warning off.");
+            report.Warn(
+                WarningCode.DecoratedMediator,
+                $"Events from the outbox and from buses {does} through the application's own IMediator. To change "
+                + $"this, set Catga:Events:UsesMediator to {other}. Either value turns off this warning.");
         }
 
         if (!defaults.TrustsEventAttributes)
@@ -40,9 +42,11 @@ internal sealed class EventOptionsCheck(
         string[] coupled = [.. targets.Where(target => target.IsCoupled).Select(target => target.Type.Name)];
         if (coupled.Length > 0 && options.Value.RetriesAllHandlers is null)
         {
-            report.Warn("The handlers of these events can pass values to each other, so a retry also calls those that "
-                + $"have succeeded: {StartReport.List(coupled)}. If they are independent, set "
-                + "Catga:Events:RetriesAllHandlers to false. Either value turns this warning off.");
+            report.Warn(
+                WarningCode.RetryCallsAllHandlers,
+                "The handlers of these events can pass values to each other, so a retry also calls the handlers that "
+                + $"already succeeded: {StartReport.List(coupled)}. If they are independent, set "
+                + "Catga:Events:RetriesAllHandlers to false. Either value turns off this warning.");
         }
 
         string[] apart =
@@ -52,9 +56,11 @@ internal sealed class EventOptionsCheck(
         ];
         if (apart.Length > 0 && options.Value.RetriesAllHandlers is null)
         {
-            report.Warn("A retry of these events leaves out the handlers that have succeeded: "
-                + $"{StartReport.List(apart)}. If one handler reads what another one writes, set "
-                + "Catga:Events:RetriesAllHandlers to true. Either value turns this warning off.");
+            report.Warn(
+                WarningCode.RetrySkipsHandlers,
+                $"A retry of these events skips the handlers that already succeeded: {StartReport.List(apart)}. If one "
+                + "handler reads what another writes, set Catga:Events:RetriesAllHandlers to true. Either value turns "
+                + "off this warning.");
         }
     }
 
@@ -70,9 +76,11 @@ internal sealed class EventOptionsCheck(
         ];
         if (mixed.Length > 0 && options.Value.UsesAttributes is null)
         {
-            report.Warn("[Transactional] and [UsesOutbox] on these classes also apply to the events that they handle: "
-                + $"{StartReport.List(mixed)}. If they are meant only for the requests, set "
-                + "Catga:Events:UsesAttributes to false. Either value turns this warning off.");
+            report.Warn(
+                WarningCode.AttributesApplyToEvents,
+                "[Transactional] and [UsesOutbox] on these classes also apply to the events that they handle: "
+                + $"{StartReport.List(mixed)}. If the attributes are intended only for requests, set "
+                + "Catga:Events:UsesAttributes to false. Either value turns off this warning.");
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class HandlerCheck(
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {
             // A program works without the assembly of an attribute, as long as nobody reads that attribute.
-            report.Warn($"Not all handlers can be checked. {failure.Message}");
+            report.Warn(WarningCode.HandlersNotChecked, $"Catga cannot check all handlers. {failure.Message}");
         }
 
         return default;
@@ -79,10 +79,9 @@ internal sealed class HandlerCheck(
             string text = $"{first.Handler} uses {first.Name}, but the application does not call {call}. Add this call "
                 + "where you register the services."
                 + (others.Length == 0 ? "" : $" Other handlers need it too: {StartReport.List(others)}.");
-            if (environment?.IsDevelopment() == true && missing.Any(need => need.Call.StopsDevelopment))
-                report.Refuse(text);
-            else
-                report.Object(text);
+            bool isError = report.IsStrict
+                || (environment?.IsDevelopment() == true && missing.Any(need => need.Call.StopsDevelopment));
+            report.Add(WarningCode.MissingRegistration, text, isError);
         }
     }
 
@@ -99,7 +98,9 @@ internal sealed class HandlerCheck(
         ];
         if (messages.Length > 0 && !report.Has(PartKind.Broker))
         {
-            report.Warn($"No bus delivers the messages that have [FromBus]: {StartReport.List(messages)}. Call "
+            report.Warn(
+                WarningCode.MissingBus,
+                $"These messages have [FromBus], but no bus delivers them: {StartReport.List(messages)}. Call "
                 + $"{(report.IsStrict ? "UseRabbitMq()" : "AddRabbitMq()")} where you register the services.");
         }
     }
@@ -111,9 +112,10 @@ internal sealed class HandlerCheck(
             .Select(route => route.MessageType.Name)];
         if (commands.Length > 0)
         {
-            report.Warn("These commands have an id, but a repeat runs their handler again: "
-                + $"{StartReport.List(commands)}. Put [HandledOnce] on their handlers, or [NotHandledOnce] if that is "
-                + "meant.");
+            report.Warn(
+                WarningCode.MissingHandledOnce,
+                $"These commands have an ID, but a duplicate runs their handler again: {StartReport.List(commands)}. "
+                + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended.");
         }
     }
 
@@ -125,8 +127,10 @@ internal sealed class HandlerCheck(
             .Select(route => route.MessageType.Name)];
         if (requests.Length > 0)
         {
-            report.Warn($"No behavior checks the data annotations of these requests: {StartReport.List(requests)}. Put "
-                + "[Validated] on their handlers, or [NotValidated] if something else checks them.");
+            report.Warn(
+                WarningCode.MissingValidated,
+                $"No behavior validates the data annotations of these requests: {StartReport.List(requests)}. Add "
+                + "[Validated] to their handlers, or [NotValidated] if other code validates them.");
         }
     }
 
@@ -143,9 +147,11 @@ internal sealed class HandlerCheck(
             .Select(route => route.MessageType.Name)];
         if (commands.Length > 0)
         {
-            report.Warn("These commands have a MessageId, but a repeat runs their handler again: "
-                + $"{StartReport.List(commands)}. Let them implement IIdentified, or put [NotHandledOnce] on their "
-                + "handlers if the id means something else.");
+            report.Warn(
+                WarningCode.MissingIdentified,
+                "These commands have a MessageId, but a duplicate runs their handler again: "
+                + $"{StartReport.List(commands)}. Implement IIdentified on them, or add [NotHandledOnce] to their "
+                + "handlers if the ID has another purpose.");
         }
     }
 
@@ -162,9 +168,11 @@ internal sealed class HandlerCheck(
             .Select(route => route.MessageType.Name)];
         if (requests.Length > 0)
         {
-            report.Warn("No behavior runs the FluentValidation validators of these requests: "
-                + $"{StartReport.List(requests)}. Add [assembly: FluentValidated] of the package "
-                + "Catga.FluentValidation, or put [NotValidated] on their handlers if something else checks them.");
+            report.Warn(
+                WarningCode.MissingFluentValidated,
+                $"No behavior runs the FluentValidation validators of these requests: {StartReport.List(requests)}. "
+                + "Add [assembly: FluentValidated] from the Catga.FluentValidation package, or add [NotValidated] to "
+                + "their handlers if other code validates them.");
         }
     }
 
@@ -184,11 +192,11 @@ internal sealed class HandlerCheck(
             bool travels = behaviors.Contains("ForwardToLeaderBehavior`2") || catalog.HandlersOf(route).First().Type
                 .CustomAttributes.Any(each => each.AttributeType.FullName == "Catga.Jobs.BackgroundAttribute");
             if (travels && HiddenMembers.DescribeLost(route.MessageType) is { } lost)
-                report.Warn(lost);
+                report.Warn(WarningCode.IgnoredMember, lost);
             if ((travels || (comparesContents && behaviors.Contains("InboxBehavior`2")))
                 && HiddenMembers.DescribeUnwritable(route.MessageType) is { } unwritable)
             {
-                report.Warn(unwritable);
+                report.Warn(WarningCode.PrincipalMember, unwritable);
             }
         }
     }

@@ -14,7 +14,10 @@ internal sealed class LateSuccesses(CoreDefaults defaults, Pitfalls pitfalls)
         if (defaults.RefusesLateSuccesses)
             throw new OperationCanceledException(cancellationToken);
 
-        pitfalls.Warn($"{target.HandlerType.Name} has returned after its cancellation, so its {target.Type.Name} can "
-            + "count as handled. If work was left, call ThrowIfCancellationRequested, or set Catga:Defaults to 2.");
+        pitfalls.Warn(
+            WarningCode.ReturnedAfterCancellation,
+            $"{target.HandlerType.Name} has returned after its cancellation, so Catga may treat the {target.Type.Name} "
+            + "as handled. If the handler can stop early, call ThrowIfCancellationRequested, or set Catga:Defaults to "
+            + "2.");
     }
 }

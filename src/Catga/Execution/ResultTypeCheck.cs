@@ -4,7 +4,7 @@ using Catga.Starting;
 
 namespace Catga.Execution;
 
-/// <summary>Names the commands for which it matters whether their response is a failure.</summary>
+/// <summary>Reports the commands for which it matters whether their response is a failure.</summary>
 /// <remarks>An analyzer cannot, because the project of a handler does not know whether it gets a transaction.</remarks>
 internal sealed class ResultTypeCheck(RouteCatalog catalog) : IStartCheck
 {
@@ -33,17 +33,21 @@ internal sealed class ResultTypeCheck(RouteCatalog catalog) : IStartCheck
         // The lists are complete, because each command needs its own decision.
         if (saved.Count > 0)
         {
-            report.Warn("Catga does not know how the types in parentheses report a failure, so these commands save "
-                + $"their changes and events whenever they return one of them: {string.Join(", ", saved)}. Implement "
-                + "IResultType on each type that can be a failure, or return a CatgaError. To save all responses of a "
-                + "command, put [RecognizeResultType(false)] on it.");
+            report.Warn(
+                WarningCode.UnknownResultType,
+                "Catga does not know how the types in parentheses report a failure, so these commands save their "
+                + $"changes and events whenever they return one of them: {string.Join(", ", saved)}. Implement "
+                + "IResultType on each type that can be a failure, or return a CatgaError. To save the changes of a "
+                + "command regardless of its response, add [RecognizeResultType(false)] to it.");
         }
 
         if (rolledBack.Count > 0)
         {
-            report.Warn($"These commands return the result type of another library: {string.Join(", ", rolledBack)}. "
-                + "A failure that Catga recognizes rolls back their events and changes, even those that the handler "
-                + "has already saved. Put [RecognizeResultType(false)] on each command whose failures must be saved, "
+            report.Warn(
+                WarningCode.ResultTypeRollsBack,
+                $"These commands return the result type of another library: {string.Join(", ", rolledBack)}. A failure "
+                + "that Catga recognizes rolls back their events and changes, even those that the handler already "
+                + "saved. Add [RecognizeResultType(false)] to each command that must save its changes when it fails, "
                 + "such as a login that counts wrong passwords. Then add [assembly: RecognizeResultType] to their "
                 + "project to confirm the others.");
         }

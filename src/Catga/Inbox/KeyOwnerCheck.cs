@@ -13,9 +13,12 @@ internal sealed class KeyOwnerCheck(RouteCatalog catalog, CoreDefaults defaults)
             && catalog.Services.All(service => service.ServiceType != typeof(IInboxCaller))
             && catalog.Routes.Any(route => !route.IsInternal && route.MessageType.IsAssignableTo(typeof(IIdentified))))
         {
-            report.Warn("An Idempotency-Key now belongs to its user. Replicas of the release 7d556ea or older do not "
-                + "find such a reply, and would run a repeat again, so stop them first. An IInboxCaller whose name is "
-                + "null keeps the keys shared. Any value of Catga:Defaults turns this warning off.");
+            report.Warn(
+                WarningCode.KeyBelongsToUser,
+                "Each Idempotency-Key is now scoped to its user. Replicas that run Preview 3 or earlier cannot find "
+                + "these responses and would handle a duplicate again, so stop them first. To keep sharing keys "
+                + "between users, register an IInboxCaller whose name is null. Any value of Catga:Defaults turns off "
+                + "this warning.");
         }
 
         return default;

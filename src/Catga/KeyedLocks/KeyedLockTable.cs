@@ -32,7 +32,11 @@ internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
         CancellationToken cancellationToken)
     {
         if (key.Length == 0)
-            pitfalls.Warn($"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
+        {
+            pitfalls.Warn(
+                WarningCode.EmptyKey,
+                $"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
+        }
 
         HandlerContext around = commands.Context;
         HeldKey? outer = around.Turn is { HasEnded: false } running ? running : null;

@@ -26,9 +26,11 @@ internal sealed class AttemptBehavior<TRequest, TResponse>(
         {
             if (Begin(attempt))
             {
-                pitfalls?.Warn($"A behavior runs the handler of {typeof(TRequest).Name} again while it is running or "
-                    + "after it has succeeded, so its changes can be made twice in one transaction. Give that behavior "
-                    + "an order below BehaviorOrder.Transaction.");
+                pitfalls?.Warn(
+                    WarningCode.HandlerRunsTwice,
+                    $"A behavior runs the handler of {typeof(TRequest).Name} again while it is running or after it has "
+                    + "succeeded, so its changes can be applied twice in one transaction. Give that behavior an order "
+                    + "below BehaviorOrder.Transaction.");
             }
 
             CatgaResult<TResponse> result = attempt.Overlaps

@@ -38,15 +38,17 @@ public sealed class OutboxBuffer : IOutbox
         OutboxSession session = Session ?? throw new InvalidOperationException(_commands.Context.IsAfterCommit
             ? "An IAfterCommit action runs after the transaction, so it cannot use the outbox. Call Enqueue in the "
                 + "handler instead. Its messages are published only after the commit."
-            : "No outbox stores this message. Put [UsesOutbox] on the handler or on its assembly, "
-                + "and call Enqueue only while the handler runs. An endpoint must send a command for that.");
+            : "No outbox is available to store this message. Add [UsesOutbox] to the handler or its assembly, "
+                + "and call Enqueue only while the handler runs. An endpoint must send a command to use the outbox.");
         MessageEnvelope envelope = _writer.Write(notification, key);
 
         // Add throws in this case, but nobody observes the exception of a task that outlives its handler.
         if (session.IsClosed)
         {
-            _pitfalls?.Warn($"A task called Enqueue with {notification.GetType().Name} after its handler had returned, "
-                + "so the message is lost. Await the task in the handler.");
+            _pitfalls?.Warn(
+                WarningCode.LateEnqueue,
+                $"A task called Enqueue with {notification.GetType().Name} after its handler had returned, so the "
+                + "message is lost. Await the task in the handler.");
         }
         else if (_scope is not null)
         {

@@ -27,15 +27,18 @@ internal sealed class OutboxCheck(
         string[] withoutOutbox = [.. senders[false].Select(Name).Except(senders[true].Select(Name))];
         if (withoutOutbox.Length > 0)
         {
-            report.Warn("These handlers take IOutbox, but nothing stores their messages: "
-                + $"{StartReport.List(withoutOutbox)}. Put [UsesOutbox] on them.");
+            report.Warn(
+                WarningCode.MissingUsesOutbox,
+                $"These handlers inject IOutbox, but nothing stores their messages: {StartReport.List(withoutOutbox)}. "
+                + "Add [UsesOutbox] to them.");
         }
 
         if (senders[true].Any() && report.Has(PartKind.Store) && !report.Has(PartKind.Relay))
         {
-            report.Warn("Handlers put messages into the outbox, but this process does not publish them. Unless another "
-                + "one does, call AddOutboxRelay() where you register the services, or AddOutboxProcessor() in a "
-                + "cluster.");
+            report.Warn(
+                WarningCode.MissingRelay,
+                "Handlers add messages to the outbox, but this process does not publish them. Unless another process "
+                + "does, call AddOutboxRelay() where you register the services, or AddOutboxProcessor() in a cluster.");
         }
 
         CheckTransactions(report);
@@ -64,8 +67,10 @@ internal sealed class OutboxCheck(
         ];
         if (handlers.Length > 0)
         {
-            report.Warn($"These handlers store messages apart from their changes: {StartReport.List(handlers)}. Put "
-                + "[Transactional] on them, or [NotTransactional] if that is meant.");
+            report.Warn(
+                WarningCode.OutboxWithoutTransaction,
+                $"These handlers store their messages separately from their changes: {StartReport.List(handlers)}. Add "
+                + "[Transactional] to them, or [NotTransactional] if this is intended.");
         }
     }
 
@@ -79,10 +84,13 @@ internal sealed class OutboxCheck(
         ];
         if (events.Length > 0)
         {
-            report.Warn($"This process has no handlers for these events: {StartReport.List(events)}. While it "
-                + "publishes the outbox, it discards them, " + (report.IsStrict
-                    ? "unless a process with a handler has started before. Start that one first."
-                    : "also those of other processes. Give each process all handlers, or add a broker."));
+            report.Warn(
+                WarningCode.EventWithoutHandler,
+                $"This process has no handlers for these events: {StartReport.List(events)}. When it publishes the "
+                + "outbox, it discards them, "
+                + (report.IsStrict
+                    ? "unless a process with a handler has already started. Start that process first."
+                    : "including those of other processes. Register all handlers in each process, or add a broker."));
         }
     }
 
@@ -98,8 +106,10 @@ internal sealed class OutboxCheck(
         ];
         if (events.Length > 0)
         {
-            report.Object($"The outbox sends these events to {external.Name}, so their handlers in this service do not "
-                + $"get them: {StartReport.List(events)}. Put [FromBus] on the events.");
+            report.Object(
+                WarningCode.MissingFromBus,
+                $"The outbox sends these events to {external.Name}, so their handlers in this service do not receive "
+                + $"them: {StartReport.List(events)}. Add [FromBus] to the events.");
         }
     }
 }

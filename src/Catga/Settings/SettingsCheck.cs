@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Catga.Settings;
 
-/// <summary>Finds settings that cannot be read, that are misspelt, or that nothing reads.</summary>
+/// <summary>Finds settings that cannot be read, that are misspelled, or that nothing reads.</summary>
 internal sealed class SettingsCheck(
     IEnumerable<SettingsSection> sections, CoreDefaults defaults, IConfiguration? configuration = null) : IStartCheck
 {
@@ -24,17 +24,20 @@ internal sealed class SettingsCheck(
         SettingsReader root = new(configuration.GetSection(SettingsSection.Root));
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
         _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
+        root.Leave("NoWarn");
         root.CheckNames();
 
         // Programs that are older than these settings can have sections with their names, which they read themselves.
-        Action<string> suspect =
-            defaults.RefusesUnknownSettings ? report.Refuse : text => report.Warn($"{text} It is ignored.");
+        Action<string> refuse = text => report.Add(WarningCode.InvalidSetting, text, isError: true);
+        Action<string> suspect = defaults.RefusesUnknownSettings
+            ? refuse
+            : text => report.Warn(WarningCode.InvalidSetting, $"{text} It is ignored.");
         Report(root, report, suspect);
 
         foreach (SettingsSection section in sections)
         {
             IConfigurationSection settings = configuration.GetSection(section.Path);
-            Action<string> reject = section.IsShared ? report.Refuse : suspect;
+            Action<string> reject = section.IsShared ? refuse : suspect;
             Report(section.Read(settings, options: null), report, reject);
             if (settings.Value is { Length: > 0 } && !section.IsShared)
                 reject($"{section.Path} has a value, but it must contain settings, such as {Example(section)}.");
@@ -44,7 +47,11 @@ internal sealed class SettingsCheck(
         }
 
         foreach (string path in Paths.Where(path => !IsRead(path) && configuration.GetSection(path).Exists()))
-            report.Warn($"{path} has no effect, because this application does not use that part of Catga.");
+        {
+            report.Warn(
+                WarningCode.UnusedSection,
+                $"{path} has no effect, because this application does not use that part of Catga.");
+        }
 
         return default;
     }
@@ -61,7 +68,7 @@ internal sealed class SettingsCheck(
     {
         reader.Mistakes.ForEach(reject);
         if (reader.Warnings.Count > 0)
-            report.Object(DescribeUnknown(reader.Warnings));
+            report.Object(WarningCode.UnknownSetting, DescribeUnknown(reader.Warnings));
     }
 
     // A section without the root can belong to the application, so unknown names mean nothing there.
@@ -69,12 +76,17 @@ internal sealed class SettingsCheck(
     {
         if (section.IsAlsoAtTop)
         {
-            section.Read(top, options: null).Mistakes.ForEach(report.Object);
+            foreach (string mistake in section.Read(top, options: null).Mistakes)
+                report.Object(WarningCode.InvalidTopLevelSetting, mistake);
         }
         else if (report.IsStrict)
         {
             foreach (string name in section.Properties.Select(each => each.Name).Where(name => top[name] is not null))
-                report.Warn($"Catga does not read {top.Path}:{name}. Its setting is {section.Path}:{name}.");
+            {
+                report.Warn(
+                    WarningCode.SettingWithoutPrefix,
+                    $"Catga does not read {top.Path}:{name}. To configure Catga, use {section.Path}:{name}.");
+            }
         }
     }
 

@@ -9,7 +9,7 @@ namespace Catga.Settings;
 internal sealed class SettingsReader
 {
     private const string TimeFormat =
-        "a time span, like 00:00:00.150. One minute is 00:01:00, and one day is 1.00:00:00";
+        "a time span, such as 00:00:00.150. One minute is 00:01:00, and one day is 1.00:00:00";
 
     private readonly IConfigurationSection _section;
     private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase);
@@ -20,10 +20,10 @@ internal sealed class SettingsReader
         : this(parent._section.GetSection(name)) =>
         (Mistakes, Warnings) = (parent.Mistakes, parent.Warnings);
 
-    /// <summary>Values that cannot be read, and names that are probably misspelt. They stop the start.</summary>
+    /// <summary>Values that cannot be read, and names that are probably misspelled. They fail startup.</summary>
     public List<string> Mistakes { get; } = [];
 
-    /// <summary>Names that are no settings of Catga. They may belong to the application.</summary>
+    /// <summary>Names that are not Catga settings. They may belong to the application.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>Whether <see cref="Value"/> can read a setting of a type.</summary>
@@ -96,7 +96,7 @@ internal sealed class SettingsReader
         foreach (string name in _section.GetChildren().Select(child => child.Key).Where(key => !_names.Contains(key)))
         {
             if (_names.FirstOrDefault(known => Spelling.IsSimilar(name, known)) is { } meant)
-                Mistakes.Add($"{_section.Path}:{name} is not a setting; the name is {_section.Path}:{meant}.");
+                Mistakes.Add($"{_section.Path}:{name} is not a setting. Did you mean {_section.Path}:{meant}?");
             else
                 Warnings.Add($"{_section.Path}:{name}");
         }
@@ -105,7 +105,7 @@ internal sealed class SettingsReader
     private object? Single(string name, Type type)
     {
         if (_section.GetSection(name).GetChildren().Any())
-            Mistakes.Add($"{_section.Path}:{name} contains settings; it must have one value.");
+            Mistakes.Add($"{_section.Path}:{name} contains nested settings; it must have a single value.");
 
         return Text(name) switch
         {
@@ -124,7 +124,7 @@ internal sealed class SettingsReader
     private Uri? Address(string name, string text)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? address))
-            Mistakes.Add($"{_section.Path}:{name} must be a whole address, like amqp://user:password@host.");
+            Mistakes.Add($"{_section.Path}:{name} must be an absolute URI, such as amqp://user:password@host.");
 
         return address;
     }
@@ -147,7 +147,7 @@ internal sealed class SettingsReader
     private Dictionary<string, int> Numbers(string name)
     {
         if (Text(name) is { } single)
-            Mistakes.Add($"{_section.Path}:{name} is '{single}'; it must contain names with numbers.");
+            Mistakes.Add($"{_section.Path}:{name} is '{single}'; it must map names to numbers.");
 
         SettingsReader items = Section(name);
         return items._section.GetChildren().Where(item => items.Text(item.Key) is not null)

@@ -38,20 +38,28 @@ internal sealed class SettingsValues<TOptions>(
                 continue;
 
             if (!isValid)
+            {
                 property.SetValue(part, before);
-            Warn(isValid
-                ? $"Catga takes {section.TopPath}:{property.Name} as its own setting, instead of the value {before}. "
-                    + $"Set {setting} to the value that is meant for Catga."
-                : $"Catga ignores {section.TopPath}:{property.Name}, because that section has values outside of its "
-                    + $"limits. If it is meant for Catga, name it {setting}.");
+                Warn(
+                    WarningCode.TopLevelSettingIgnored,
+                    $"Catga ignores {section.TopPath}:{property.Name}, because that section has values that are out of "
+                    + $"range. If the setting is intended for Catga, rename it to {setting}.");
+            }
+            else
+            {
+                Warn(
+                    WarningCode.TopLevelSettingUsed,
+                    $"Catga uses {section.TopPath}:{property.Name} as its own setting, instead of the value {before}. "
+                    + $"Set {setting} to the value that is intended for Catga.");
+            }
         }
 
         _hasWarned = true;
     }
 
-    private void Warn(string text)
+    private void Warn(WarningCode code, string text)
     {
         if (!_hasWarned && services.GetService<ILogger<StartCheck>>() is { } logger)
-            StartLog.Problem(logger, text);
+            new WarningFilter(services).Warn(logger, code, text);
     }
 }

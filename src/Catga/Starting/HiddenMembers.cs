@@ -8,22 +8,22 @@ namespace Catga.Starting;
 /// <summary>Finds the members in which a request keeps its user, and that its JSON cannot carry.</summary>
 internal static class HiddenMembers
 {
-    private const string Remedy = "For the user, take a member with only [FromUserClaim].";
+    private const string Remedy = "To pass the user, use a member that has only [FromUserClaim].";
 
-    /// <summary>Names a member that is hidden from clients, and so from the leader and from queues too.</summary>
+    /// <summary>Describes a member that is hidden from clients, and so from the leader and from queues too.</summary>
     internal static string? DescribeLost(Type request) =>
         Array.Find(PropertiesOf(request), member => IsIgnored(member) && IsSetByServer(member)) is { } lost
             ? $"{request.Name}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is forwarded, "
-                + $"enqueued or scheduled. {Remedy} For another value, remove [JsonIgnore], and always set it where "
-                + "you map the request."
+                + $"enqueued or scheduled. {Remedy} For any other value, remove [JsonIgnore], and always set the "
+                + "member where you map the request."
             : null;
 
-    /// <summary>Names a member with which the request cannot be written.</summary>
+    /// <summary>Describes a member that prevents the request from being serialized.</summary>
     internal static string? DescribeUnwritable(Type request) => Array.Find(
         PropertiesOf(request),
         member => member.PropertyType == typeof(ClaimsPrincipal) && !IsIgnored(member)
             && !member.IsDefined(typeof(JsonConverterAttribute))) is { } user
-        ? $"{request.Name}.{user.Name} is a ClaimsPrincipal, so the request fails when it is written as JSON for the "
+        ? $"{request.Name}.{user.Name} is a ClaimsPrincipal, so the request fails when it is serialized for the "
             + $"inbox, the leader or a queue. {Remedy} If the request stays in its process, [JsonIgnore] is enough."
         : null;
 

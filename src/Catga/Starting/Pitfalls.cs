@@ -3,15 +3,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Starting;
 
-/// <summary>Names a likely mistake that only shows at run time. Each text is logged once.</summary>
-internal sealed class Pitfalls(ILogger<Pitfalls>? logger = null)
+/// <summary>Reports a likely mistake that shows only at run time. Each text is logged once.</summary>
+internal sealed class Pitfalls(IServiceProvider services, ILogger<Pitfalls>? logger = null)
 {
-    private readonly ConcurrentDictionary<string, bool> _named = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+    private readonly WarningFilter _filter = new(services);
 
     /// <summary>Logs a cause and its remedy. The text can name types, but no values.</summary>
-    internal void Warn(string text)
+    internal void Warn(WarningCode code, string text)
     {
-        if (logger is not null && _named.TryAdd(text, value: true))
-            StartLog.Problem(logger, text);
+        if (logger is not null && _reported.TryAdd(text, value: true))
+            _filter.Warn(logger, code, text);
     }
 }

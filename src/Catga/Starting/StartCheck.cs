@@ -25,8 +25,17 @@ internal sealed class StartCheck(
         foreach (IStartCheck check in checks)
             await check.CheckAsync(report, cancellationToken).ConfigureAwait(false);
 
-        foreach (string warning in report.Warnings)
-            StartLog.Problem(_logger, warning);
+        WarningFilter filter = new(services);
+        if (filter.FindUnknown() is [_, ..] unknown)
+        {
+            report.Warn(
+                WarningCode.UnknownWarningCode,
+                $"Catga:NoWarn contains codes that this release does not have: {string.Join(", ", unknown)}. Correct "
+                + "or remove them. To suppress an analyzer diagnostic, use NoWarn in the project file.");
+        }
+
+        foreach ((WarningCode code, string text) in report.Warnings)
+            filter.Warn(_logger, code, text);
 
         if (report.Refusals.Count > 0)
             throw new InvalidOperationException(string.Join(Environment.NewLine, report.Refusals));
@@ -57,15 +66,16 @@ internal static partial class StartLog
     [LoggerMessage(EventId = 1400, Level = LogLevel.Information, Message = "Catga runs with these parts:{Parts}")]
     internal static partial void Parts(ILogger logger, string parts);
 
+    /// <summary>Only <see cref="WarningFilter"/> calls this method, so that each warning has a code.</summary>
     [LoggerMessage(EventId = 1401, Level = LogLevel.Warning, Message = "{Problem}")]
     internal static partial void Problem(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 1402, Level = LogLevel.Information,
-        Message = "Catga runs with the defaults of version 1. Set Catga:Defaults to {Newest} for the recommended ones, "
-            + "which docs/upgrading.md lists, or to 1 to keep these")]
+        Message = "Catga is using the version 1 defaults. Set Catga:Defaults to {Newest} for the recommended defaults, "
+            + "which docs/reference/older-defaults.md lists, or to 1 to keep the current behavior")]
     internal static partial void OldDefaults(ILogger logger, int newest);
 
     [LoggerMessage(EventId = 1403, Level = LogLevel.Information,
-        Message = "Hot reload does not find a new handler. Restart with Ctrl+R after you have added one")]
+        Message = "Hot reload does not detect new handlers. After you add one, press Ctrl+R to restart")]
     internal static partial void IsWatched(ILogger logger);
 }

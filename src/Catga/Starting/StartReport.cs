@@ -11,7 +11,7 @@ internal sealed class StartReport(IReadOnlyCollection<ProcessPart> parts, Servic
 
     internal List<string> Refusals { get; } = [];
 
-    internal List<string> Warnings { get; } = [];
+    internal List<(WarningCode Code, string Text)> Warnings { get; } = [];
 
     /// <summary>Lists some names, and counts the others.</summary>
     internal static string List(IEnumerable<string> names)
@@ -23,12 +23,21 @@ internal sealed class StartReport(IReadOnlyCollection<ProcessPart> parts, Servic
 
     internal bool Has(PartKind kind) => parts.Any(part => part.Kind == kind);
 
-    /// <summary>Stops the start of every program.</summary>
+    /// <summary>Fails startup in every application.</summary>
     internal void Refuse(string text) => Refusals.Add(text);
 
-    /// <summary>Stops the start of a service that one call has set up, and warns other programs.</summary>
-    internal void Object(string text) => (IsStrict ? Refusals : Warnings).Add(text);
+    /// <summary>Fails the startup of a service that one call has set up, and warns other applications.</summary>
+    internal void Object(WarningCode code, string text) => Add(code, text, isError: IsStrict);
 
-    /// <summary>Names something that can be meant, but is more often a mistake.</summary>
-    internal void Warn(string text) => Warnings.Add(text);
+    /// <summary>Reports something that can be intended, but is more often a mistake.</summary>
+    internal void Warn(WarningCode code, string text) => Warnings.Add((code, text));
+
+    /// <summary>Reports a warning, or an error that fails startup and cannot be suppressed.</summary>
+    internal void Add(WarningCode code, string text, bool isError)
+    {
+        if (isError)
+            Refuse(WarningFilter.Format(code, text));
+        else
+            Warn(code, text);
+    }
 }
