@@ -1,3 +1,4 @@
+using Catga.Starting;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Infrastructure;
@@ -30,14 +31,19 @@ internal sealed class ChangePolicy(string name)
     public static async Task CheckAsync(IServiceProvider services, Buttons buttons)
     {
         ILogger logger = services.GetRequiredService<ILogger<ChangePolicy>>();
+        WarningFilter warnings = new(services);
         try
         {
-            if (await AsksOnlyForLoginAsync(services, buttons).ConfigureAwait(false))
+            if (await AsksOnlyForLoginAsync(services, buttons).ConfigureAwait(false)
+                && warnings.Allows(WarningCode.DashboardOpenToUsers))
+            {
                 DashboardLog.AnyUserMayChange(logger);
+            }
         }
         catch (Exception failure)
         {
-            DashboardLog.PolicyNotChecked(logger, failure);
+            if (warnings.Allows(WarningCode.DashboardPolicyNotChecked))
+                DashboardLog.PolicyNotChecked(logger, failure);
         }
     }
 

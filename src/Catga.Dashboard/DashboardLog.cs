@@ -14,13 +14,13 @@ internal static partial class DashboardLog
     internal static partial void Changed(ILogger logger, string user, string change, string outcome);
 
     [LoggerMessage(EventId = 5002, Level = LogLevel.Warning,
-        Message = "Any logged-in user can read, retry, stop and discard work on the dashboard, because its policy "
-            + "requires only authentication. Require a role or a claim with RequireAuthorization(\"your policy\"), or "
-            + "only for the buttons with RequireAuthorizationForChanges(\"your policy\")")]
+        Message = "CATGA5002: Any logged-in user can read, retry, stop and discard work on the dashboard, because its "
+            + "policy requires only authentication. Require a role or a claim with RequireAuthorization(\"your "
+            + "policy\"), or only for the buttons with RequireAuthorizationForChanges(\"your policy\")")]
     internal static partial void AnyUserMayChange(ILogger logger);
 
     [LoggerMessage(EventId = 5003, Level = LogLevel.Warning,
-        Message = "Catga cannot read the dashboard's authorization policy at startup, so it has not checked who may "
-            + "change work")]
+        Message = "CATGA5003: Catga cannot read the dashboard's authorization policy at startup, so it has not checked "
+            + "who may change work")]
     internal static partial void PolicyNotChecked(ILogger logger, Exception failure);
 }

@@ -20,8 +20,8 @@ internal static partial class JobLog
     internal static partial void OutcomesNotStored(ILogger logger, Exception exception);
 
     [LoggerMessage(EventId = 4503, Level = LogLevel.Warning,
-        Message = "Jobs and delayed commands are stored only in the leader's memory, and are lost when it stops. To "
-            + "persist them, use the replicated store or the application's database")]
+        Message = "CATGA4503: Jobs and delayed commands are stored only in the leader's memory, and are lost when it "
+            + "stops. To persist them, use the replicated store or the application's database")]
     internal static partial void OnlyInMemory(ILogger logger);
 
     [LoggerMessage(EventId = 4504, Level = LogLevel.Error,
@@ -45,7 +45,7 @@ internal static partial class JobLog
     internal static partial void UnknownCommand(ILogger logger, string message);
 
     [LoggerMessage(EventId = 4510, Level = LogLevel.Warning,
-        Message = "The schedule \"{Schedule}\" of the job {Job} may not do what you intend: {Doubt}")]
+        Message = "CATGA4510: The schedule \"{Schedule}\" of the job {Job} may not do what you intend: {Doubt}")]
     internal static partial void HasTwoMeanings(ILogger logger, string job, string schedule, string doubt);
 
     [LoggerMessage(EventId = 4511, Level = LogLevel.Warning,

@@ -202,8 +202,12 @@ public static class JobRegistrationExtensions
         if (provider.GetService<IClusterCoordinator>() is not { } coordinator)
             return ActivatorUtilities.CreateInstance<JobService>(provider);
 
-        if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore)
+        if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore
+            && new WarningFilter(provider).Allows(WarningCode.JobsInMemory))
+        {
             JobLog.OnlyInMemory(provider.GetRequiredService<ILogger<JobTask>>());
+        }
+
         return ActivatorUtilities.CreateInstance<JobTask>(provider, coordinator);
     }
 }

@@ -46,8 +46,9 @@ internal static partial class RabbitMqLog
     internal static partial void TwoIds(ILogger logger, Guid messageId);
 
     [LoggerMessage(EventId = 4609, Level = LogLevel.Warning,
-        Message = "The broker rejected a second connection, so one connection both sends and receives. Allow two "
-            + "connections per process, or receiving stops while the broker is low on memory or disk space. {Reason}")]
+        Message = "CATGA4609: The broker rejected a second connection, so one connection both sends and receives. "
+            + "Allow two connections per process, or receiving stops while the broker is low on memory or disk space. "
+            + "{Reason}")]
     internal static partial void OneConnection(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 4610, Level = LogLevel.Information,
@@ -55,17 +56,17 @@ internal static partial class RabbitMqLog
     internal static partial void Named(ILogger logger, string queue, string sender);
 
     [LoggerMessage(EventId = 4611, Level = LogLevel.Warning,
-        Message = "The application {Application} has the same tables as this one, but receives messages for {Handler} "
-            + "from another queue, '{Queue}', so each message arrives twice. Give both the same Catga:RabbitMq:Queue, "
-            + "then drain and delete the unused queue. If that application no longer exists, delete its 'bus/…' rows "
-            + "from CatgaFences, as described in docs/reference/service.md")]
+        Message = "CATGA4611: The application {Application} has the same tables as this one, but receives messages for "
+            + "{Handler} from another queue, '{Queue}', so each message arrives twice. Give both the same "
+            + "Catga:RabbitMq:Queue, then drain and delete the unused queue. If that application no longer exists, "
+            + "delete its 'bus/…' rows from CatgaFences, as described in docs/reference/service.md")]
     internal static partial void TwoQueues(ILogger logger, string application, string handler, string queue);
 
     [LoggerMessage(EventId = 4612, Level = LogLevel.Warning,
-        Message = "The application {Application} has the same tables as this one, but handles {Name} with another "
-            + "class, {Class}. Each message takes effect in only one of them. If they are two services, give each its "
-            + "own tables with UseCatga(prefix: …), or its own schema or database. If that application no longer "
-            + "exists, delete its 'bus/…' rows from CatgaFences, as described in docs/reference/service.md")]
+        Message = "CATGA4612: The application {Application} has the same tables as this one, but handles {Name} with "
+            + "another class, {Class}. Each message takes effect in only one of them. If they are two services, give "
+            + "each its own tables with UseCatga(prefix: …), or its own schema or database. If that application no "
+            + "longer exists, delete its 'bus/…' rows from CatgaFences, as described in docs/reference/service.md")]
     internal static partial void TwoServices(ILogger logger, string application, string name, string @class);
 
     [LoggerMessage(EventId = 4613, Level = LogLevel.Information,

@@ -114,6 +114,9 @@ public sealed class RaftHostOptions
     /// <summary>True if the node has no endpoint for other nodes.</summary>
     internal bool IsAlone { get; set; }
 
+    /// <summary>False if the application has suppressed the warning about an even number of members.</summary>
+    internal bool WarnsOfEvenCount { get; set; } = true;
+
     /// <summary>
     /// Whether the node expects to be slow for 30 seconds. Tests turn this off to measure nodes as if they had run for
     /// a long time.

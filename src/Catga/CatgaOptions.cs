@@ -9,4 +9,11 @@ public sealed class CatgaOptions
     /// </summary>
     /// <value>1 or 2. Default: null, which means 1 and lets Catga report at startup that newer defaults exist.</value>
     public int? Defaults { get; set; }
+
+    /// <summary>
+    /// The codes of the warnings that Catga does not log, such as <c>CATGA7004</c>. Codes are case-insensitive, and
+    /// are combined with those in the <c>Catga:NoWarn</c> setting. Errors that fail startup cannot be suppressed.
+    /// </summary>
+    /// <value>Default: empty. An unknown code causes a warning.</value>
+    public IList<string> NoWarn { get; } = [];
 }

@@ -4,6 +4,10 @@
   href: ../docs/limits.md
 - name: Error codes
   href: ../docs/error-codes.md
+- name: Warning codes
+  href: ../docs/reference/warnings.md
+- name: Log events
+  href: ../docs/reference/log-events.md
 - name: Performance
   href: ../docs/performance.md
 - name: Benchmark methods

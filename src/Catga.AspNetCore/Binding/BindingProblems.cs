@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Starting;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -12,45 +13,49 @@ internal sealed class BindingProblems(IServiceProvider services)
     internal void AlwaysFails(string problem)
     {
         if (services.GetService<CoreDefaults>() is { RefusesUnreadableMembers: true })
-            throw new InvalidOperationException(problem);
-        if (_reported.TryAdd(problem, true))
+            throw new InvalidOperationException(WarningFilter.Format(WarningCode.MemberNotReadable, problem));
+        if (_reported.TryAdd(problem, true) && new WarningFilter(services).Allows(WarningCode.MemberNotReadable))
             BindingLog.CannotBeRead(_logger, problem);
     }
 
     internal void CannotBeSet(string member, string request) => Report(
+        WarningCode.MemberNotSettable,
         BindingLog.CannotBeSet,
         $"The member {member} of {request} cannot be set, so the values that clients send for it are ignored. Make it "
         + "a property with a setter, or add [JsonIgnore] if clients should not set it");
 
     internal void CannotBeRead(string member, string request, string type) => Report(
+        WarningCode.MemberNotReadable,
         BindingLog.CannotBeRead,
         $"The member {member} of {request} is never bound, because {type} cannot be parsed from a string. Implement "
         + "IParsable<T>, add [FromForm] to bind it from a form, or add [JsonIgnore] if clients should not set it");
 
     internal void CanBeSet(string member, string request) => Report(
+        WarningCode.IgnoredMemberBound,
         BindingLog.CanBeSet,
         $"The member {member} of {request} has [JsonIgnore], but clients can set it in the query string or a form. Add "
         + "[BindNever] if clients should not set it. Otherwise, add [FromQuery] or [FromForm]");
 
-    private void Report(Action<ILogger, string> warn, string problem)
+    private void Report(WarningCode code, Action<ILogger, string> warn, string problem)
     {
         if (services.GetService<CoreDefaults>() is { RefusesUnboundMembers: true })
-            throw new InvalidOperationException(problem + ".");
+            throw new InvalidOperationException(WarningFilter.Format(code, problem + "."));
 
-        warn(_logger, problem);
+        if (new WarningFilter(services).Allows(code))
+            warn(_logger, problem);
     }
 }
 
 /// <summary>Event ids 1900 to 1949.</summary>
 internal static partial class BindingLog
 {
-    [LoggerMessage(EventId = 1900, Level = LogLevel.Warning, Message = "{Problem}")]
+    [LoggerMessage(EventId = 1900, Level = LogLevel.Warning, Message = "CATGA1900: {Problem}")]
     internal static partial void CannotBeSet(ILogger logger, string problem);
 
-    [LoggerMessage(EventId = 1901, Level = LogLevel.Warning, Message = "{Problem}")]
+    [LoggerMessage(EventId = 1901, Level = LogLevel.Warning, Message = "CATGA1901: {Problem}")]
     internal static partial void CannotBeRead(ILogger logger, string problem);
 
-    [LoggerMessage(EventId = 1902, Level = LogLevel.Warning, Message = "{Problem}")]
+    [LoggerMessage(EventId = 1902, Level = LogLevel.Warning, Message = "CATGA1902: {Problem}")]
     internal static partial void CanBeSet(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 1903, Level = LogLevel.Warning,

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Starting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Infrastructure;
 
@@ -136,15 +137,18 @@ internal sealed class AttributeSelection(
     private void Report(LogLevel level, string problem)
     {
         ILogger logger = services.GetRequiredService<ILogger<AttributeSelection>>();
-        if (Mode == EndpointAttributeMode.Default && _reported.TryAdd(problem, true))
+        if (Mode == EndpointAttributeMode.Default && _reported.TryAdd(problem, true)
+            && new WarningFilter(services).Allows(WarningCode.AttributeConflict))
+        {
             ProtectionLog.Attribute(logger, level, problem);
+        }
     }
 }
 
 /// <summary>Event ids 1950 to 1999.</summary>
 internal static partial class ProtectionLog
 {
-    [LoggerMessage(EventId = 1950, Message = "{Problem}")]
+    [LoggerMessage(EventId = 1950, Message = "CATGA1950: {Problem}")]
     internal static partial void Attribute(ILogger logger, LogLevel level, string problem);
 
     [LoggerMessage(EventId = 1951, Level = LogLevel.Debug,

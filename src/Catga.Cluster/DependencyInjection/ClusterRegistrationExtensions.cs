@@ -192,10 +192,13 @@ public static class ClusterRegistrationExtensions
         settings.Read(configuration, isStrict: provider.GetService<CoreDefaults>()?.RefusesUnknownSettings == true);
         if (provider.GetService<ILogger<RaftClusterConfiguration>>() is not { } logger)
             return;
-        if (settings.UnknownSettings.Count > 0)
+        if (settings.UnknownSettings.Count > 0 && new WarningFilter(provider).Allows(WarningCode.UnknownClusterSetting))
             SettingsLog.Unknown(logger, string.Join(", ", settings.UnknownSettings));
-        if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1]))
+        if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1])
+            && new WarningFilter(provider).Allows(WarningCode.SecretEndsWithWhiteSpace))
+        {
             SettingsLog.SecretEndsWithBlank(logger);
+        }
     }
 
     private static void AddLocks(this IServiceCollection services)

@@ -7,6 +7,7 @@ using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Identity;
 using Catga.Settings;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
@@ -78,7 +79,9 @@ public static class EngineRegistrationExtensions
         // The check of the node's options also checks the settings of the cluster, so that an error is reported once.
         services.AddOptions<RaftHostOptions>()
             .ValidateOnStart()
-            .Configure<IOptions<RaftClusterConfiguration>>((host, cluster) => Apply(cluster.Value, host));
+            .Configure<IOptions<RaftClusterConfiguration>>((host, cluster) => Apply(cluster.Value, host))
+            .Configure<IServiceProvider>(static (host, provider) =>
+                host.WarnsOfEvenCount = new WarningFilter(provider).Allows(WarningCode.EvenMemberCount));
 
         new SettingsSection("Cluster:Raft", typeof(RaftHostOptions)) { Only = LogSettings }
             .AddTo<RaftHostOptions>(services);

@@ -12,8 +12,8 @@ internal static partial class ForwardingLog
     internal static partial void Refused(ILogger logger, string address, string reason);
 
     [LoggerMessage(EventId = 3202, Level = LogLevel.Warning,
-        Message = "Forwarded commands are sent unencrypted because Cluster:LocalNodeEndpoint is {Endpoint}. Anyone on "
-            + "the network can read them. Use https between machines")]
+        Message = "CATGA3202: Forwarded commands are sent unencrypted because Cluster:LocalNodeEndpoint is {Endpoint}. "
+            + "Anyone on the network can read them. Use https between machines")]
     internal static partial void Unencrypted(ILogger logger, string endpoint);
 
     [LoggerMessage(EventId = 3203, Level = LogLevel.Debug,

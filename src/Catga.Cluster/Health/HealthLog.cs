@@ -4,12 +4,13 @@ namespace Catga.Cluster.Health;
 internal static partial class HealthLog
 {
     [LoggerMessage(EventId = 3950, Level = LogLevel.Warning,
-        Message = "Catga handles {Path} before the application's middleware or endpoint does. To keep your own "
-            + "response, set Catga:Defaults to 2 or Cluster:MapHealth to false")]
+        Message = "CATGA3950: Catga handles {Path} before the application's middleware or endpoint does. To keep your "
+            + "own response, set Catga:Defaults to 2 or Cluster:MapHealth to false")]
     internal static partial void AnswersFirst(ILogger logger, string path);
 
     [LoggerMessage(EventId = 3951, Level = LogLevel.Warning,
-        Message = "{Path} runs all health checks, so it returns 503 while {Check} fails. If it is a liveness probe, "
-            + "exclude that check with HealthCheckOptions.Predicate. Any predicate turns this warning off")]
+        Message = "CATGA3951: {Path} runs all health checks, so it returns 503 while {Check} fails. If it is a "
+            + "liveness probe, exclude that check with HealthCheckOptions.Predicate. Any predicate turns this warning "
+            + "off")]
     internal static partial void IncludesCheck(ILogger logger, string path, string check);
 }

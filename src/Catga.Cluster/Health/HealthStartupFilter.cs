@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Catga.Starting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -61,8 +62,11 @@ internal sealed class HealthStartupFilter(
         foreach (RouteEndpoint endpoint in Endpoints.Where(ApplicationHealth.RunsAllChecks))
         {
             string path = $"/{endpoint.RoutePattern.RawText?.Trim('/')}";
-            if (path != Whole && !path.Contains("read", StringComparison.OrdinalIgnoreCase))
+            if (path != Whole && !path.Contains("read", StringComparison.OrdinalIgnoreCase)
+                && new WarningFilter(services).Allows(WarningCode.LivenessRunsAllChecks))
+            {
                 HealthLog.IncludesCheck(Logger, path, check.Name);
+            }
         }
     }
 
@@ -91,8 +95,12 @@ internal sealed class HealthStartupFilter(
         }
 
         bool isLeft = services.GetService<CoreDefaults>() is { LeavesHealthToApplication: true };
-        if (!isLeft && !Interlocked.Exchange(ref _hasWarned, true))
+        if (!isLeft && !Interlocked.Exchange(ref _hasWarned, true)
+            && new WarningFilter(services).Allows(WarningCode.HealthPathTaken))
+        {
             HealthLog.AnswersFirst(Logger, path);
+        }
+
         return isLeft;
     }
 

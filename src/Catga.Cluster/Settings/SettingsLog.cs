@@ -4,11 +4,12 @@ namespace Catga.Cluster.Settings;
 internal static partial class SettingsLog
 {
     [LoggerMessage(EventId = 3900, Level = LogLevel.Warning,
-        Message = "Catga ignores these unknown settings: {Settings}")]
+        Message = "CATGA3900: Catga ignores these unknown settings: {Settings}")]
     internal static partial void Unknown(ILogger logger, string settings);
 
     // The blank stays part of the secret, because the nodes of a running cluster may all have it.
     [LoggerMessage(EventId = 3901, Level = LogLevel.Warning,
-        Message = "Cluster:Secret ends with a space or a line break. This node rejects nodes whose secret lacks it")]
+        Message = "CATGA3901: Cluster:Secret ends with a space or a line break. This node rejects nodes whose secret "
+            + "lacks it")]
     internal static partial void SecretEndsWithBlank(ILogger logger);
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Linq.Expressions;
+using Catga.Starting;
 
 namespace Catga.EntityFrameworkCore.Dialects;
 
@@ -104,9 +105,9 @@ internal class Dialect
     /// <summary>Creates an id that the database sorts by its time, so that an index grows at its end.</summary>
     internal virtual Guid CreateId(DateTimeOffset now) => Guid.CreateVersion7(now);
 
-    /// <summary>Names the settings of an open connection and of its database that hinder Catga.</summary>
-    internal virtual Task<IReadOnlyList<string>> FindWarningsAsync(
-        DbConnection connection, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+    /// <summary>Reports the settings of an open connection and its database that interfere with Catga.</summary>
+    internal virtual Task CheckSettingsAsync(
+        DbConnection connection, StartReport report, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Reads how long the server lets a transaction be idle; null if it has no limit.</summary>
     internal virtual Task<TimeSpan?> ReadIdleLimitAsync(DbConnection connection, CancellationToken cancellationToken) =>

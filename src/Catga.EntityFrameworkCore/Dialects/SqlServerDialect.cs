@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Linq.Expressions;
 using System.Text.RegularExpressions;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Dialects;
@@ -51,27 +52,28 @@ internal sealed partial class SqlServerDialect : Dialect
         return Guid.Parse($"{id[20..]}8{id[13..20]}{id[..12]}");
     }
 
-    internal override async Task<IReadOnlyList<string>> FindWarningsAsync(
-        DbConnection connection, CancellationToken cancellationToken)
+    internal override async Task CheckSettingsAsync(
+        DbConnection connection, StartReport report, CancellationToken cancellationToken)
     {
-        List<string> warnings = [];
         using DbCommand query = connection.CreateCommand();
         query.CommandText = FindLockingReads;
         if (await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string name)
         {
-            warnings.Add($"The database {name} has READ_COMMITTED_SNAPSHOT off, so a transaction that has enqueued or "
-                + "scheduled work can block the outbox, the scheduler and runs with keys until it ends. Run "
-                + $"ALTER DATABASE [{name}] SET READ_COMMITTED_SNAPSHOT ON.");
+            report.Warn(
+                WarningCode.LockingReads,
+                $"The database {name} has READ_COMMITTED_SNAPSHOT off, so a transaction that has enqueued or scheduled "
+                + "work can block the outbox, the scheduler and runs with keys until it ends. Run ALTER DATABASE "
+                + $"[{name}] SET READ_COMMITTED_SNAPSHOT ON.");
         }
 
         if (HasMars(connection.ConnectionString))
         {
-            warnings.Add("The connection enables MultipleActiveResultSets, which disables savepoints in Entity "
-                + "Framework. A nested command cannot fail on its own, and a handler cannot join its caller's "
-                + "transaction. Remove MultipleActiveResultSets from the connection string.");
+            report.Warn(
+                WarningCode.MultipleActiveResultSets,
+                "The connection enables MultipleActiveResultSets, which disables savepoints in Entity Framework. A "
+                + "nested command cannot fail on its own, and a handler cannot join its caller's transaction. Remove "
+                + "MultipleActiveResultSets from the connection string.");
         }
-
-        return warnings;
     }
 
     internal static bool HasMars(string connection)

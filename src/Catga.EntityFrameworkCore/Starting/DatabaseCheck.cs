@@ -111,10 +111,7 @@ internal sealed class DatabaseCheck(
             DbConnection connection = context.Database.GetDbConnection();
             database.IdleLimit =
                 await context.Dialect().ReadIdleLimitAsync(connection, cancellationToken).ConfigureAwait(false);
-            IReadOnlyList<string> warnings =
-                await context.Dialect().FindWarningsAsync(connection, cancellationToken).ConfigureAwait(false);
-            foreach (string warning in warnings)
-                report.Warn(WarningCode.LockingReads, warning);
+            await context.Dialect().CheckSettingsAsync(connection, report, cancellationToken).ConfigureAwait(false);
         }
         catch (DbException failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -283,7 +280,7 @@ internal sealed class DatabaseCheck(
                 // The other name can be a former one of this service, or that of its second context.
                 report.Add(
                     WarningCode.CommandOfOtherService,
-                    $"The service '{other}' also receives {message.Name}, and uses the same tables as '{ServiceName}'. "
+                    $"The service '{other}' also receives {message.Name}, and has the same tables as '{ServiceName}'. "
                     + $"Each would treat the other's message as a duplicate. {RemedyFor(other)}",
                     isError: defaults.NeedsOwnDatabase);
                 return;

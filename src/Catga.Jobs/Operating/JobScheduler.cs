@@ -3,6 +3,7 @@ using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
+using Catga.Starting;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
@@ -86,8 +87,12 @@ internal sealed class JobScheduler(
         if (jobs.RefuseDeclared(name) is { } refusal)
             return new(refusal);
 
-        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
+        if (ScheduleDoubts.Find(job.Schedule) is { } doubt
+            && new WarningFilter(services).Allows(WarningCode.AmbiguousSchedule))
+        {
             JobLog.HasTwoMeanings(logger, name, job.Schedule, doubt);
+        }
+
         ChangeJob change = new(name, JobAction.Save, job);
         return early.TryKeep(change) ? new(Unit.Value) : SendAsync(jobs, change, cancellationToken);
     }

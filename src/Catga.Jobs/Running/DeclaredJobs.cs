@@ -6,6 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Starting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -21,6 +22,7 @@ internal sealed class DeclaredJobs
     private readonly JobDefaults _defaults;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
+    private readonly WarningFilter _warnings;
 
     public DeclaredJobs(
         CommandTargets commands,
@@ -29,10 +31,11 @@ internal sealed class DeclaredJobs
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
+        IServiceProvider services,
         TimeProvider clock,
         ILogger<DeclaredJobs> logger)
     {
-        (_defaults, _clock, _logger) = (defaults, clock, logger);
+        (_defaults, _clock, _logger, _warnings) = (defaults, clock, logger, new(services));
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
@@ -150,7 +153,7 @@ internal sealed class DeclaredJobs
     {
         if (JobRecords.FindMistake(job, _clock.GetUtcNow()) is { } mistake)
             throw new InvalidOperationException($"The job \"{job.Name}\" is invalid. {mistake}");
-        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
+        if (ScheduleDoubts.Find(job.Schedule) is { } doubt && _warnings.Allows(WarningCode.AmbiguousSchedule))
             JobLog.HasTwoMeanings(_logger, job.Name, job.Schedule, doubt);
         if (!_jobs.TryAdd(job.Name, job))
         {

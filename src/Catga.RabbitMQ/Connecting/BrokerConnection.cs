@@ -1,5 +1,6 @@
 using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
+using Catga.Starting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -20,6 +21,7 @@ internal sealed class BrokerConnection(
     IMessageFormat format,
     IEnumerable<ISessionPart> parts,
     IHostEnvironment application,
+    IServiceProvider services,
     TimeProvider clock,
     ILogger<BrokerConnection> logger) : BackgroundService
 {
@@ -145,7 +147,8 @@ internal sealed class BrokerConnection(
         }
         catch (BrokerUnreachableException failure)
         {
-            RabbitMqLog.OneConnection(logger, BrokerErrors.Describe(failure));
+            if (new WarningFilter(services).Allows(WarningCode.OneConnection))
+                RabbitMqLog.OneConnection(logger, BrokerErrors.Describe(failure));
             return null;
         }
     }

@@ -25,6 +25,7 @@ internal sealed class ServiceNaming(
     IEnumerable<ProcessPart> parts,
     IOptions<RabbitMqOptions> options,
     IHostEnvironment environment,
+    IServiceProvider services,
     ILogger<ServiceNaming> logger,
     CoreDefaults? defaults = null,
     IServiceRecords? records = null)
@@ -83,9 +84,10 @@ internal sealed class ServiceNaming(
 
         // Both are only warnings, because an update changes one application before the other.
         RabbitMqLog.Named(logger, queues.Queue, Sender);
-        if (Array.Find(classes, entry => entry.Differs) is { } rival)
+        WarningFilter warnings = new(services);
+        if (Array.Find(classes, entry => entry.Differs) is { } rival && warnings.Allows(WarningCode.TwoServices))
             RabbitMqLog.TwoServices(logger, rival.Application, rival.Key, rival.Value);
-        else if (Array.Find(sources, entry => entry.Differs) is { } twin)
+        else if (Array.Find(sources, entry => entry.Differs) is { } twin && warnings.Allows(WarningCode.TwoQueues))
             RabbitMqLog.TwoQueues(logger, twin.Application, twin.Key, twin.Value);
 
         Task<ServiceEntry[]> CompareClassesAsync() => shared.ReplaceAsync(

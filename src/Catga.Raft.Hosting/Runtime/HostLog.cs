@@ -76,7 +76,7 @@ internal static partial class HostLog
     internal static partial void DiskHangs(ILogger logger, TimeSpan duration);
 
     [LoggerMessage(EventId = 2012, Level = LogLevel.Warning,
-        Message = "The number of configured members is {Count}. An even number tolerates no more failures than a "
-            + "cluster with one fewer member")]
+        Message = "CATGA2012: The number of configured members is {Count}. An even number tolerates no more failures "
+            + "than a cluster with one fewer member")]
     internal static partial void EvenNumber(ILogger logger, int count);
 }

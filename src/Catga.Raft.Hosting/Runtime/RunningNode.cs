@@ -80,7 +80,7 @@ internal sealed class RunningNode
             };
             PeerHello self = Describe(options, identity, loaded);
             HostLog.Started(logger, self.Self, self.Endpoint, self.Bootstrap.Count);
-            if (!self.JoinsExisting && self.Bootstrap.Count % 2 == 0)
+            if (!self.JoinsExisting && self.Bootstrap.Count % 2 == 0 && options.WarnsOfEvenCount)
                 HostLog.EvenNumber(logger, self.Bootstrap.Count);
             RunningNode node = new(services, ending, self, identity, leaderships, statuses);
             services.EventQueue.Post(() => node.Membership.Begin(loaded));

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Starting;
 
@@ -37,6 +38,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         [
             setting?.Value,
             .. setting?.GetChildren().Select(item => item.Value) ?? [],
+            .. services.GetService<IOptions<CatgaOptions>>()?.Value.NoWarn ?? [],
         ];
         return string.Join(';', lists)
             .Split([';', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

@@ -112,7 +112,7 @@ public sealed class ConfigurationTests
     [InlineData("Members:1", "http://LOCALHOST:5001",
         "Cluster:Members:1 is 'http://LOCALHOST:5001'; it must be listed once, but it duplicates Cluster:Members:0.")]
     [InlineData("Members", "http://a:1,http://b:1", "Cluster:Members is 'http://a:1,http://b:1'; it must be a list")]
-    [InlineData("ElectionTimeout", "150ms", "Cluster:ElectionTimeout is '150ms'; it must be a time span, like 00:00:00.150.")]
+    [InlineData("ElectionTimeout", "150ms", "Cluster:ElectionTimeout is '150ms'; it must be a time span, such as 00:00:00.150.")]
     [InlineData("ElectionTimeout", "00:00:00", "Cluster:ElectionTimeout is 00:00:00; it must be more than zero")]
     [InlineData("HeartbeatInterval", "00:00:00",
         "Cluster:HeartbeatInterval is 00:00:00; it must be more than zero and at most a third of "
@@ -129,12 +129,12 @@ public sealed class ConfigurationTests
     [InlineData("Membership:DemoteAfter", "00:00:00", "Cluster:Membership:DemoteAfter is 00:00:00; it must be more than zero")]
     [InlineData("Membership:MinVoters", "0", "Cluster:Membership:MinVoters is 0; it must be 1 or more.")]
     [InlineData("Member:0", "http://localhost:5001",
-        "Cluster:Member is not a setting; the name is Cluster:Members.")]
+        "Cluster:Member is not a setting. Did you mean Cluster:Members?")]
     [InlineData("LocalNodeEndpiont", "http://localhost:5000",
-        "Cluster:LocalNodeEndpiont is not a setting; the name is Cluster:LocalNodeEndpoint.")]
+        "Cluster:LocalNodeEndpiont is not a setting. Did you mean Cluster:LocalNodeEndpoint?")]
     [InlineData("Forwarding:TimeOuts", "00:00:30",
-        "Cluster:Forwarding:TimeOuts is not a setting; the name is Cluster:Forwarding:Timeout.")]
-    [InlineData("HandOverTimeout", "60", "Cluster:HandOverTimeout is '60'; it must be a time span, like 00:00:00.150.")]
+        "Cluster:Forwarding:TimeOuts is not a setting. Did you mean Cluster:Forwarding:Timeout?")]
+    [InlineData("HandOverTimeout", "60", "Cluster:HandOverTimeout is '60'; it must be a time span, such as 00:00:00.150.")]
     [InlineData("HandOverTimeout", "24:00:00", "Cluster:HandOverTimeout is '24:00:00'; it must be a time span")]
     [InlineData("HandOverTimeout", "2.00:00:00",
         "Cluster:HandOverTimeout is 2.00:00:00; it must be zero or more, and at most 01:00:00.")]

@@ -61,7 +61,7 @@ public sealed class OpeningThePage
             needsRole ? page => page.RequireAuthorization(policy => policy.RequireRole("operator")) : null,
             mapParent: app => app.MapGroup("/api").RequireAuthorization());
 
-        Assert.Equal(warnings, application.Log.Lines.Count(line => line.Contains("Warning: Any logged-in user")));
+        Assert.Equal(warnings, application.Log.Lines.Count(line => line.Contains("Warning: CATGA5002: Any logged-in user")));
     }
 
     [Fact]
@@ -70,6 +70,6 @@ public sealed class OpeningThePage
         await using DashboardApplication application =
             await DashboardApplication.StartAsync("Production", page => page.RequireAuthorization("misspelled"));
 
-        Assert.Single(application.Log.Lines, line => line.Contains("Warning: Catga cannot read the dashboard's authorization policy"));
+        Assert.Single(application.Log.Lines, line => line.Contains("Warning: CATGA5003: Catga cannot read the dashboard's authorization policy"));
     }
 }

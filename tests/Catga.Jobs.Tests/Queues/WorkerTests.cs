@@ -138,7 +138,7 @@ public sealed class WorkerTests(TestServers servers)
                 .Contains("Runs are due in the queue mails, but no replica is processing them.", StringComparison.Ordinal);
         });
 
-        Assert.Contains("The queue mail has a limit, but no handler names it", site.Log, StringComparison.Ordinal);
+        Assert.Contains("The queue mail has a limit, but no handler has", site.Log, StringComparison.Ordinal);
     }
 
     [Fact]

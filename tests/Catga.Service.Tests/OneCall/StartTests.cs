@@ -41,12 +41,12 @@ public sealed class StartTests(Databases databases)
     [InlineData("no AddCatga", "Call AddCatga()")]
     [InlineData("no context", "Call AddDbContext<ShopContext>()")]
     [InlineData("no model", "Call modelBuilder.UseCatga()")]
-    [InlineData("late context", "transactions of handlers: StockContext. Register them before the call of UseDatabase")]
-    [InlineData("late interface", "transactions of handlers: IShop")]
+    [InlineData("late context", "handler transactions: StockContext. Register them before you call UseDatabase")]
+    [InlineData("late interface", "handler transactions: IShop")]
     [InlineData("singleton", "All handlers would share one ShopContext")]
     [InlineData("own cluster", "Call UseLeader() instead of AddCatgaCluster()")]
     [InlineData("two stores", "calls UseReplicatedStore after UseDatabase")]
-    [InlineData("broker", "do not get them: OrderPlaced. Put [FromBus]")]
+    [InlineData("broker", "do not receive them: OrderPlaced. Add [FromBus]")]
     public async Task A_mistake_in_the_registration_stops_the_start(string mistake, string text)
     {
         Action<DbContextOptionsBuilder> database = databases.Create();
@@ -108,7 +108,7 @@ public sealed class StartTests(Databases databases)
 
     [Theory]
     [InlineData(true, "Engine: the embedded Raft")]
-    [InlineData(false, "Warning: Cluster:Members has no effect")]
+    [InlineData(false, "Warning: CATGA7902: Cluster:Members has no effect")]
     public async Task An_engine_of_the_application_is_not_replaced_in_silence(bool isChosenBefore, string text)
     {
         string address = $"http://localhost:{FreePorts.Choose(1)[0]}";

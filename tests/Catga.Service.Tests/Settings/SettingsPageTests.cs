@@ -76,6 +76,8 @@ public sealed class SettingsPageTests
                 part = (JsonObject)((part["properties"] ??= new JsonObject())[name] ??= new JsonObject { ["type"] = "object" });
 
             Describe(part, property.PropertyType);
+            if (property.Name == nameof(CatgaOptions.NoWarn))
+                part["type"] = new JsonArray("array", "string");
             part["description"] = $"{ReadRows()[path].Meaning}. Default: {ReadRows()[path].Default}.".Replace("`", "", StringComparison.Ordinal);
         }
 

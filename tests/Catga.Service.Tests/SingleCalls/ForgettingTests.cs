@@ -64,8 +64,8 @@ public sealed class ForgettingTests(Databases databases)
         }.StartAsync();
 
         Assert.Contains("uses [Schedule], but the application does not call AddJobs()", service.Warnings, StringComparison.Ordinal);
-        Assert.Contains("[FromBus]: Pay. Call AddRabbitMq()", service.Warnings, StringComparison.Ordinal);
-        Assert.Contains("requests: Pay. Put [Validated]", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("no bus delivers them: Pay. Call AddRabbitMq()", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("requests: Pay. Add [Validated]", service.Warnings, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ForgettingTests(Databases databases)
                 .AddRabbitMq(bus => bus.Broker = new($"amqp://localhost:{FreePorts.Choose(1)[0]}")),
         }.StartAsync();
 
-        Assert.Contains("do not get them: OrderPlaced. Put [FromBus]", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("do not receive them: OrderPlaced. Add [FromBus]", service.Warnings, StringComparison.Ordinal);
     }
 
     [Theory]

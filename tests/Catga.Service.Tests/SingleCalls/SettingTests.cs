@@ -13,17 +13,17 @@ public sealed class SettingTests(Databases databases)
     [Theory]
     [InlineData("Catga:Jobs:MaxParallelRuns=abc", "Catga:Jobs:MaxParallelRuns is 'abc'; it must be a whole number")]
     [InlineData("Catga:Jobs:MaxParallelRuns=0", "MaxParallelRuns must be between 1 and 1,000")]
-    [InlineData("Catga:Jobs:KeptRuns:0=3", "Catga:Jobs:KeptRuns contains settings")]
+    [InlineData("Catga:Jobs:KeptRuns:0=3", "Catga:Jobs:KeptRuns contains nested settings")]
     [InlineData("Catga:Job:KeptRuns=3", "Catga has no settings with these names: Catga:Job")]
     [InlineData("Catga:Jobs=3", "Catga:Jobs has a value")]
-    [InlineData("Catga:Store:MaxStoreByte=9", "the name is Catga:Store:MaxStoreBytes")]
+    [InlineData("Catga:Store:MaxStoreByte=9", "Did you mean Catga:Store:MaxStoreBytes")]
     [InlineData("Catga:Store:ReplyWindow=36:00:00", "Catga:Store:ReplyWindow is '36:00:00'; it must be a time span")]
     [InlineData("Catga:RabbitMq:Queue=shop", "Catga:RabbitMq has no effect")]
     [InlineData("Cluster:Lease=00:00:05", "Cluster:Lease has no effect")]
     [InlineData("Cluster:Locks:TimeToLive=5", "Cluster:Locks:TimeToLive is '5'")]
     [InlineData("Cluster:Forwarding:MaxRetry=5", "Cluster:Forwarding:MaxRetry")]
     [InlineData("Jobs:MaxParallelRuns=abc", "Jobs:MaxParallelRuns is 'abc'")]
-    [InlineData("Store:MaxStoreByte=9", "the name is Store:MaxStoreBytes")]
+    [InlineData("Store:MaxStoreByte=9", "Did you mean Store:MaxStoreBytes")]
     [InlineData("Store:ReplyWindow=36:00:00", "Store:ReplyWindow is '36:00:00'")]
     public async Task The_start_names_a_wrong_setting(string setting, string text)
     {
@@ -40,7 +40,7 @@ public sealed class SettingTests(Databases databases)
         await using TestService service =
             await WithStore("Store:Name=Bakery", "Jobs:0=baker", "Outbox:BatchSize=all", "Catga:Theme=dark").StartAsync();
 
-        Assert.Equal("Warning: Catga has no settings with these names: Catga:Theme. Correct or remove them.", service.Warnings);
+        Assert.Equal("Warning: CATGA7003: Catga has no settings with these names: Catga:Theme. Correct or remove them.", service.Warnings);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class SettingTests(Databases databases)
         Assert.Equal((3, 4, 6), (jobs.MaxParallelRuns, jobs.KeptRuns, jobs.KeptDelayedCommands));
         Assert.Equal(TimeSpan.FromSeconds(30), service.Services.Get<IOptions<DatabaseEngineOptions>>().Value.Lease);
         Assert.Equal(System.Data.IsolationLevel.Serializable, service.Services.Get<IOptions<EntityFrameworkOptions>>().Value.IsolationLevel);
-        Assert.StartsWith("Warning: Catga takes Jobs:MaxParallelRuns", Assert.Single(service.Warnings.Split('\n')), StringComparison.Ordinal);
+        Assert.StartsWith("Warning: CATGA7007: Catga uses Jobs:MaxParallelRuns", Assert.Single(service.Warnings.Split('\n')), StringComparison.Ordinal);
     }
 
     private static TestService WithStore(params string[] settings) => new(settings)

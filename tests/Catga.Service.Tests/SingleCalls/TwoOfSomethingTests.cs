@@ -86,7 +86,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
                 : Work.Of(static services => services.Get<IJobScheduler>()
                     .SendAtAsync(new Remind(Guid.NewGuid()), DateTimeOffset.UnixEpoch, cancellationToken: Cancelled).AsTask())));
 
-        Assert.Contains("another database or schema", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("a different database or schema", refusal.Message, StringComparison.Ordinal);
         Assert.True((await SendForTenantAsync(
             service, Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "tea" })))).IsSuccess);
     }
@@ -133,7 +133,7 @@ public sealed class TwoOfSomethingTests(Databases databases)
         ];
 
         isTenant.Value = false;
-        Assert.All(refusals, static refusal => Assert.Contains("another database or schema", refusal?.Message, StringComparison.Ordinal));
+        Assert.All(refusals, static refusal => Assert.Contains("a different database or schema", refusal?.Message, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
 using Catga.Messaging;
+using Catga.Starting;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Catga.Cluster.Forwarding.Receiving;
@@ -41,8 +42,12 @@ internal sealed class CommandEndpoint(
         }
 
         Uri local = cluster.Value.LocalAddress;
-        if (local.Scheme == Uri.UriSchemeHttp && !local.IsLoopback)
+        if (local.Scheme == Uri.UriSchemeHttp && !local.IsLoopback
+            && new WarningFilter(application.ApplicationServices).Allows(WarningCode.UnencryptedForwarding))
+        {
             ForwardingLog.Unencrypted(logger, cluster.Value.LocalNodeEndpoint);
+        }
+
         application.Use(following => context =>
             context.Request.Path.Equals(Path, StringComparison.Ordinal) ? InvokeAsync(context) : following(context));
         next(application);

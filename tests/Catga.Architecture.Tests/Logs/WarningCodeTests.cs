@@ -1,0 +1,48 @@
+using System.Text.RegularExpressions;
+using Catga.Architecture.Tests.Reading;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Catga.Architecture.Tests.Logs;
+
+/// <summary>Compares the members of <c>WarningCode</c> with the reference and with the code that logs them.</summary>
+public sealed partial class WarningCodeTests
+{
+    private static readonly (string Name, string Code)[] Codes =
+    [
+        .. from member in Repository.Source.Single(file => file.Name == "WarningCode").Root.DescendantNodes()
+               .OfType<EnumMemberDeclarationSyntax>()
+           select (member.Identifier.ValueText, $"CATGA{member.EqualsValue?.Value}"),
+    ];
+
+    [Fact]
+    public void The_reference_has_exactly_one_row_for_each_code() => Assert.Equal(
+        Codes.Select(each => each.Code).Order(StringComparer.Ordinal),
+        Row().Matches(Repository.Read("docs/reference/warnings.md")).Select(row => row.Groups["code"].Value)
+            .Order(StringComparer.Ordinal),
+        StringComparer.Ordinal);
+
+    [Fact]
+    public void No_two_warnings_share_a_code() => Assert.Distinct(Codes.Select(each => each.Code), StringComparer.Ordinal);
+
+    [Fact]
+    public void Each_code_is_used() =>
+        Assert.Empty(Codes.Select(each => each.Name).Except(FindInSource(Use()), StringComparer.Ordinal));
+
+    [Fact]
+    public void Each_code_below_7000_begins_the_message_of_the_event_with_that_id() => Assert.Equal(
+        Codes.Select(each => each.Code).Where(code => string.CompareOrdinal(code, "CATGA7000") < 0).Order(StringComparer.Ordinal),
+        FindInSource(EventWithCode()).Order(StringComparer.Ordinal),
+        StringComparer.Ordinal);
+
+    private static IEnumerable<string> FindInSource(Regex pattern) =>
+        Repository.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
+
+    [GeneratedRegex(@"^\| (?<code>CATGA\d+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Row();
+
+    [GeneratedRegex(@"WarningCode\.(?<code>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Use();
+
+    [GeneratedRegex(@"EventId = (?<id>\d+),[^""]*""(?<code>CATGA\k<id>): ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex EventWithCode();
+}
