@@ -96,7 +96,7 @@ public sealed class UnboundMemberTests
         InvalidOperationException refused =
             await Assert.ThrowsAsync<InvalidOperationException>(() => TestServer.StartAsync(map));
 
-        Assert.StartsWith($"The member {member} of ", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"CATGA1901: The member {member} of ", refused.Message, StringComparison.Ordinal);
     }
 
     // A generic method, because the analyzer would report the mistake.

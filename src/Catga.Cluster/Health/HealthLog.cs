@@ -4,7 +4,7 @@ namespace Catga.Cluster.Health;
 internal static partial class HealthLog
 {
     [LoggerMessage(EventId = 3950, Level = LogLevel.Warning,
-        Message = "CATGA3950: Catga handles {Path} before the application's middleware or endpoint does. To keep your "
+        Message = "CATGA3950: Catga answers {Path} before the application's middleware or endpoint does. To keep your "
             + "own response, set Catga:Defaults to 2 or Cluster:MapHealth to false")]
     internal static partial void AnswersFirst(ILogger logger, string path);
 
