@@ -23,8 +23,15 @@ internal sealed class PeerNode : IAsyncDisposable
     {
         _server = server;
         Address = address;
-        RaftTransportOptions options = settings.Adjust(
-            new RaftTransportOptions { LocalEndpoint = address, Secret = settings.Secret });
+
+        // On a starved machine, the usual limits end healthy connections, so nodes meet twice. A test of a limit sets it.
+        RaftTransportOptions options = settings.Adjust(new RaftTransportOptions
+        {
+            LocalEndpoint = address,
+            Secret = settings.Secret,
+            HandshakeTimeout = TimeSpan.FromMinutes(1),
+            SilenceLimit = TimeSpan.FromMinutes(1),
+        });
         Events = new RecordedEvents(new PeerHello
         {
             Self = self,

@@ -126,7 +126,10 @@ public sealed class StrangerTests
     [Fact]
     public async Task Handshakes_that_do_not_go_on_end_and_keep_nobody_out()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
+        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        {
+            Adjust = options => options with { HandshakeTimeout = TimeSpan.FromSeconds(2) },
+        });
         List<RawPeer> idle = [];
         for (int count = 0; count < 100; count++)
             idle.Add(await RawPeer.AskAsync(one));
