@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Catga.Outbox;
 
 namespace Catga.Cluster;
@@ -40,7 +41,12 @@ public interface IClusterOperations
 /// The last log entry that the node knows to be committed. A node whose index is lower than that of the leader is
 /// behind. Zero for an engine without a log.
 /// </param>
-public sealed record NodeStatus(ClusterRole Role, long Term, long CommitIndex);
+public sealed record NodeStatus(ClusterRole Role, long Term, long CommitIndex)
+{
+    /// <summary>Whether the node is drained. See <see cref="IClusterControl.DrainNodeAsync"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDrained { get; init; }
+}
 
 /// <summary>A lock that is held.</summary>
 /// <param name="Resource">The name of the locked resource.</param>

@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.Dashboard.Asking;
 using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
@@ -6,7 +7,7 @@ using Catga.Messaging;
 
 namespace Catga.Dashboard;
 
-/// <summary>Maps the buttons of jobs, queues and runs, and the released routes for dead letters.</summary>
+/// <summary>Maps the buttons of nodes, keys, jobs, queues and runs, and the released routes for dead letters.</summary>
 internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
 {
     public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
@@ -31,6 +32,18 @@ internal sealed class Buttons(RouteGroupBuilder page, WorkFigures figures)
             AuditLog.NoteCount(context, stopped.Value);
             return Unit.Value;
         });
+    }
+
+    public void MapCluster(IClusterControl control)
+    {
+        Map("nodes/drain", (context, token) => control.DrainNodeAsync(NameIn(context), token));
+        Map("nodes/resume", (context, token) => control.ResumeNodeAsync(NameIn(context), token));
+        Map("keys/pause", (context, token) => control.PauseKeyAsync(NameIn(context), KeyIn(context), token));
+        Map("keys/resume", (context, token) => control.ResumeKeyAsync(NameIn(context), KeyIn(context), token));
+        Map("keys/move", (context, token) =>
+            control.MoveKeyAsync(NameIn(context), KeyIn(context), context.Request.Query["node"].ToString(), token));
+
+        static string KeyIn(HttpContext context) => context.Request.Query["key"].ToString();
     }
 
     public void MapDeadLetters(OutboxChanges outbox)

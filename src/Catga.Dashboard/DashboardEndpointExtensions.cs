@@ -79,6 +79,8 @@ public static class DashboardEndpointExtensions
         Buttons buttons = new(page, figures);
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
             .Register(() => _ = ChangePolicy.CheckAsync(services, buttons));
+        if (services.GetService<Cluster.IClusterControl>() is { } control)
+            buttons.MapCluster(control);
         if (services.GetService<IJobScheduler>() is { } scheduler)
         {
             buttons.MapJobs(scheduler);

@@ -44,7 +44,8 @@ internal static class KeyedTaskReader
         ILookup<string, string> keys =
             holders.NodeOfKey.ToLookup(each => each.Value, each => each.Key, StringComparer.Ordinal);
         return holders.Nodes.Union(keys.Select(node => node.Key), StringComparer.Ordinal).Order(StringComparer.Ordinal)
-            .Select(node => new TaskOnNode(task, node, [.. keys[node].Order(StringComparer.Ordinal)]));
+            .Select(node => new TaskOnNode(
+                task, node, [.. keys[node].Order(StringComparer.Ordinal)], [.. keys[node].Where(holders.IsPaused)]));
     }
 }
 
@@ -53,4 +54,4 @@ internal static class KeyedTaskReader
 /// <param name="Problems">The sentences of the health checks of all nodes.</param>
 internal sealed record KeyedTasks(IReadOnlyList<TaskOnNode> Places, IReadOnlyList<string> Problems);
 
-internal sealed record TaskOnNode(string Task, string Node, IReadOnlyList<string> Keys);
+internal sealed record TaskOnNode(string Task, string Node, IReadOnlyList<string> Keys, IReadOnlyList<string> Paused);

@@ -86,8 +86,9 @@ internal sealed record Snapshot
 /// <param name="Role">The role of the node in its term; null when the node does not answer.</param>
 /// <param name="Term">The term that the node knows.</param>
 /// <param name="Behind">The number of log entries that the node does not have yet; null when this is not known.</param>
+/// <param name="IsDrained">Whether the node takes no keys and does not lead.</param>
 internal sealed record Member(
-    string Name, string Address, MemberRole Kind, ClusterRole? Role, long? Term, long? Behind);
+    string Name, string Address, MemberRole Kind, ClusterRole? Role, long? Term, long? Behind, bool IsDrained);
 
 /// <summary>A change of the leader.</summary>
 /// <param name="At">When this node noticed the change.</param>

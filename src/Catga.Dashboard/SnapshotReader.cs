@@ -87,7 +87,7 @@ internal sealed class SnapshotReader(
         [
             .. members.Zip(answers, (member, answer) => new Member(
                 member.NodeId ?? member.Endpoint, NodeAddress.Of(member), member.Role, answer?.Role, answer?.Term,
-                answer is { CommitIndex: > 0 and var index } ? newest - index : null)),
+                answer is { CommitIndex: > 0 and var index } ? newest - index : null, answer?.IsDrained == true)),
         ];
     }
 

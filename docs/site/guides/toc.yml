@@ -34,6 +34,8 @@
     href: ../docs/guides/cluster.md
   - name: Singleton tasks, keyed tasks and distributed locks
     href: ../docs/guides/cluster-tasks.md
+  - name: Drain a node, and move or pause a key
+    href: ../docs/guides/cluster-control.md
   - name: Leader election engines
     href: ../docs/guides/engines.md
   - name: Add and remove cluster members

@@ -170,6 +170,7 @@ public static class DatabaseEngineRegistrationExtensions
             Database = provider.GetRequiredService<LeaseStoreChoice>().Call == nameof(AddDatabaseEngine)
                 ? (provider.GetService<ILeaseStore>() as DatabaseLeases)?.Address
                 : null,
+            ExtendsLocks = true,
         };
         return new LeaseRules(self, options.Lease);
     }

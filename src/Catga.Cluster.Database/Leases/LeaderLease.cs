@@ -22,6 +22,8 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
     /// <summary>When the last renewal was sent that has succeeded.</summary>
     public TimeSpan RenewedAt { get; private set; }
 
+    public LeaderSilence Silence { get; } = new(rules.Duration, clock);
+
     private TimeSpan Now => clock.GetElapsedTime(0);
 
     /// <summary>Takes the lease, unless another node is faster.</summary>
@@ -39,6 +41,7 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
             return false;
 
         (Record, RenewedAt) = (taken, asked);
+        Silence.NoteWrite(asked);
         Lease lease = new(taken.Epoch, () => Now, asked + rules.Leadership, CancellationToken.None);
 
         // The timers of the engine can be busy with a store that hangs.
@@ -60,6 +63,7 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
             if (await store.TryChangeAsync(held, next, cancellationToken).ConfigureAwait(false))
             {
                 (Record, RenewedAt) = (next, asked);
+                Silence.NoteWrite(asked);
                 if (_lease!.TryRenew(asked + rules.Leadership))
                     return true;
                 break;

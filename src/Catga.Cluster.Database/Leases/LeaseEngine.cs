@@ -11,7 +11,8 @@ namespace Catga.Cluster.Database.Leases;
 /// A turn begins on the thread of the engine's timers, and continues on the thread that has the store's answer. With a
 /// database, a renewal thus never waits for the thread pool. Callers of the engine return to the pool.
 /// </remarks>
-internal sealed class LeaseEngine : IClusterEngine, IStartsEarly, IHostedLifecycleService, IDisposable
+internal sealed class LeaseEngine
+    : IClusterEngine, IStartsEarly, IWatchesLeader, IAvoidsLeadership, IHostedLifecycleService, IDisposable
 {
     private readonly ILeaseStore _store;
     private readonly LeaseNode _node;
@@ -54,6 +55,14 @@ internal sealed class LeaseEngine : IClusterEngine, IStartsEarly, IHostedLifecyc
 
     /// <summary>Takes note that the database has refused a commit of a term. The next turn finds out why.</summary>
     public void NoteRefusal(long term) => Volatile.Write(ref _refusedTerm, term);
+
+    public void AvoidLeadership(bool avoids) => _node.IsDrained = avoids;
+
+    public void NoteLocks(TimeSpan timeToLive) => _node.Silence.NoteLocks(timeToLive);
+
+    public TimeSpan CountAgainstLock(TimeSpan sinceRenewal) => _node.Silence.CountAgainstLock(sinceRenewal);
+
+    public Task<TimeSpan?> ConfirmSilenceAsync() => _node.ConfirmSilenceAsync(_stopped.Token);
 
     public async ValueTask<EngineLeadership?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
         (await ProveAsync(needsVersion: false, cancellationToken).ConfigureAwait(false))?.Leadership;

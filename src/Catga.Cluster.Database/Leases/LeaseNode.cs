@@ -6,7 +6,10 @@ namespace Catga.Cluster.Database.Leases;
 /// The part of one node in the election. It watches whether the leader still renews its lease, and takes over when the
 /// leader is silent.
 /// </summary>
-/// <remarks>The node sends one statement in each turn, or two with <see cref="QuickTakeover"/>.</remarks>
+/// <remarks>
+/// The node sends one statement in each turn, and one more with <see cref="QuickTakeover"/> or while it has granted
+/// locks.
+/// </remarks>
 internal sealed class LeaseNode
 {
     // After a minute of silence, at the default lease, nobody needs the address of a node any more.
@@ -49,6 +52,11 @@ internal sealed class LeaseNode
     /// <summary>Whether the process stops, so that the node must not become the leader.</summary>
     public bool IsStopping { get; set; }
 
+    /// <summary>Whether an operator has drained the node, so that it must not become the leader.</summary>
+    public bool IsDrained { get; set; }
+
+    public LeaderSilence Silence => _leader.Silence;
+
     public EngineStatus Status => Volatile.Read(ref _status);
 
     public EngineLeadership? Leadership => _leader.Leadership;
@@ -60,7 +68,7 @@ internal sealed class LeaseNode
     public NodeDescription? Rival => _own.Rival;
 
     private bool CanLead => _own.IsHeld && !IsStopping && _rules.Self.Role == MemberRole.Voter && Now >= _restsUntil
-        && !_watch.HasDeletedLeader;
+        && !IsDrained && !_watch.HasDeletedLeader;
 
     private IEnumerable<NodeDescription> Successors => _watch.Records
         .Where(record => record.IsHeld && record.Name != LeaseRecord.Leader && !_watch.HasExpired(record))
@@ -104,6 +112,22 @@ internal sealed class LeaseNode
             },
             cancellationToken);
     }
+
+    /// <inheritdoc cref="IWatchesLeader.ConfirmSilenceAsync"/>
+    public Task<TimeSpan?> ConfirmSilenceAsync(CancellationToken cancellationToken) => RunAsync(
+        async limited =>
+        {
+            LeaseRecord? before = _watch.Find(LeaseRecord.Leader);
+            TimeSpan unchangedFor = _watch.UnchangedFor(LeaseRecord.Leader);
+            _watch.Update(await _store.ReadAsync(limited).ConfigureAwait(false));
+
+            // The watch keeps the same object while a lease is unchanged.
+            return before is not null && ReferenceEquals(before, _watch.Find(LeaseRecord.Leader))
+                && before.Node?.NodeId != _rules.Self.NodeId
+                    ? LeaderSilence.Confirm(before, unchangedFor, _watch.LeaderKnownFor)
+                    : null;
+        },
+        cancellationToken);
 
     /// <summary>Ends the leadership, and lets other nodes take over.</summary>
     /// <param name="successor">The name of the next leader; null for any node.</param>
@@ -172,10 +196,13 @@ internal sealed class LeaseNode
     {
         bool leads = _leader.Record is not null;
         bool isShown = !leads || _quick is null || await _quick.TryShowAsync(cancellationToken).ConfigureAwait(false);
-        if (leads && (!isShown || IsDue(Now - _leader.RenewedAt, _rules.Renewal)))
+        bool hurries = Silence.HasLocks && LeaderSilence.Renewal < _rules.Renewal;
+        if (leads && (!isShown || IsDue(Now - _leader.RenewedAt, hurries ? LeaderSilence.Renewal : _rules.Renewal)))
         {
             await _leader.TryRenewAsync(cancellationToken).ConfigureAwait(false);
-            if (isShown)
+
+            // A leader that renews in each turn must also read.
+            if (isShown && !hurries)
                 return true;
         }
 

@@ -56,6 +56,10 @@ internal sealed record NodeDescription
     /// <summary>A hash of the address under which the node knows its tables; null if it names none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? Database { get; init; }
+
+    /// <summary>Whether the node follows the rule of <see cref="LeaderSilence"/>. Earlier releases do not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ExtendsLocks { get; init; }
 }
 
 [JsonSerializable(typeof(LeaseRecord))]

@@ -6,6 +6,10 @@ internal sealed class LeaseWatch(TimeProvider clock)
 {
     private Dictionary<string, (LeaseRecord Record, long Since)> _known = new(StringComparer.Ordinal);
     private (LeaseRecord Record, long Since)? _deletedLeader;
+    private long _leaderKnownAt;
+
+    /// <summary>How long this node has known the current holder of the leader's lease.</summary>
+    public TimeSpan LeaderKnownFor => clock.GetElapsedTime(_leaderKnownAt);
 
     /// <summary>Whether somebody has deleted the lease of a leader that may not know it yet.</summary>
     public bool HasDeletedLeader => _deletedLeader is { } deleted
@@ -23,6 +27,8 @@ internal sealed class LeaseWatch(TimeProvider clock)
             bool isSame = _known.TryGetValue(record.Name, out (LeaseRecord Record, long Since) known)
                 && known.Record.Version == record.Version && known.Record.Holder == record.Holder;
             next[record.Name] = isSame ? known : (record, now);
+            if (record.Name == LeaseRecord.Leader && known.Record?.Holder != record.Holder)
+                _leaderKnownAt = now;
         }
 
         if (next.ContainsKey(LeaseRecord.Leader))
@@ -35,10 +41,15 @@ internal sealed class LeaseWatch(TimeProvider clock)
     public LeaseRecord? Find(string name) =>
         _known.TryGetValue(name, out (LeaseRecord Record, long Since) known) ? known.Record : null;
 
+    /// <summary>How long this node has seen the same version of a lease; zero if it does not know the lease.</summary>
+    public TimeSpan UnchangedFor(string name) => _known.TryGetValue(name, out (LeaseRecord Record, long Since) known)
+        ? clock.GetElapsedTime(known.Since)
+        : TimeSpan.Zero;
+
     /// <summary>Whether the holder has been silent for so long that others may take the lease.</summary>
     /// <param name="record">The lease.</param>
     /// <param name="times">For how many times the duration of the lease it must have been silent.</param>
     public bool HasExpired(LeaseRecord record, double times = 1) =>
-        _known.TryGetValue(record.Name, out (LeaseRecord Record, long Since) known)
-        && clock.GetElapsedTime(known.Since) >= TimeSpan.FromMilliseconds(record.Milliseconds) * times;
+        _known.ContainsKey(record.Name)
+        && UnchangedFor(record.Name) >= TimeSpan.FromMilliseconds(record.Milliseconds) * times;
 }

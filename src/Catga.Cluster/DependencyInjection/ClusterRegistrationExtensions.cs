@@ -81,6 +81,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton<ThreadPoolWatch>();
         services.TryAddSingleton<LeadershipTracker>();
         services.TryAddSingleton<LeaderChanges>();
+        services.TryAddSingleton<DrainedNodes>();
         services.RemovePlaceholder(MissingCluster);
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
         services.TryAddSingleton(CreateGate);
@@ -90,6 +91,7 @@ public static class ClusterRegistrationExtensions
         services.AddKeyLocks();
         services.AddMembership();
         services.AddOperations();
+        services.AddControl();
         services.AddEmbeddedRaft();
         services.AddNetworkGuard();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, ClusterCheck>());
@@ -168,9 +170,9 @@ public static class ClusterRegistrationExtensions
         return services.AddSingletonTask<OutboxProcessor>();
     }
 
-    private static IClusterCoordinator MissingCluster(IServiceProvider provider) => throw new InvalidOperationException(
-        "AddSingletonTask() and AddOutboxProcessor() need a leader. Call "
-        + (provider.GetService<ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
+    internal static IClusterCoordinator MissingCluster(IServiceProvider all) => throw new InvalidOperationException(
+        "AddSingletonTask(), AddHostedServiceOnLeader() and AddOutboxProcessor() need a leader. Call "
+        + (all.GetService<ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
         + " when you register services.");
 
     private static void AddConfiguration(IServiceCollection services, Action<RaftClusterConfiguration>? configure)

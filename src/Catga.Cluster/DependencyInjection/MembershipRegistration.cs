@@ -1,3 +1,4 @@
+using Catga.Cluster.Control;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Membership;
@@ -39,6 +40,17 @@ internal static class MembershipRegistration
             .AddRequestHandler<GetReport, string, GetReportHandler>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, OperationsJson.Default));
+    }
+
+    public static void AddControl(this IServiceCollection services)
+    {
+        services.TryAddSingleton<IClusterControl, ClusterControl>();
+        services.AddRequestHandler<ChangeNode, Unit, NodeDrain>()
+            .AddRequestHandler<ReportDrain, Unit, NodeDrain>()
+            .AddRequestHandler<ClaimKey, Unit, KeyChanges>()
+            .AddRequestHandler<PauseKey, Unit, KeyChanges>();
+        services.Configure<MessageSerializerOptions>(
+            static options => options.Json.TypeInfoResolverChain.Insert(0, ControlJson.Default));
     }
 
     private static MembershipTask CreateTask(IServiceProvider provider)

@@ -7,7 +7,7 @@ using Catga.Raft.Identity;
 namespace Catga.Cluster.Engines;
 
 /// <summary>Makes the embedded Raft available as an engine.</summary>
-internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : IClusterEngine, IStartsEarly
+internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : IClusterEngine, IStartsEarly, IAvoidsLeadership
 {
     // If a member has failed, its connection is closed within this time.
     private static readonly TimeSpan LongestDoubt = TimeSpan.FromSeconds(10);
@@ -33,6 +33,8 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : ICluste
     }
 
     public void Start() => (host as RaftHost)?.Start();
+
+    public void AvoidLeadership(bool avoids) => (host as RaftHost)?.AvoidLeadership(avoids);
 
     public IDisposable OnChanged(Action changed) =>
         new Subscription(host.OnLeadershipChanged(_ => changed()), host.OnStatusChanged(_ => changed()));

@@ -18,6 +18,9 @@ internal interface IKeyLocks
 
     /// <summary>Releases locks, and tells the other nodes. If that fails, their time to live ends them.</summary>
     Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken);
+
+    /// <summary>Tells the nodes that have keyed tasks to read the holders now.</summary>
+    Task NotifyAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>Tells a node that keys have become free, so that it need not wait for its next round.</summary>

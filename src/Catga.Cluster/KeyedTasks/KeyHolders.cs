@@ -1,3 +1,4 @@
+using System.Globalization;
 using Catga.Cluster.Locks;
 
 namespace Catga.Cluster.KeyedTasks;
@@ -7,12 +8,15 @@ namespace Catga.Cluster.KeyedTasks;
 /// </summary>
 /// <remarks>
 /// A node holds one lock to show that it has the task, and one for each of its keys. So all nodes see the same members
-/// with every engine, and a node without the task is none of them.
+/// with every engine, and a node without the task is none of them. Further locks are the node's <see cref="KeyMark"/>s.
+/// Earlier releases grant and ignore those.
 /// </remarks>
 internal sealed class KeyHolders
 {
     private const string NodeKind = "node";
     private const string KeyKind = "key";
+
+    private readonly Dictionary<(KeyMark Mark, string Key), SortedSet<string>> _marks = [];
 
     /// <summary>The nodes that take keys. A node that stops has left them before it releases its keys.</summary>
     public SortedSet<string> Nodes { get; } = new(StringComparer.Ordinal);
@@ -20,9 +24,17 @@ internal sealed class KeyHolders
     /// <summary>The node of each key that is held.</summary>
     public Dictionary<string, string> NodeOfKey { get; } = new(StringComparer.Ordinal);
 
+    public int FailureCount => _marks.Where(each => each.Key.Mark == KeyMark.Failed).Sum(each => each.Value.Count);
+
+    public IEnumerable<string> PausedKeys => KeysWith(KeyMark.Paused);
+
     public static string LockOfNode(string task, string node) => $"{HolderList.Prefix}{task}/{NodeKind}/{node}";
 
     public static string LockOfKey(string task, string key) => $"{HolderList.Prefix}{task}/{KeyKind}/{key}";
+
+    // Several nodes can mark the same key, and the name of a node can contain a slash.
+    public static string LockOfMark(string task, KeyMark mark, string node, string key) =>
+        string.Create(CultureInfo.InvariantCulture, $"{HolderList.Prefix}{task}/{mark}/{KeyPlan.Hash(node):x}/{key}");
 
     /// <summary>Reads the names of locks.</summary>
     /// <returns>The holders by the names of the tasks.</returns>
@@ -33,19 +45,83 @@ internal sealed class KeyHolders
         {
             foreach (string name in locks)
             {
-                if (name.Split('/', count: 4) is not [_, var task, var kind and (NodeKind or KeyKind), var rest])
+                if (name.Split('/', count: 4) is not [_, var task, var kind, var rest])
                     continue;
                 if (!tasks.TryGetValue(task, out KeyHolders? holders))
                     tasks[task] = holders = new();
-                if (kind == NodeKind)
-                    holders.Nodes.Add(node);
-                else
-                    holders.NodeOfKey[rest] = node;
+                holders.Add(node, kind, rest);
             }
         }
 
         return tasks;
     }
+
+    public bool Has(KeyMark mark, string key, string node) =>
+        _marks.GetValueOrDefault((mark, key))?.Contains(node) == true;
+
+    public bool IsPaused(string key) => _marks.ContainsKey((KeyMark.Paused, key));
+
+    public bool HasFailed(string key) => _marks.ContainsKey((KeyMark.Failed, key));
+
+    public bool FailsEverywhere(string key) => HasFailed(key) && Nodes.All(node => Has(KeyMark.Failed, key, node));
+
+    /// <summary>Returns the node that has asked for a key; null if none has.</summary>
+    public string? FindClaimant(string key) =>
+        _marks.GetValueOrDefault((KeyMark.Claimed, key))?.FirstOrDefault(Nodes.Contains);
+
+    /// <summary>
+    /// Returns the nodes that get further keys: all but those that have lost every key to failures that other nodes
+    /// may not have.
+    /// </summary>
+    public string[] FindWorkingNodes()
+    {
+        HashSet<string> broken =
+        [
+            .. KeysWith(KeyMark.Failed).Where(key => !FailsEverywhere(key))
+                .SelectMany(key => _marks[(KeyMark.Failed, key)]),
+        ];
+        if (broken.Count > 0)
+        {
+            broken.ExceptWith(
+                NodeOfKey.Where(each => !Has(KeyMark.Failed, each.Key, each.Value)).Select(each => each.Value));
+        }
+
+        return Nodes.IsSubsetOf(broken) ? [.. Nodes] : [.. Nodes.Except(broken, StringComparer.Ordinal)];
+    }
+
+    private IEnumerable<string> KeysWith(KeyMark mark) =>
+        _marks.Keys.Where(each => each.Mark == mark).Select(each => each.Key);
+
+    private void Add(string node, string kind, string rest)
+    {
+        if (kind == NodeKind)
+        {
+            Nodes.Add(node);
+        }
+        else if (kind == KeyKind)
+        {
+            NodeOfKey[rest] = node;
+        }
+        else if (Enum.TryParse(kind, out KeyMark mark) && rest.Split('/', count: 2) is [_, var key])
+        {
+            if (!_marks.TryGetValue((mark, key), out SortedSet<string>? nodes))
+                _marks[(mark, key)] = nodes = new(StringComparer.Ordinal);
+            nodes.Add(node);
+        }
+    }
+}
+
+/// <summary>What a node tells the others about a key. The names are part of the names of locks.</summary>
+internal enum KeyMark
+{
+    /// <summary>The key's task has kept failing on this node.</summary>
+    Failed,
+
+    /// <summary>This node wants the key, and keeps it when keys are rebalanced.</summary>
+    Claimed,
+
+    /// <summary>This node holds the key, but does not run its task.</summary>
+    Paused,
 }
 
 /// <summary>The holders of all keyed tasks at one moment.</summary>

@@ -51,6 +51,8 @@ internal sealed class KeyList(KeyedTaskDefinition task, KeyedTaskParts parts)
             Listed listed = await Task.Run(() => ListAsync(token), token).WaitAsync(token).ConfigureAwait(false);
             if (listed.Refusal is { } refusal && refusal != _listed?.Refusal)
                 KeyedTaskLog.Refused(parts.Logger, refusal);
+            if (listed.Keys.Count == 0 && _listed is { Keys.Count: > 0 and var before })
+                KeyedTaskLog.SourceIsEmpty(parts.Logger, task.Name, before);
             (_listed, _failure) = (listed, null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -115,6 +117,7 @@ internal static class KeyNames
     private const int MostNamed = 10;
 
     public static string Join(IReadOnlyCollection<string> keys, string quote = "'") =>
-        string.Join(", ", keys.Order(StringComparer.Ordinal).Take(MostNamed).Select(key => $"{quote}{key}{quote}"))
+        string.Join(", ", keys.Order(StringComparer.Ordinal).Take(MostNamed)
+            .Select(key => $"{quote}{VisibleText.Escape(key)}{quote}"))
         + (keys.Count > MostNamed ? $" and {keys.Count - MostNamed} more" : "");
 }

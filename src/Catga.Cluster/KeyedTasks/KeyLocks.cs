@@ -106,13 +106,22 @@ internal sealed class KeyLocks(
 
         foreach (BatchedLock[] part in released.Chunk(MostPerBatch))
             await SendAsync(LockAction.Release, part, cancellationToken).ConfigureAwait(false);
+        await NotifyOthersAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public Task NotifyAsync(CancellationToken cancellationToken)
+    {
+        _released.Fire();
+        return NotifyOthersAsync(cancellationToken);
+    }
+
+    private async Task NotifyOthersAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(_known.Tasks.Values.SelectMany(task => task.Nodes).Distinct().Except([Node]).Select(
             node => AskAsync<Unit>(
                 async token =>
                     (await messenger.SendToNodeAsync(node, new KeysReleased(), token).ConfigureAwait(false)).Result,
                 LongestNotice,
                 cancellationToken))).ConfigureAwait(false);
-    }
 
     // Unlike the locks of the application, those of the leader's own node outlive its leadership too.
     private DistributedLock Hold(BatchedLock granted, long askedAt)

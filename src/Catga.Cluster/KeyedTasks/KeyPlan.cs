@@ -4,64 +4,46 @@ namespace Catga.Cluster.KeyedTasks;
 /// Decides which keys one node takes, and how many it gives up. This is only advice: the locks decide.
 /// </summary>
 /// <remarks>
-/// All nodes calculate the same shares from the same locks, and the plan stays the same while they carry it out. A key
-/// that is held stays where it is, unless its node has too many.
+/// All nodes calculate the same shares from the same locks. A key that is held stays where it is, unless its node has
+/// too many keys of that task, or of all tasks together.
 /// </remarks>
 /// <param name="Free">The keys that should run, and that nobody holds.</param>
 /// <param name="Own">Those of them that this node takes.</param>
 /// <param name="Refused">The keys beyond the limit.</param>
 /// <param name="MostKeys">How many keys this node may keep; null while the nodes have nearly the same number.</param>
-internal sealed record KeyPlan(string[] Free, string[] Own, string[] Refused, int? MostKeys)
+/// <param name="Receivers">The nodes that should get the keys that others give up.</param>
+internal sealed record KeyPlan(string[] Free, string[] Own, string[] Refused, int? MostKeys, string[] Receivers)
 {
-    // Keys come and go, and a small difference is not worth a restart.
-    private const int ToleratedPartOfShare = 10;
-
-    /// <summary>Creates the plan of one round.</summary>
-    /// <param name="task">The name of the task.</param>
+    /// <summary>Creates the plans of one round.</summary>
     /// <param name="self">The name of this node.</param>
-    /// <param name="listed">The keys that this node knows. Other nodes can know others for a while.</param>
-    /// <param name="holders">The locks.</param>
-    /// <param name="maxKeys">How many keys may run.</param>
-    public static KeyPlan Create(string task, string self, IEnumerable<string> listed, KeyHolders holders, int maxKeys)
+    /// <param name="listed">The keys that this node knows, by task. Other nodes can know others for a while.</param>
+    /// <param name="holders">The locks, by task.</param>
+    /// <param name="maxKeys">How many keys of one task may run.</param>
+    /// <returns>The plans by task.</returns>
+    public static Dictionary<string, KeyPlan> Create(
+        string self,
+        IReadOnlyDictionary<string, IEnumerable<string>> listed,
+        IReadOnlyDictionary<string, KeyHolders> holders,
+        int maxKeys)
     {
-        // In the order of their hashes, so that neighbours such as the newest tenants do not share a node.
-        string[] unheld =
+        Dictionary<string, int> totals = new(StringComparer.Ordinal);
+        TaskShares[] tasks =
         [
-            .. listed.Where(key => !holders.NodeOfKey.ContainsKey(key))
-                .OrderBy(Hash).ThenBy(key => key, StringComparer.Ordinal),
+            .. listed.Keys.Union(holders.Keys, StringComparer.Ordinal).Order(StringComparer.Ordinal)
+                .Select(task => new TaskShares(
+                    task,
+                    listed.GetValueOrDefault(task) ?? [],
+                    holders.GetValueOrDefault(task) ?? new(),
+                    maxKeys,
+                    totals)),
         ];
-        int room = int.Clamp(maxKeys - holders.NodeOfKey.Count, 0, unheld.Length);
-        KeyPlan plan = new(unheld[..room], Own: [], unheld[room..], MostKeys: null);
-        return holders.Nodes.Contains(self) ? plan.Deal(task, self, holders) : plan;
-    }
+        foreach (TaskShares task in tasks)
+            task.Deal();
 
-    private KeyPlan Deal(string task, string self, KeyHolders holders)
-    {
-        Dictionary<string, int> counts = holders.Nodes.ToDictionary(node => node, _ => 0, StringComparer.Ordinal);
-        foreach (string node in holders.NodeOfKey.Values.Where(counts.ContainsKey))
-            counts[node]++;
-
-        // The keys that remain after the division go to nodes that have one of them already. The name of the task
-        // decides among the others, so that small tasks do not all begin on the same node.
-        (int share, int remaining) = int.DivRem(counts.Values.Sum() + Free.Length, counts.Count);
-        string[] nodes =
-            [.. holders.Nodes.OrderBy(node => counts[node] <= share).ThenBy(node => Hash($"{task}/{node}"))];
-        Dictionary<string, int> quotas = nodes.Index().ToDictionary(
-            each => each.Item, each => each.Index < remaining ? share + 1 : share, StringComparer.Ordinal);
-
-        string[] own = [];
-        int dealt = 0;
-        foreach (string node in holders.Nodes)
-        {
-            int taken = int.Clamp(quotas[node] - counts[node], 0, Free.Length - dealt);
-            if (node == self)
-                own = Free[dealt..(dealt + taken)];
-            counts[node] += taken;
-            dealt += taken;
-        }
-
-        bool isUneven = counts.Values.Max() - counts.Values.Min() > int.Max(1, share / ToleratedPartOfShare);
-        return this with { Own = own, MostKeys = isUneven ? quotas[self] : null };
+        // Each step makes the totals more even, so this ends.
+        for (bool hasMoved = true; hasMoved;)
+            hasMoved = Array.Exists(tasks, task => task.TryEvenOutTotals());
+        return tasks.ToDictionary(task => task.Name, task => task.PlanOf(self), StringComparer.Ordinal);
     }
 
     /// <summary>

@@ -10,15 +10,22 @@ internal sealed class KeyProblems(string task, KeyedTaskParts parts)
 
     public IReadOnlyList<string> Sentences => _sentences;
 
+    /// <summary>The number of keys that have had no holder for too long, or that keep failing on theirs.</summary>
+    public int Unserved { get; private set; }
+
+    public void Clear() => (_sentences, _freeSince, _refusedSince, Unserved) = ([], [], [], 0);
+
     /// <summary>How long this node has seen no holder of a key.</summary>
     public TimeSpan FreeFor(string key) => Since(_freeSince, key);
 
     /// <summary>Takes note of a round.</summary>
     /// <param name="list">The keys.</param>
     /// <param name="plan">The plan of this round.</param>
+    /// <param name="holders">The locks.</param>
     /// <param name="runs">The runs of this node.</param>
     /// <param name="failure">Why the locks of the other nodes are not known; null if they are.</param>
-    public void Update(KeyList list, KeyPlan plan, IReadOnlyDictionary<string, KeyRun> runs, CatgaError? failure)
+    public void Update(
+        KeyList list, KeyPlan plan, KeyHolders holders, IReadOnlyDictionary<string, KeyRun> runs, CatgaError? failure)
     {
         _freeSince = Keep(_freeSince, plan.Free.Where(key => runs.GetValueOrDefault(key) is not { Ending: null }));
         _refusedSince = Keep(_refusedSince, plan.Refused);
@@ -51,6 +58,12 @@ internal sealed class KeyProblems(string task, KeyedTaskParts parts)
             Add(sentences, LogLevel.Warning, "stubborn",
                 $"{task} ignores cancellation, so these keys cannot move or stop: {KeyNames.Join(stubborn)}.");
         }
+
+        Unserved = nowhere.Length + holders.NodeOfKey.Count(each => !holders.IsPaused(each.Key)
+            && (holders.Has(KeyMark.Failed, each.Key, each.Value)
+                || runs.GetValueOrDefault(each.Key)?.Obstacle is not null));
+        if (holders.Nodes.Contains(parts.Node) && !holders.FindWorkingNodes().Contains(parts.Node))
+            sentences.Add($"{task} keeps failing on {parts.Node}, so other nodes run its keys. See that node's log.");
 
         // The log has each of these failures already.
         sentences.AddRange(runs.Values.Select(run => (run.Key, run.Obstacle)).Where(run => run.Obstacle is not null)

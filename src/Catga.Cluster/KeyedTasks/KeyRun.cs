@@ -1,28 +1,37 @@
 using Catga.Background;
+using Catga.Cluster.Telemetry;
 
 namespace Catga.Cluster.KeyedTasks;
 
 /// <summary>Runs the task of one key on this node, again and again, until it is ended or has lost its lock.</summary>
 internal sealed class KeyRun : IDisposable
 {
+    private const int FailuresUntilMove = 3;
+
     private readonly KeyedTaskDefinition _task;
     private readonly KeyedTaskParts _parts;
     private readonly KeyFence _fence;
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly KeyPause _pause = new();
     private readonly Lock _lock = new();
     private long _downSince;
+    private long _startedAt;
+    private int _failures;
     private long? _endedAt;
     private bool _isRemoved;
     private volatile bool _isFenced;
     private volatile bool _isRunning;
+    private volatile bool _keepsFailing;
     private volatile string? _failure;
 
-    public KeyRun(KeyedTaskDefinition task, string key, DistributedLock held, KeyedTaskParts parts)
+    public KeyRun(KeyedTaskDefinition task, string key, DistributedLock held, bool isPaused, KeyedTaskParts parts)
     {
         (_task, _parts, Held) = (task, parts, held);
         _fence = new(task.Name, key, held.FencingToken.Value);
         _downSince = parts.Clock.GetTimestamp();
+        if (isPaused)
+            _ = PauseAsync();
 
         // On another thread, because the task may do a lot of work before its first await.
         Completion = Task.Run(RunAsync, CancellationToken.None);
@@ -36,7 +45,15 @@ internal sealed class KeyRun : IDisposable
     public Task Completion { get; }
 
     /// <summary>Whether the store has never accepted the fencing token, so that the task could not start yet.</summary>
-    public bool WaitsForFence => !_isFenced && _parts.Fences is not null;
+    public bool WaitsForFence => !_isFenced && _parts.Fences is not null && !IsPaused;
+
+    public bool IsPaused => _pause.IsPaused;
+
+    /// <summary>Whether the task has been running for so long that its earlier failures no longer count.</summary>
+    public bool IsSteady => _isRunning && _parts.Clock.GetElapsedTime(Volatile.Read(ref _startedAt)) > _parts.Patience;
+
+    /// <summary>Whether the task has failed so often, and for so long, that another node should try.</summary>
+    public bool KeepsFailing => _keepsFailing && !IsSteady && !IsPaused;
 
     /// <summary>Completes when the task has reached its first await, has failed, or has ended for good.</summary>
     public Task Started => _started.Task;
@@ -53,7 +70,8 @@ internal sealed class KeyRun : IDisposable
 
     /// <summary>Why the task has not run steadily for a while, and does not run now; otherwise null.</summary>
     public string? Obstacle =>
-        !_isRunning && Ending is null && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.Patience
+        !_isRunning && !IsPaused && Ending is null
+        && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.Patience
             ? _failure ?? "is waiting for the store to accept its fencing token"
             : null;
 
@@ -66,20 +84,46 @@ internal sealed class KeyRun : IDisposable
             if (_endedAt is not null)
                 return;
             (_endedAt, _isRemoved) = (_parts.Clock.GetTimestamp(), isRemoved);
-            _ = _end.CancelAsync().ContinueWith(
-                cancelling => KeyedTaskLog.CallbackFailed(_parts.Logger, cancelling.Exception!, _task.Name, Key),
-                CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+            LogCallbacks(_end.CancelAsync());
         }
     }
 
+    /// <summary>Cancels the task, but keeps the key.</summary>
+    /// <returns>A task that completes when the task has ended.</returns>
+    public Task PauseAsync()
+    {
+        LogCallbacks(_pause.PauseAsync());
+        _started.TrySetResult();
+        return _pause.WhenIdleAsync(CancellationToken.None);
+    }
+
+    public void Resume()
+    {
+        if (!IsPaused)
+            return;
+        ForgetFailures();
+        _pause.Resume();
+    }
+
     public void Dispose() => _end.Dispose();
+
+    private void LogCallbacks(Task cancelling) => _ = cancelling.ContinueWith(
+        failed => KeyedTaskLog.CallbackFailed(_parts.Logger, failed.Exception!, _task.Name, VisibleText.Escape(Key)),
+        CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+
+    private void ForgetFailures()
+    {
+        Volatile.Write(ref _downSince, _parts.Clock.GetTimestamp());
+        (_failures, _keepsFailing) = (0, false);
+    }
 
     private async Task RunAsync()
     {
         using (Held.Lost.UnsafeRegister(_ => End(), state: null))
         {
             await new WorkRunner(_parts.Options.RetryDelay, NoteFailure, _parts.Clock)
-                .RunAsync(AttemptAsync, _end.Token).ConfigureAwait(false);
+                .RunAsync<IWorkPermit>(_pause.TakeAsync, (_, token) => AttemptAsync(token), _end.Token)
+                .ConfigureAwait(false);
         }
 
         End();
@@ -104,10 +148,12 @@ internal sealed class KeyRun : IDisposable
         }
 
         // After a pause of the process, the timer of the lock may not have fired yet.
-        if (!Held.IsValid || cancellationToken.IsCancellationRequested)
+        if (!Held.IsValid)
+            End();
+        if (Ending is not null || IsPaused || cancellationToken.IsCancellationRequested)
             return;
 
-        long start = _parts.Clock.GetTimestamp();
+        Volatile.Write(ref _startedAt, _parts.Clock.GetTimestamp());
         _isRunning = true;
         try
         {
@@ -122,12 +168,12 @@ internal sealed class KeyRun : IDisposable
         }
         finally
         {
-            if (_parts.Clock.GetElapsedTime(start) > _parts.Patience)
-                Volatile.Write(ref _downSince, _parts.Clock.GetTimestamp());
+            if (IsSteady)
+                ForgetFailures();
             _isRunning = false;
         }
 
-        if (!_end.IsCancellationRequested)
+        if (!_end.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
             throw new Failure("returned without being canceled");
     }
 
@@ -156,7 +202,9 @@ internal sealed class KeyRun : IDisposable
             throw new FenceFailure(failure.Message, failure);
         }
 
-        if (refusal is not null && Held.IsValid)
+        if (KeyFence.IsPaused(refusal))
+            _ = PauseAsync();
+        else if (refusal is not null && Held.IsValid)
             throw new FenceFailure(refusal.Message, cause: null);
     }
 
@@ -172,18 +220,22 @@ internal sealed class KeyRun : IDisposable
             _started.TrySetResult();
 
         // If the store is the cause, all keys have the same one.
+        string key = VisibleText.Escape(Key);
         if (failure is FenceFailure)
         {
             if (_parts.LogThrottle.ShouldLog(_task.Name, _failure))
-                KeyedTaskLog.FenceFailed(_parts.Logger, failure.InnerException, _task.Name, Key, failure.Message);
+                KeyedTaskLog.FenceFailed(_parts.Logger, failure.InnerException, _task.Name, key, failure.Message);
         }
-        else if (Ending is not null)
+        else if (Ending is not null || IsPaused)
         {
-            KeyedTaskLog.FailedWhileEnding(_parts.Logger, failure, _task.Name, Key);
+            KeyedTaskLog.FailedWhileEnding(_parts.Logger, failure, _task.Name, key);
         }
         else
         {
-            KeyedTaskLog.Failed(_parts.Logger, failure is Failure ? null : failure, _task.Name, Key, _failure, pause);
+            KeyedTaskLog.Failed(_parts.Logger, failure is Failure ? null : failure, _task.Name, key, _failure, pause);
+            ClusterInstruments.CountRestart(_parts.Node, _task.Name);
+            _keepsFailing = ++_failures >= FailuresUntilMove
+                && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.TimeToLive;
         }
     }
 

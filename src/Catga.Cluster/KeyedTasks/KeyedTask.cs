@@ -10,7 +10,7 @@ namespace Catga.Cluster.KeyedTasks;
 internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTaskParts parts, Action wake)
 {
     // A leader of an earlier release draws a token for each lock, and the first ones must not expire meanwhile.
-    private const int MostPerTake = 500;
+    public const int MostPerTake = 500;
 
     private readonly KeyList _list = new(task, parts);
     private readonly KeyProblems _problems = new(task.Name, parts);
@@ -18,13 +18,27 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
 
     // A key that comes back, because no other node knows it, must not move again and again.
     private readonly HashSet<string> _givenUp = new(StringComparer.Ordinal);
+
+    // Without a store, this is the only record that outlives the holder of a paused key.
+    private readonly HashSet<string> _paused = new(StringComparer.Ordinal);
     private DistributedLock? _membership;
     private long _joinedAt;
     private string[] _nodes = [];
+    private (int Count, long? ChangedAt) _failures;
     private long _steadySince;
+    private bool _isFresh;
+    private bool _takes;
     private volatile KeyRun[] _current = [];
 
     public KeyedTaskDefinition Definition => task;
+
+    public KeyMarks Marks { get; } = new(task.Name, self, parts);
+
+    /// <summary>The keys as this node has last read them; null before that. Every thread can read them.</summary>
+    public IReadOnlySet<string>? Keys => _list.Keys;
+
+    /// <summary>The keys that no node ran in the last round, although they should have.</summary>
+    public int UnservedKeys => _problems.Unserved;
 
     /// <summary>The runs of this node, also those that are ending. Every thread can read them.</summary>
     public IReadOnlyList<KeyRun> Runs => _current;
@@ -42,6 +56,10 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
     {
         foreach (KeyRun run in _current)
             run.End();
+        Marks.Clear();
+        _problems.Clear();
+        IsSettled = _current.Length == 0;
+        await Marks.PublishAsync(_current, mayTake: false, cancellationToken).ConfigureAwait(false);
         if (_membership is { } membership)
         {
             _membership = null;
@@ -69,61 +87,116 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
         }
 
         _current = [.. _runs.Values];
+        if (_membership is null)
+            await Marks.PublishAsync(_current, mayTake: false, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Brings this node closer to its share.</summary>
+    /// <summary>Begins a round, and reads the keys if that is due.</summary>
     /// <param name="view">The locks of the cluster, or why they are not known.</param>
     /// <param name="hurries">Whether a test has asked for the round, so that nothing waits for its time.</param>
     /// <param name="cancellationToken">Cancelled when the node stops.</param>
-    public async Task FollowAsync(CatgaResult<KeyView> view, bool hurries, CancellationToken cancellationToken)
+    public async Task PrepareAsync(CatgaResult<KeyView> view, bool hurries, CancellationToken cancellationToken)
     {
-        bool isFresh = hurries || _list.IsDue;
-        if (isFresh)
+        _isFresh = hurries || _list.IsDue;
+        if (_isFresh)
             await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
 
-        KeyHolders holders = (view.IsSuccess ? view.Value.Tasks.GetValueOrDefault(task.Name) : null) ?? new();
+        KeyHolders holders = HoldersIn(view);
         bool isMember = _membership is { IsValid: true } && holders.Nodes.Contains(self);
         bool grants = view is { IsSuccess: true, Value.IsInGracePeriod: false };
         NoteNodes(holders, isSteady: grants && isMember);
 
         // The other nodes that start, or that have lost their locks too, need a round to join.
-        bool takes = grants && isMember && (hurries || parts.Clock.GetElapsedTime(_joinedAt) > parts.Round * 1.5);
-        KeyPlan plan = Plan(holders);
-        if (takes && !isFresh && Choose(plan).Length > 0)
-        {
-            // The key can be free because it was removed, and its holder has learned that first.
-            await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
-            plan = Plan(holders);
-        }
+        _takes = grants && isMember && (hurries || parts.Clock.GetElapsedTime(_joinedAt) > parts.Round * 1.5);
+    }
 
+    /// <summary>
+    /// Reads the keys again before this node takes one. It can be free because it was removed, and its holder has
+    /// learned that first.
+    /// </summary>
+    /// <returns>Whether the keys were read, so that the plan is out of date.</returns>
+    public async Task<bool> ConfirmKeysAsync(
+        CatgaResult<KeyView> view, KeyPlan plan, CancellationToken cancellationToken)
+    {
+        if (!_takes || _isFresh || Choose(plan, HoldersIn(view)).Length == 0)
+            return false;
+        await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        return _isFresh = true;
+    }
+
+    /// <summary>Brings this node closer to its share.</summary>
+    public async Task FollowAsync(
+        CatgaResult<KeyView> view, KeyPlan plan, bool hurries, CancellationToken cancellationToken)
+    {
+        KeyHolders holders = HoldersIn(view);
         IEnumerable<KeyRun> removed = _current.Where(run => _list.Keys?.Contains(run.Key) == false);
         End("they are no longer listed", removed, isRemoved: true);
-        if (takes && (hurries || parts.Clock.GetElapsedTime(_steadySince) > parts.TimeToLive))
-            GiveUp(FindSurplus(plan));
-        if (takes)
-            await TakeAsync(Choose(plan), cancellationToken).ConfigureAwait(false);
-        else if (view.IsSuccess && _list.Keys is not null)
+        if (_list.Keys is { } listed)
+            Marks.Update(_runs, listed);
+        if (_takes)
+            PassOn(holders);
+        if (_takes && (hurries || IsCalm()))
+            GiveUp(FindSurplus(plan, holders));
+        if (_takes && _isFresh)
+            await TakeAsync(Choose(plan, holders), holders, cancellationToken).ConfigureAwait(false);
+        else if (!_takes && view.IsSuccess && _list.Keys is not null)
             await JoinAsync(cancellationToken).ConfigureAwait(false);
+        if (view is { IsSuccess: true, Value.IsInGracePeriod: false })
+            await Marks.PublishAsync(_current, mayTake: true, cancellationToken).ConfigureAwait(false);
 
-        _problems.Update(_list, plan, _runs, view.Error);
+        _problems.Update(_list, plan, holders, _runs, view.Error);
         IsSettled = _list.Keys is null
             ? _list.Problems.Any()
-            : takes && plan.Free.Length == 0 && FindSurplus(plan).Length == 0
+            : _takes && plan.Free.Length == 0 && FindSurplus(plan, holders).Length == 0 && Marks.ArePublished
                 && _current.All(run => run.Ending is null && !run.WaitsForFence);
     }
 
-    private KeyPlan Plan(KeyHolders holders) =>
-        KeyPlan.Create(task.Name, self, _list.Keys ?? Enumerable.Empty<string>(), holders, parts.Options.MaxKeys);
+    /// <summary>Remembers which keys are paused. A drained node does that too, because it can be resumed.</summary>
+    public void NotePauses(CatgaResult<KeyView> view)
+    {
+        if (parts.Fences is not null || view is not { IsSuccess: true, Value.IsInGracePeriod: false })
+            return;
 
-    // A node that crashes again and again, or a new leader, must not make the keys of the others move.
+        KeyHolders holders = HoldersIn(view);
+        _paused.RemoveWhere(
+            key => holders.NodeOfKey.ContainsKey(key) && _runs.GetValueOrDefault(key)?.IsPaused != true);
+        _paused.UnionWith(holders.PausedKeys);
+    }
+
+    private KeyHolders HoldersIn(CatgaResult<KeyView> view) =>
+        (view.IsSuccess ? view.Value.Tasks.GetValueOrDefault(task.Name) : null) ?? new();
+
+    // A node that crashes again and again, a new leader, or a failing key that tries one node after the other must not
+    // make other keys move.
+    private bool IsCalm() => parts.Clock.GetElapsedTime(_steadySince) > parts.TimeToLive
+        && (_failures.ChangedAt is not { } changedAt || parts.Clock.GetElapsedTime(changedAt) > parts.Patience);
+
     private void NoteNodes(KeyHolders holders, bool isSteady)
     {
+        if (holders.FailureCount != _failures.Count)
+            _failures = (holders.FailureCount, parts.Clock.GetTimestamp());
         if (isSteady && holders.Nodes.SequenceEqual(_nodes, StringComparer.Ordinal))
             return;
 
         _nodes = [.. holders.Nodes];
         _steadySince = parts.Clock.GetTimestamp();
         _givenUp.Clear();
+    }
+
+    private void PassOn(KeyHolders holders)
+    {
+        End("another node has asked for them", _current.Where(run => (holders.FindClaimant(run.Key) ?? self) != self));
+
+        // The mark must be visible first. Otherwise, the key could be dealt to this node again.
+        KeyRun[] failing =
+        [
+            .. _current.Where(run => run is { KeepsFailing: true, Ending: null }
+                && holders.Has(KeyMark.Failed, run.Key, self) && !holders.FailsEverywhere(run.Key)),
+        ];
+        if (KeyNames.Join([.. failing.Select(run => run.Key)]) is { Length: > 0 } names)
+            KeyedTaskLog.PassesOnFailing(parts.Logger, task.Name, names);
+        foreach (KeyRun run in failing)
+            run.End();
     }
 
     private async Task JoinAsync(CancellationToken cancellationToken)
@@ -139,16 +212,17 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
     }
 
     // A key that stays free was dealt to a node that does not know it, or that cannot start it.
-    private string[] Choose(KeyPlan plan)
+    private string[] Choose(KeyPlan plan, KeyHolders holders)
     {
         TimeSpan longest = parts.TimeToLive * 1.5;
         IEnumerable<string> left = parts.Clock.GetElapsedTime(_steadySince) > longest
-            ? plan.Free.Where(key => _problems.FreeFor(key) > longest)
+            ? plan.Free.Where(key =>
+                _problems.FreeFor(key) > longest * (holders.Has(KeyMark.Failed, key, self) ? 2 : 1))
             : [];
         return [.. plan.Own.Union(left, StringComparer.Ordinal).Where(key => !_runs.ContainsKey(key))];
     }
 
-    private async Task TakeAsync(string[] keys, CancellationToken cancellationToken)
+    private async Task TakeAsync(string[] keys, KeyHolders holders, CancellationToken cancellationToken)
     {
         List<string> taken = [];
         foreach (string[] part in keys.Chunk(MostPerTake))
@@ -158,7 +232,7 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
                 .ConfigureAwait(false);
             foreach ((string key, DistributedLock? held) in part.Zip(locks).Where(each => each.Second is not null))
             {
-                KeyRun run = _runs[key] = new(task, key, held!, parts);
+                KeyRun run = _runs[key] = new(task, key, held!, _paused.Contains(key), parts);
                 _ = run.Completion.ContinueWith(_ => wake(), TaskScheduler.Default);
                 taken.Add(key);
             }
@@ -170,20 +244,24 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
 
         if (KeyNames.Join(taken) is { Length: > 0 } names)
             KeyedTaskLog.Took(parts.Logger, task.Name, names);
+        _givenUp.ExceptWith(taken.Where(key => holders.HasFailed(key) || holders.FindClaimant(key) is not null));
         if (KeyNames.Join([.. taken.Where(_givenUp.Contains)]) is { Length: > 0 } returned)
             KeyedTaskLog.TookBack(parts.Logger, task.Name, returned);
     }
 
     // The locks can still show keys that this node has released, so it counts its own tasks.
-    private KeyRun[] FindSurplus(KeyPlan plan)
+    private KeyRun[] FindSurplus(KeyPlan plan, KeyHolders holders)
     {
         if (plan.MostKeys is not { } most)
             return [];
 
-        KeyRun[] running = [.. _current.Where(run => run.Ending is null)];
+        KeyRun[] running =
+            [.. _current.Where(run => run.Ending is null && !holders.Has(KeyMark.Failed, run.Key, self))];
         return
         [
-            .. running.Where(run => !_givenUp.Contains(run.Key)).OrderBy(run => KeyPlan.Hash(run.Key))
+            .. running.Where(run => !_givenUp.Contains(run.Key) && holders.FindClaimant(run.Key) is null
+                    && Array.Exists(plan.Receivers, node => !holders.Has(KeyMark.Failed, run.Key, node)))
+                .OrderBy(run => KeyPlan.Hash(run.Key))
                 .Take(running.Length - most),
         ];
     }
@@ -195,10 +273,10 @@ internal sealed class KeyedTask(KeyedTaskDefinition task, string self, KeyedTask
 
         _givenUp.IntersectWith(_list.Keys!);
         _givenUp.UnionWith(surplus.Select(run => run.Key));
-        End("other nodes have fewer keys", surplus, isRemoved: false);
+        End("other nodes have fewer keys", surplus);
     }
 
-    private void End(string reason, IEnumerable<KeyRun> runs, bool isRemoved)
+    private void End(string reason, IEnumerable<KeyRun> runs, bool isRemoved = false)
     {
         KeyRun[] ending = [.. runs.Where(run => run.Ending is null)];
         if (ending.Length == 0)

@@ -1,9 +1,11 @@
+using System.Diagnostics.Metrics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Operations;
+using Catga.Cluster.Telemetry;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.KeyedTasks;
@@ -28,11 +30,15 @@ internal sealed class KeyedTaskHost(
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Meter _meter = new(ClusterTelemetry.MeterName);
     private volatile KeyedTask[] _tasks = [];
+    private volatile bool _isDrained;
     private Task _rounds = Task.CompletedTask;
     private TaskCompletionSource<bool>? _hurried;
 
     public IReadOnlyList<KeyedTask> Tasks => _tasks;
+
+    public KeyedTaskParts Parts => parts;
 
     /// <summary>Completes when this node has had its first round, in which it joins the others.</summary>
     public Task FirstRound => _firstRound.Task;
@@ -51,6 +57,14 @@ internal sealed class KeyedTaskHost(
     {
         _tasks = [.. definitions.Select(task => new KeyedTask(task, engine.Status.NodeId, parts, _changed.Fire))];
         reports.Add(Report, () => JsonSerializer.Serialize(Problems, KeyedTaskJson.Default.StringArray));
+        _meter.CreateObservableGauge(
+            ClusterTelemetry.UnservedKeys,
+            () => _tasks.Select(task => new Measurement<long>(
+                task.UnservedKeys,
+                KeyValuePair.Create<string, object?>(ClusterTelemetry.Node, parts.Node),
+                KeyValuePair.Create<string, object?>(ClusterTelemetry.TaskName, task.Definition.Name))),
+            "{key}",
+            "Keys that no node runs, or whose task keeps failing.");
 
         // The code that starts the host must not pass on its context, such as its transaction.
         WorkRunner runner =
@@ -97,7 +111,32 @@ internal sealed class KeyedTaskHost(
     {
         Cancel(_stopped);
         Cancel(_leaving);
+        _meter.Dispose();
     }
+
+    /// <summary>Gives all keys to other nodes, and takes none until <see cref="Resume"/>.</summary>
+    /// <returns>A task that completes when other nodes have had the time to take the keys.</returns>
+    public async Task DrainAsync(CancellationToken cancellationToken)
+    {
+        (string Task, string Key)[] keys = ListKeys();
+        _isDrained = true;
+        Wake();
+        while (Array.Exists(_tasks, task => task.Runs.Count > 0))
+            await Task.Delay(PauseWhileLeaving, parts.Clock, cancellationToken).ConfigureAwait(false);
+        await WaitUntilGrantedAsync(keys, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Takes keys again, even those that have failed here.</summary>
+    public void Resume()
+    {
+        _isDrained = false;
+        foreach (KeyedTask task in _tasks)
+            task.Marks.ForgetFailures();
+        Wake();
+    }
+
+    /// <summary>Begins the next round early.</summary>
+    public void Wake() => _changed.Fire();
 
     // A probe that restarts a node which is not healthy would only move the failure, so the check is degraded.
     public Task<HealthCheckResult> CheckHealthAsync(
@@ -141,11 +180,7 @@ internal sealed class KeyedTaskHost(
             await Task.WhenAll(_tasks.Select(task => task.ReleaseEndedAsync(cancellationToken))).ConfigureAwait(false);
             CatgaResult<KeyView> view = await parts.Locks.ReadAsync(leaving).ConfigureAwait(false);
             if (!leaving.IsCancellationRequested)
-            {
-                bool hurries = hurried is not null;
-                await Task.WhenAll(_tasks.Select(task => task.FollowAsync(view, hurries, cancellationToken)))
-                    .ConfigureAwait(false);
-            }
+                await FollowAsync(view, hurries: hurried is not null, cancellationToken).ConfigureAwait(false);
 
             _firstRound.TrySetResult();
             hurried?.SetResult(Array.TrueForAll(_tasks, task => task.IsSettled));
@@ -154,6 +189,40 @@ internal sealed class KeyedTaskHost(
 
         await LeaveAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private async Task FollowAsync(CatgaResult<KeyView> view, bool hurries, CancellationToken cancellationToken)
+    {
+        foreach (KeyedTask task in _tasks)
+            task.NotePauses(view);
+        if (_isDrained)
+        {
+            // During a grace period, no other node could take the keys.
+            if (view is { IsSuccess: true, Value.IsInGracePeriod: false })
+                await Task.WhenAll(_tasks.Select(task => task.LeaveAsync(cancellationToken))).ConfigureAwait(false);
+            return;
+        }
+
+        await Task.WhenAll(_tasks.Select(task => task.PrepareAsync(view, hurries, cancellationToken)))
+            .ConfigureAwait(false);
+        Dictionary<string, KeyPlan> plans = Plan(view);
+        bool[] areRead = await Task.WhenAll(_tasks.Select(
+            task => task.ConfirmKeysAsync(view, plans[task.Definition.Name], cancellationToken))).ConfigureAwait(false);
+        if (areRead.Contains(true))
+            plans = Plan(view);
+        await Task.WhenAll(_tasks.Select(
+            task => task.FollowAsync(view, plans[task.Definition.Name], hurries, cancellationToken)))
+            .ConfigureAwait(false);
+    }
+
+    private Dictionary<string, KeyPlan> Plan(CatgaResult<KeyView> view) => KeyPlan.Create(
+        parts.Node,
+        _tasks.ToDictionary(
+            task => task.Definition.Name, task => task.Keys ?? Enumerable.Empty<string>(), StringComparer.Ordinal),
+        view.IsSuccess ? view.Value.Tasks : KeyHolders.Read([]),
+        parts.Options.MaxKeys);
+
+    private (string Task, string Key)[] ListKeys() =>
+        [.. _tasks.SelectMany(task => task.Runs, (task, run) => (task.Definition.Name, run.Key))];
 
     private async Task PauseAsync(Task changed, Task released, CancellationToken cancellationToken)
     {
@@ -164,8 +233,7 @@ internal sealed class KeyedTaskHost(
 
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        (string Task, string Key)[] keys =
-            [.. _tasks.SelectMany(task => task.Runs, (task, run) => (task.Definition.Name, run.Key))];
+        (string Task, string Key)[] keys = ListKeys();
         await Task.WhenAll(_tasks.Select(task => task.LeaveAsync(cancellationToken))).ConfigureAwait(false);
         while (Array.Exists(_tasks, task => task.Runs.Count > 0))
         {
@@ -175,7 +243,12 @@ internal sealed class KeyedTaskHost(
                 await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        // The next leader will grant nothing during its grace period, so this one stays until it has granted its keys.
+        await WaitUntilGrantedAsync(keys, cancellationToken).ConfigureAwait(false);
+    }
+
+    // The next leader will grant nothing during its grace period, so this one stays until it has granted its keys.
+    private async Task WaitUntilGrantedAsync((string Task, string Key)[] keys, CancellationToken cancellationToken)
+    {
         using TimeLimit limit = new(parts.Round * 3, parts.Clock, cancellationToken);
         while (engine.Leadership is not null && !limit.Token.IsCancellationRequested
             && await parts.Locks.ReadAsync(limit.Token).ConfigureAwait(false)

@@ -57,4 +57,13 @@ internal static partial class KeyedTaskLog
         Message = "This node is reacquiring keys of {Task} because no other node acquired them: {Keys}. Check that all "
             + "nodes list the same keys")]
     internal static partial void TookBack(ILogger logger, string task, string keys);
+
+    [LoggerMessage(EventId = 5613, Level = LogLevel.Warning,
+        Message = "The key source of {Task} returned no keys, so the tasks of all {Count} keys are stopping. If the "
+            + "source cannot read its keys, throw an exception instead, and the keys keep running")]
+    internal static partial void SourceIsEmpty(ILogger logger, string task, int count);
+
+    [LoggerMessage(EventId = 5614, Level = LogLevel.Warning,
+        Message = "{Task} keeps failing on this node, so another node will try these keys: {Keys}")]
+    internal static partial void PassesOnFailing(ILogger logger, string task, string keys);
 }

@@ -1,3 +1,4 @@
+using Catga.Cluster.Engines;
 using Catga.Cluster.Locks;
 using Catga.Raft.Hosting.Transport;
 
@@ -6,6 +7,7 @@ namespace Catga.Cluster.KeyedTasks;
 /// <summary>The services and the times that all keyed tasks of a node share.</summary>
 internal sealed class KeyedTaskParts(
     IKeyLocks locks,
+    IClusterEngine engine,
     IServiceScopeFactory scopes,
     CommandScope commands,
     IOptions<KeyedTaskOptions> options,
@@ -18,6 +20,9 @@ internal sealed class KeyedTaskParts(
     private const int MostFenceChanges = 8;
 
     public IKeyLocks Locks => locks;
+
+    /// <summary>The name of this node.</summary>
+    public string Node => engine.Status.NodeId;
 
     public IServiceScopeFactory Scopes => scopes;
 

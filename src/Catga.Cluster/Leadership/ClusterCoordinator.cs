@@ -20,6 +20,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         IClusterEngine engine,
         IClusterLocks locks,
         LeadershipTracker tracker,
+        DrainedNodes drained,
         CommandExecutor executor,
         LeaderChanges leaderChanges,
         IOptions<RaftClusterConfiguration> cluster,
@@ -31,7 +32,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         _executor = executor;
         _leaderChanges = leaderChanges;
         _events = new LeadershipEvents(logger);
-        _handOver = new HandOver(engine, tracker, _changed, cluster.Value.HandOverTimeout, clock, logger);
+        _handOver = new HandOver(engine, tracker, drained, _changed, cluster.Value.HandOverTimeout, clock, logger);
         Locks = locks;
         _subscription = engine.OnChanged(TakeNote);
     }

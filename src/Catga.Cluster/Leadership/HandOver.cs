@@ -9,6 +9,7 @@ namespace Catga.Cluster.Leadership;
 internal sealed class HandOver(
     IClusterEngine engine,
     LeadershipTracker tracker,
+    DrainedNodes drained,
     ChangeSignal changed,
     TimeSpan longest,
     TimeProvider clock,
@@ -16,6 +17,12 @@ internal sealed class HandOver(
 {
     public async ValueTask<CatgaResult<Unit>> RunAsync(string? successor, CancellationToken cancellationToken)
     {
+        if (engine.Leadership is not null
+            && !drained.ChooseSuccessor(successor, engine.Status).TryGetValue(out successor, out CatgaError? conflict))
+        {
+            return conflict;
+        }
+
         if (tracker.BeginToEnd() is not { } leadershipTerm)
         {
             return engine.Leadership is null

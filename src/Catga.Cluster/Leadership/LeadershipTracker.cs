@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Telemetry;
 
 namespace Catga.Cluster.Leadership;
 
@@ -115,6 +116,7 @@ internal sealed class LeadershipTracker(
                 BeganAt = clock.GetTimestamp(),
                 Confirm = ConfirmAsync,
                 Scope = scope,
+                TaskRestarts = task => ClusterInstruments.CountRestart(engine.Status.NodeId, task),
             },
             lost);
     }

@@ -33,6 +33,8 @@ internal sealed class LockClient(
         string resource, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(resource);
+        if (timeout == Timeout.InfiniteTimeSpan)
+            timeout = TimeSpan.MaxValue;
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
         cancellationToken.ThrowIfCancellationRequested();
         if (engine.FencingRefusal is { } reason)
@@ -129,6 +131,7 @@ internal sealed class LockClient(
             : $"The request to the leader failed: {error.Message}";
         if (!_logThrottle.ShouldLog(resource, reason))
             return;
+        resource = VisibleText.Escape(resource);
         if (earlyStart.IsStarting)
             LockLog.NotGrantedAtStart(logger, resource, timeout, $"{reason} {earlyStart.Obstacle}".TrimEnd());
         else
@@ -158,10 +161,10 @@ internal sealed class LockClient(
         }
         catch (AggregateException failure)
         {
-            LockLog.CallbackFailed(logger, failure, renewal.Resource);
+            LockLog.CallbackFailed(logger, failure, VisibleText.Escape(renewal.Resource));
         }
 
-        pool.Explain($"the lock {renewal.Resource}");
+        pool.Explain($"the lock {VisibleText.Escape(renewal.Resource)}");
     }
 
     /// <summary>Gives up a lock, or a place in the queue for it. If that fails, its time to live ends it.</summary>

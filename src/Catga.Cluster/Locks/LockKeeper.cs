@@ -9,7 +9,8 @@ namespace Catga.Cluster.Locks;
 /// <remarks>
 /// The usual renewal is a command, which waits while the thread pool of the holder or of the leader is starved, and
 /// while leadership is handed over. A node can call another one from its own thread, but its server needs the pool. So
-/// a holder calls the leader, and a starved leader calls the other nodes to collect their renewals.
+/// a holder calls the leader, and a starved leader calls the other nodes to collect their renewals. If the leader is
+/// silent, the holder follows <see cref="IWatchesLeader"/>.
 /// </remarks>
 internal sealed class LockKeeper
 {
@@ -17,9 +18,11 @@ internal sealed class LockKeeper
     private readonly LockService _service;
     private readonly ThreadPoolWatch _pool;
     private readonly BlockingSender _sender;
+    private readonly TimeProvider _clock;
     private readonly ILogger _logger;
     private readonly ConcurrentDictionary<string, bool> _called = new(StringComparer.Ordinal);
     private string? _leader;
+    private Task _watching = Task.CompletedTask;
 
     public LockKeeper(
         IClusterEngine engine,
@@ -27,9 +30,11 @@ internal sealed class LockKeeper
         NodeLocks locks,
         ThreadPoolWatch pool,
         BlockingSender sender,
+        TimeProvider clock,
         ILogger<LockKeeper> logger)
     {
         (_engine, _service, Locks, _pool, _sender, _logger) = (engine, service, locks, pool, sender, logger);
+        _clock = clock;
         pool.Ticked += Look;
     }
 
@@ -56,6 +61,22 @@ internal sealed class LockKeeper
         else if ((_leader = status.LeaderEndpoint ?? _leader) is { } leader && hasOverdue)
         {
             Call(leader, Renew);
+            if (_engine is IWatchesLeader watcher && _watching.IsCompleted)
+                _watching = Task.Run(() => WatchAsync(watcher), CancellationToken.None);
+        }
+    }
+
+    private async Task WatchAsync(IWatchesLeader watcher)
+    {
+        long askedAt = _clock.GetTimestamp();
+        try
+        {
+            if (await watcher.ConfirmSilenceAsync().ConfigureAwait(false) is { } renewedWithin)
+                Locks.ExtendDuringSilence(askedAt, renewedWithin);
+        }
+        catch (Exception failure)
+        {
+            LockLog.WatchFailed(_logger, failure);
         }
     }
 

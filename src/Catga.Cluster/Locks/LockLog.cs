@@ -24,4 +24,8 @@ internal static partial class LockLog
     [LoggerMessage(EventId = 4404, Level = LogLevel.Error, Message = "A cancellation callback for the lost lock "
         + "{Resource} failed")]
     internal static partial void CallbackFailed(ILogger logger, Exception exception, string resource);
+
+    [LoggerMessage(EventId = 4405, Level = LogLevel.Debug,
+        Message = "This node could not read the leader's lease to extend its overdue locks")]
+    internal static partial void WatchFailed(ILogger logger, Exception exception);
 }

@@ -1,10 +1,12 @@
+using Catga.Cluster.Engines;
+
 namespace Catga.Cluster.Locks;
 
 /// <summary>The holder of one lock, and behind it the callers that wait, in the order in which they asked.</summary>
 /// <remarks>
 /// A place that is not renewed within the time to live is lost. The lock service synchronizes the calls.
 /// </remarks>
-internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
+internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock, IWatchesLeader? engine)
 {
     private readonly List<Place> _places = [];
 
@@ -59,12 +61,12 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
     {
         < 0 => null,
         0 => TimeSpan.Zero,
-        _ => timeToLive - clock.GetElapsedTime(_places[0].RenewedAt),
+        _ => timeToLive - AgeOf(_places[0]),
     };
 
     public bool IsEmpty()
     {
-        _places.RemoveAll(place => clock.GetElapsedTime(place.RenewedAt) >= timeToLive);
+        _places.RemoveAll(place => AgeOf(place) >= timeToLive);
         return _places.Count == 0;
     }
 
@@ -72,6 +74,12 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock)
     public HeldLock? Describe(string resource) =>
         IsEmpty() ? null : new HeldLock(
             resource, _places[0].Node, _places.Skip(1).Sum(place => 1 + place.Behind));
+
+    private TimeSpan AgeOf(Place place)
+    {
+        TimeSpan age = clock.GetElapsedTime(place.RenewedAt);
+        return age < timeToLive || engine is null ? age : engine.CountAgainstLock(age);
+    }
 
     private int Find(Guid holder) => IsEmpty() ? -1 : _places.FindIndex(place => place.Holder == holder);
 

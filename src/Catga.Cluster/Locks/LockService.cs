@@ -181,12 +181,12 @@ internal sealed class LockService(
     {
         if (leadershipTerm is null || !tracker.IsHeld(leadershipTerm))
             return null;
-        if (!ReferenceEquals(_leadershipTerm, leadershipTerm))
-        {
-            _leadershipTerm = leadershipTerm;
-            _table = new LockTable(options.Value.TimeToLive, leadershipTerm.BeganAt, clock);
-        }
 
+        // A term continues after a failed hand-over. Holders that watch it rely on the leader to remember their locks.
+        IWatchesLeader? watcher = engine as IWatchesLeader;
+        if (watcher is null ? _leadershipTerm != leadershipTerm : _leadershipTerm?.Term != leadershipTerm.Term)
+            _table = new LockTable(options.Value.TimeToLive, leadershipTerm.BeganAt, clock, watcher);
+        _leadershipTerm = leadershipTerm;
         return _table;
     }
 }

@@ -1,3 +1,5 @@
+using Catga.Cluster.Engines;
+
 namespace Catga.Cluster.Locks;
 
 /// <summary>The locks that one leadership knows. The lock service synchronizes the calls.</summary>
@@ -8,7 +10,8 @@ namespace Catga.Cluster.Locks;
 /// <param name="timeToLive">How long a lock stays taken without a renewal.</param>
 /// <param name="beganAt">The clock's timestamp when the leadership began.</param>
 /// <param name="clock">The clock of the leader.</param>
-internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider clock)
+/// <param name="engine">Delays the expiry of locks after this leader was silent; null if the engine never does.</param>
+internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider clock, IWatchesLeader? engine = null)
 {
     private readonly Dictionary<string, LockQueue> _queues = new(StringComparer.Ordinal);
     private readonly DepartedCallers _departed = new(timeToLive * 2, clock);
@@ -26,6 +29,7 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
     /// <summary>Keeps the place of a caller in the queue of a lock, or gives it the last one.</summary>
     public LockQueue Enter(LockRequest request)
     {
+        engine?.NoteLocks(timeToLive);
         LockQueue queue = QueueOf(request.Resource);
         if (!_departed.Contains(request.Holder))
             queue.Enter(request);
@@ -55,6 +59,7 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
     /// <returns>False when the caller does not hold the lock.</returns>
     public bool TryRenew(LockRequest request)
     {
+        engine?.NoteLocks(timeToLive);
         if (IsInGracePeriod)
         {
             return request.Token != 0 && !_departed.Contains(request.Holder)
@@ -89,7 +94,7 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
             return queue;
 
         RemoveEmptyQueues();
-        return _queues[resource] = new LockQueue(timeToLive, clock);
+        return _queues[resource] = new LockQueue(timeToLive, clock, engine);
     }
 
     // Holders that crashed leave queues that nobody may ever ask for again.

@@ -32,6 +32,13 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
         }
     }
 
+    /// <summary>Counts the silence of the leader as a renewal of the locks that it has renewed recently.</summary>
+    public void ExtendDuringSilence(long askedAt, TimeSpan renewedWithin)
+    {
+        foreach ((DistributedLock held, _) in _held.Values)
+            held.ExtendDuringSilence(askedAt, renewedWithin);
+    }
+
     public ValueTask<CatgaResult<RenewLocks>> HandleAsync(CollectRenewals request, CancellationToken cancellationToken)
     {
         if (request.Answer is { } answer)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Cluster.Leadership;
 using Catga.Outbox;
 
 namespace Catga.Cluster.Operations;
@@ -28,12 +29,13 @@ internal sealed record GetNodeStatus : IQuery<NodeStatus>
     public const string Name = "catga.status.v1";
 }
 
-internal sealed class GetNodeStatusHandler(IClusterCoordinator coordinator) : IRequestHandler<GetNodeStatus, NodeStatus>
+internal sealed class GetNodeStatusHandler(IClusterCoordinator coordinator, DrainedNodes drained)
+    : IRequestHandler<GetNodeStatus, NodeStatus>
 {
     public ValueTask<CatgaResult<NodeStatus>> HandleAsync(GetNodeStatus request, CancellationToken cancellationToken)
     {
         ClusterStatus status = coordinator.Status;
-        return new(new NodeStatus(status.Role, status.Term, status.CommitIndex));
+        return new(new NodeStatus(status.Role, status.Term, status.CommitIndex) { IsDrained = drained.IncludesSelf });
     }
 }
 

@@ -23,4 +23,10 @@ internal static class ClusterInstruments
 
     internal static readonly Counter<long> LeaderChanges = Meter.CreateCounter<long>(
         ClusterTelemetry.LeaderChanges, "{change}", "The number of leader changes that this node has observed.");
+
+    private static readonly Counter<long> TaskRestarts = Meter.CreateCounter<long>(
+        ClusterTelemetry.TaskRestarts, "{restart}", "Singleton and keyed tasks that failed and will be restarted.");
+
+    internal static void CountRestart(string node, string task) =>
+        TaskRestarts.Add(1, new(ClusterTelemetry.Node, node), new(ClusterTelemetry.TaskName, task));
 }

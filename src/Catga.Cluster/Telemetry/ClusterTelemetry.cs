@@ -27,7 +27,19 @@ public static class ClusterTelemetry
     /// </summary>
     public const string EndedTask = "catga.cluster.task.ended";
 
-    /// <summary>Tag: the name of a singleton task.</summary>
+    /// <summary>
+    /// Counter: singleton and keyed tasks that failed and will be restarted. Tags: <see cref="Node"/> and
+    /// <see cref="TaskName"/>.
+    /// </summary>
+    public const string TaskRestarts = "catga.cluster.task.restarts";
+
+    /// <summary>
+    /// Gauge: keys that are not paused, and that no node runs or whose task keeps failing. Each node that has the task
+    /// reports the number for the whole cluster. Tags: <see cref="Node"/> and <see cref="TaskName"/>.
+    /// </summary>
+    public const string UnservedKeys = "catga.cluster.keys.unserved";
+
+    /// <summary>Tag: the name of a singleton task or keyed task.</summary>
     public const string TaskName = "catga.cluster.task.name";
 
     /// <summary>

@@ -23,6 +23,10 @@ export function list(container, items, keyOf, create, update) {
   old.forEach(child => child.remove());
 }
 
+// Keys and lock names can come from users. This writes characters that break a line or reverse the text as \uXXXX.
+export const visible = text => text.replace(/[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
+  character => `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}`);
+
 export function setText(target, text) {
   if (target.textContent !== text)
     target.textContent = text;

@@ -1,6 +1,7 @@
 // Shows the nodes, the last changes of the leader, and the locks.
-import { pageOf } from "./connection.js";
-import { byId, count, duration, element, list, setText } from "./elements.js";
+import { queryOf } from "./address.js";
+import { pageOf, press } from "./connection.js";
+import { byId, count, duration, element, list, setText, visible } from "./elements.js";
 import { showKeyedTasks } from "./tasks.js";
 
 const buttons = [];
@@ -55,7 +56,7 @@ function createNode(member) {
   return element("li", {},
     element("div", { className: "top" }, element("a", { className: "name" }), element("span")),
     element("p", { className: "state" }),
-    element("div", { className: "buttons" }, ...own));
+    element("div", { className: "buttons" }, ...own, element("button", { type: "button", className: "drain" })));
 }
 
 async function pressOnce(card, name, click) {
@@ -72,8 +73,21 @@ async function pressOnce(card, name, click) {
 }
 
 function showButtons(card, member) {
-  card.querySelectorAll("button").forEach((button, index) =>
+  card.querySelectorAll("button:not(.drain)").forEach((button, index) =>
     button.disabled = card.ariaBusy === "true" || !buttons[index].isUsable(member));
+  showDrainButton(card.querySelector(".drain"), member);
+}
+
+function showDrainButton(button, { name, role, isDrained }) {
+  const label = isDrained ? "Resume" : "Drain";
+  const path = `nodes/${label.toLowerCase()}?${queryOf({ name })}`;
+  button.hidden = !role || latest.members.length < 2;
+  button.ariaLabel = `${label} ${name}`;
+  setText(button, label);
+  button.onclick = () => isDrained
+    ? press(button, path, `${name} takes keys and can lead again.`)
+    : confirm(`Drain ${name}? Its keys and its leadership move to other nodes until you resume or restart it.`)
+      && press(button, path, `${name} is drained.`);
 }
 
 function showNode(card, member) {
@@ -93,7 +107,8 @@ function showNode(card, member) {
   const lag = member.behind === null ? null
     : member.behind > 0 ? `${count(member.behind, "entry").replace("entrys", "entries")} behind` : "Up to date";
   setText(card.querySelector(".state"), member.role
-    ? [member.term !== latest.term && `Term ${member.term}`, lag, kind].filter(Boolean).join(" · ")
+    ? [member.term !== latest.term && `Term ${member.term}`, lag, kind, member.isDrained && "Drained"]
+      .filter(Boolean).join(" · ")
     : "Stopped or unreachable");
   showButtons(card, member);
 }
@@ -116,7 +131,7 @@ function showLocks(locks) {
   byId("locks-panel").hidden = locks === null;
   byId("no-locks").hidden = locks?.length > 0;
   list(byId("locks"), locks ?? [], lock => lock.resource,
-    lock => element("li", {}, element("strong", {}, lock.resource), element("span")),
+    lock => element("li", {}, element("strong", {}, visible(lock.resource)), element("span")),
     (row, lock) => setText(row.lastChild, `held by ${lock.nodeId ?? "a node"}`
       + (lock.waiting > 0 ? `, ${count(lock.waiting, "caller")} waiting` : "")));
 }

@@ -23,13 +23,13 @@ internal sealed class KeyFences(CommandScope commands, ApplicationDatabase datab
     public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) =>
         await database.RunAsync(
             (context, token) => FenceTable.EnterAsync(context, RowOf(fence), new(fence.Token), token),
-            cancellationToken).ConfigureAwait(false) is { } newer
-            ? new CatgaError(
+            cancellationToken).ConfigureAwait(false) is not { } newer ? null
+            : newer.Value == KeyFence.PausedToken ? KeyFence.Paused
+            : new CatgaError(
                 CatgaErrorCodes.Fenced,
                 $"The database has the fencing token {newer} for the key, but this cluster issued {fence.Token}. If "
                 + "another cluster or engine used the database before, stop it, and delete the 'task/…' rows from "
-                + "CatgaFences.")
-            : null;
+                + "CatgaFences.");
 
     public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken)
     {

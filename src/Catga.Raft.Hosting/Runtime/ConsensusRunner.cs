@@ -113,6 +113,13 @@ internal sealed class ConsensusRunner : IDriverEnvironment
                 Status.Role == RaftRole.Leader ? RefusalReason.InvalidChange : RefusalReason.NotLeader));
     }
 
+    /// <summary>Makes the node a standby node, or restores its configured role.</summary>
+    public void AvoidLeadership(bool avoids)
+    {
+        _driver.Node.IsStandby = avoids || _services.Options.IsStandby || _services.Options.IsObserver;
+        Take(new RaftInput.TimerElapsed(ReadClock())); // The node sets its timer again.
+    }
+
     public void SnapshotTaken(LogIndex index) => Take(new RaftInput.SnapshotTaken(ReadClock(), index));
 
     public void Tick()

@@ -94,6 +94,8 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
                 membership.Consensus!.Transfer(transfer, target, membership.KnownPeers.PossibleLeaders),
             cancellationToken);
 
+    public void AvoidLeadership(bool avoids) => Post(membership => membership.Consensus?.AvoidLeadership(avoids));
+
     public ValueTask<Refusal?> AddMemberAsync(Uri endpoint, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(endpoint);

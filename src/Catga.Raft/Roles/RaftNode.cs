@@ -36,7 +36,14 @@ public sealed class RaftNode
         settings.Validate();
         _node = new NodeState(self, settings, durable, rules);
         _role = new Follower(_node);
+        IsStandby = settings.IsStandby;
     }
+
+    /// <summary>
+    /// Overrides <see cref="RaftSettings.IsStandby"/>. A change takes effect with the next input that the node handles
+    /// while it is not the leader.
+    /// </summary>
+    public bool IsStandby { get; set; }
 
     /// <summary>The current status.</summary>
     public RaftStatus Status => _status ??= new RaftStatus
@@ -74,6 +81,8 @@ public sealed class RaftNode
         _status = null;
         _node.BeginStep(input.At);
         Become(_role.BeforeInput());
+        if (IsStandby != _node.Settings.IsStandby && _role is not Leader)
+            _node.Settings = _node.Settings with { IsStandby = IsStandby };
         Handle(input);
         ArmTimer();
         return _node.EndStep();

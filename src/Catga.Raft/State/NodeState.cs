@@ -41,7 +41,7 @@ internal sealed class NodeState
 
     public MemberId Self { get; }
 
-    public RaftSettings Settings { get; }
+    public RaftSettings Settings { get; set; }
 
     public SafetyRules Rules { get; }
 

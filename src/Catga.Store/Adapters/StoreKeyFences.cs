@@ -43,6 +43,8 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions trans
         KeyFence fence = request.Fence;
         transaction.UsesReserve = true; // The task may be the one that empties the store.
         long? newest = Read(transaction, fence);
+        if (newest == KeyFence.PausedToken && newest > fence.Token)
+            return KeyFence.Paused;
         if (newest > fence.Token)
             return new CatgaError(CatgaErrorCodes.Fenced,
                 $"The store has a newer fencing token, {newest}, for the key.");

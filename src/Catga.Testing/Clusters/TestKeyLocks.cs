@@ -81,6 +81,12 @@ internal sealed class TestKeyLocks
             return Task.WhenAll(locks.Select(held => held.DisposeAsync().AsTask()));
         }
 
+        public Task NotifyAsync(CancellationToken cancellationToken)
+        {
+            all._released.Fire();
+            return Task.CompletedTask;
+        }
+
         ValueTask<CatgaResult<bool>> ILockGrant.RenewAsync(CancellationToken cancellationToken) => new(true);
 
         ValueTask ILockGrant.ReleaseAsync() => default;

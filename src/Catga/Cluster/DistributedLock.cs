@@ -21,7 +21,9 @@ public sealed class DistributedLock : IAsyncDisposable
     private readonly ITimer _expiry;
     private readonly Task _renewing;
     private long _renewedAt;
+    private long _confirmedAt;
     private bool _isOver;
+    private CancellationTokenRegistration _leadership;
 
     /// <summary>Begins to hold a lock that the leader has granted.</summary>
     /// <param name="resource">The name of the lock.</param>
@@ -40,7 +42,7 @@ public sealed class DistributedLock : IAsyncDisposable
         TimeProvider clock,
         TimeProvider timers)
     {
-        (_grant, _timeToRely, _clock, _renewedAt) = (grant, timeToRely, clock, askedAt);
+        (_grant, _timeToRely, _clock, _renewedAt, _confirmedAt) = (grant, timeToRely, clock, askedAt, askedAt);
         Resource = resource;
         FencingToken = fencingToken;
         Lost = _lost.Token;
@@ -83,7 +85,9 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <summary>Tries to acquire a lock. You can call this method on any node.</summary>
     /// <param name="coordinator">The cluster.</param>
     /// <param name="resource">The resource to lock. Any name is allowed, and names are compared ordinally.</param>
-    /// <param name="timeout">How long to wait for a lock that is already held; zero to try once.</param>
+    /// <param name="timeout">
+    /// How long to wait for a lock that is already held: zero to try once, or <see cref="Timeout.InfiniteTimeSpan"/>.
+    /// </param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
     /// The lock, which the caller must dispose; null if it did not become available in time. If no leader could grant
@@ -99,6 +103,48 @@ public sealed class DistributedLock : IAsyncDisposable
         return coordinator.Locks.TryAcquireAsync(resource, timeout, cancellationToken);
     }
 
+    /// <summary>Tries to acquire a lock that only the leader can hold. It is lost when leadership ends.</summary>
+    /// <remarks>It also excludes callers of <see cref="TryAcquireAsync"/> that use the same resource.</remarks>
+    /// <inheritdoc cref="TryAcquireAsync" path="/param"/>
+    /// <returns>
+    /// The lock, which the caller must dispose; null if it did not become available in time, or if this node is not
+    /// the leader. A follower does not wait.
+    /// </returns>
+    public static async ValueTask<DistributedLock?> TryAcquireIfLeaderAsync(
+        IClusterCoordinator coordinator,
+        string resource,
+        TimeSpan timeout,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(coordinator);
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        cancellationToken.ThrowIfCancellationRequested();
+        CancellationToken leadership = coordinator.LeadershipToken;
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
+        DistributedLock? held;
+        try
+        {
+            held = await coordinator.Locks.TryAcquireAsync(resource, timeout, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (leadership.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+
+        if (held is null)
+            return null;
+        if (!leadership.IsCancellationRequested)
+        {
+            held._leadership = leadership.UnsafeRegister(static held => ((DistributedLock)held!).Lose(), held);
+            return held;
+        }
+
+        await held.DisposeAsync().ConfigureAwait(false);
+        return null;
+    }
+
     /// <summary>Releases the lock. Disposing it again, or after it was lost, does nothing.</summary>
     /// <returns>A task that completes when the next caller can acquire the lock.</returns>
     public async ValueTask DisposeAsync()
@@ -106,6 +152,7 @@ public sealed class DistributedLock : IAsyncDisposable
         if (_released.IsCancellationRequested)
             return;
 
+        _leadership.Unregister();
         bool wasValid;
         lock (_lock)
             (wasValid, _isOver) = (IsValid, _isOver || IsValid);
@@ -126,6 +173,18 @@ public sealed class DistributedLock : IAsyncDisposable
         lock (_lock)
         {
             if (IsValid)
+                (_renewedAt, _confirmedAt) = (long.Max(_renewedAt, askedAt), long.Max(_confirmedAt, askedAt));
+        }
+    }
+
+    /// <summary>Extends the lock because the leader is silent, and so cannot grant it to another caller.</summary>
+    /// <param name="askedAt">The clock's timestamp before the silence was confirmed.</param>
+    /// <param name="renewedWithin">How long ago a leader may have last renewed the lock.</param>
+    internal void ExtendDuringSilence(long askedAt, TimeSpan renewedWithin)
+    {
+        lock (_lock)
+        {
+            if (IsValid && _clock.GetElapsedTime(_confirmedAt) < renewedWithin)
                 _renewedAt = long.Max(_renewedAt, askedAt);
         }
     }

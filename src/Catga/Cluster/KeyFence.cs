@@ -9,13 +9,27 @@ namespace Catga.Cluster;
 /// <param name="Token">The fencing token of the key's lock.</param>
 internal sealed record KeyFence(string Task, string Key, long Token)
 {
+    /// <summary>The token of a paused key. No holder has a greater one, so none can start, in any release.</summary>
+    public const long PausedToken = long.MaxValue;
+
+    private const string PausedDetail = "paused";
+
+    /// <summary>The reason why a store refuses the token of a paused key.</summary>
+    public static CatgaError Paused { get; } = new(CatgaErrorCodes.Fenced, "An operator has paused the key.")
+    {
+        Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal) { [PausedDetail] = [] },
+    };
+
+    public static bool IsPaused(CatgaError? refusal) => refusal?.Details?.ContainsKey(PausedDetail) == true;
+
     /// <summary>Returns a name that each store can keep and compare, whatever characters the key has.</summary>
     public string CreateId() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Task}/{Key}")));
 
     /// <summary>Returns the error of a refused transaction.</summary>
     public CatgaError Refuse() => new(
         CatgaErrorCodes.Fenced,
-        $"Nothing was saved, because the task {Task} no longer owns the key '{Key}' with fencing token {Token}.")
+        $"Nothing was saved, because the task {Task} no longer owns the key '{VisibleText.Escape(Key)}' "
+        + $"with fencing token {Token}.")
     {
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {

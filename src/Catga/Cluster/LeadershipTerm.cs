@@ -61,6 +61,9 @@ public sealed class LeadershipTerm
     /// <summary>The names of the singleton tasks that have returned unexpectedly, so that no node runs them.</summary>
     internal ConcurrentQueue<string> EndedTasks { get; } = new();
 
+    /// <summary>Counts a singleton task that restarts, by its name; null in tests.</summary>
+    internal Action<string>? TaskRestarts { get; init; }
+
     /// <summary>The running work of the leader.</summary>
     internal LeadershipWork Work { get; }
 

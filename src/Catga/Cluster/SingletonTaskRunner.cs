@@ -111,6 +111,11 @@ public abstract class SingletonTaskRunner : BackgroundService
             await permit.DisposeAsync().ConfigureAwait(false);
             await Task.Delay(Timeout.InfiniteTimeSpan, _clock, cancellationToken).ConfigureAwait(false);
         }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            term.TaskRestarts?.Invoke(TaskName);
+            throw;
+        }
         finally
         {
             _leadershipTerm = null;

@@ -19,7 +19,9 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     /// <summary>The limit for a failover that waits for the lease of ten seconds, but not for a second one.</summary>
     internal static readonly TimeSpan AfterALease = TimeSpan.FromSeconds(16);
 
-    private static readonly TimeSpan WithoutALease = TimeSpan.FromSeconds(6);
+    internal static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(3);
+
+    internal static readonly TimeSpan WithoutALease = TimeSpan.FromSeconds(6);
 
     [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, Route.Postgres);
@@ -41,6 +43,10 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
     public Task Commands_and_events_go_on_with_etcd() => KillAsync(Setup.Etcd, Route.Postgres);
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
+    public Task Commands_and_events_go_on_sooner_with_etcd_and_a_short_lease() => KillAsync(Setup.Etcd, Route.Postgres, ShortLease);
 
     /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>
     internal static async Task KillAsync(SaleReplicas replicas, TimeSpan limit, string name)
@@ -81,20 +87,23 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
     private static Task<long?> FindJobTokenAsync(SaleReplicas replicas) => replicas.ReadAsync(
         database => FenceTable.FindAsync(database, FenceRow.Jobs, TestContext.Current.CancellationToken));
 
-    private async Task KillAsync(Setup setup, Route route)
+    private async Task KillAsync(Setup setup, Route route, TimeSpan? lease = null)
     {
         string direct = SaleReplicas.NewDatabase(servers, route);
         await using Pooler pooler = await Pooler.StartAsync(route, direct);
-        await using SaleReplicas replicas = new(setup, count: 3, direct, new()
+        Dictionary<string, string> settings = new()
         {
             ["Database"] = pooler.Connection,
             ["EtcdAddress"] = setup == Setup.Etcd ? $"{etcd.Address}" : "",
             ["ClusterName"] = $"{Guid.NewGuid():N}",
-        });
+        };
+        if (lease is not null)
+            settings["Cluster__Lease"] = $"{lease}";
+        await using SaleReplicas replicas = new(setup, count: 3, direct, settings);
         await replicas.StartAsync();
 
-        TimeSpan limit = setup is Setup.Service or Setup.Raft ? WithoutALease : AfterALease;
-        await KillAsync(replicas, limit, $"{setup} on {route}");
+        TimeSpan limit = setup is Setup.Service or Setup.Raft || lease is not null ? WithoutALease : AfterALease;
+        await KillAsync(replicas, limit, $"{setup} on {route} {lease}".TrimEnd());
 
         Assert.True(await replicas.JudgeAsync() > 1);
     }

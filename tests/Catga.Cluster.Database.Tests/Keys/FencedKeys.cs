@@ -5,6 +5,7 @@ using Catga.EntityFrameworkCore;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Testing;
 using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -55,6 +56,29 @@ public sealed class FencedKeys(TestServers servers)
             await _writers.Last(key).RunAsync(WaysToCommit[0]);
         await using NoteContext database = NoteContext.Open(kind, connection);
         Assert.Equal(WaysToCommit.Length + 4, await database.Notes.CountAsync(Cancelled));
+    }
+
+    [Theory]
+    [EveryDatabase]
+    public async Task A_key_stays_paused_when_the_whole_cluster_restarts(DatabaseKind kind)
+    {
+        string connection = await NoteContext.CreateAsync(servers, kind);
+        await using (TestCluster first = await StartAsync(kind, connection, "acme"))
+        {
+            await first.SpreadKeysAsync<Writer>();
+            (await ControlOf(first).PauseKeyAsync(nameof(Writer), "acme", Cancelled)).GetValueOrThrow();
+        }
+
+        Writer paused = _writers.Last("acme");
+        await using TestCluster cluster = await StartAsync(kind, connection, "acme");
+        await cluster.SpreadKeysAsync<Writer>();
+        Assert.Same(paused, _writers.Last("acme"));
+
+        (await ControlOf(cluster).ResumeKeyAsync(nameof(Writer), "acme", Cancelled)).GetValueOrThrow();
+        await Poll.UntilAsync("the key runs", () => Task.FromResult(_writers.Last("acme") != paused));
+        await _writers.Last("acme").RunAsync(WaysToCommit[0]);
+
+        static IClusterControl ControlOf(TestCluster cluster) => cluster.Leader.Services.GetRequiredService<IClusterControl>();
     }
 
     [Fact]

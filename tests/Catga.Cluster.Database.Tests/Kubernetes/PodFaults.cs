@@ -28,6 +28,12 @@ public sealed class PodFaults(TestServers servers)
     });
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
+    public Task Commands_and_events_go_on_sooner_with_a_short_lease() => RunAsync(
+        (_, replicas) => KilledLeaders.KillAsync(replicas, KilledLeaders.WithoutALease, "Kubernetes with a short lease"),
+        lease: KilledLeaders.ShortLease);
+
+    [Fact(Explicit = true)]
     public Task Commands_and_events_go_on_when_leaders_are_paused() => RunAsync(async (_, replicas) =>
     {
         int rounds = Rounds.Of(brief: 1, extended: 1, soak: 8);
@@ -101,12 +107,16 @@ public sealed class PodFaults(TestServers servers)
         },
         server => server.AllowAsync("list", "create", "delete"));
 
-    private async Task RunAsync(Func<KubernetesServer, SaleReplicas, Task> test, Func<KubernetesServer, Task>? before = null)
+    private async Task RunAsync(
+        Func<KubernetesServer, SaleReplicas, Task> test, Func<KubernetesServer, Task>? before = null, TimeSpan? lease = null)
     {
         await using KubernetesServer server = await KubernetesServer.StartAsync();
         await (before?.Invoke(server) ?? Task.CompletedTask);
+        Dictionary<string, string> settings = new(server.Variables);
+        if (lease is not null)
+            settings["Cluster__Lease"] = $"{lease}";
         await using SaleReplicas replicas = new(
-            Setup.Kubernetes, count: 3, SaleReplicas.NewDatabase(servers, Route.Postgres), server.Variables, server.AsInPod);
+            Setup.Kubernetes, count: 3, SaleReplicas.NewDatabase(servers, Route.Postgres), settings, server.AsInPod);
         await replicas.StartAsync();
         await test(server, replicas);
     }

@@ -13,6 +13,8 @@ public enum Engine
 {
     Raft,
     PostgreSql,
+    Etcd,
+    Kubernetes,
 }
 
 /// <summary>Three processes that take locks. Their settings are the defaults, unless a test names others.</summary>
@@ -25,7 +27,7 @@ internal sealed class LockingCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-locking-").FullName;
     private readonly Dictionary<string, string> _settings;
 
-    private LockingCluster(string? database, string[] more, string?[] clones)
+    private LockingCluster(string? database, string[] more, string?[] clones, string[]? wrapper = null)
     {
         string[] endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
         Dictionary<string, string> settings = _settings = more.Select(each => each.Split('=')).ToDictionary(
@@ -35,7 +37,7 @@ internal sealed class LockingCluster : IAsyncDisposable
         {
             settings["Database"] = database;
         }
-        else
+        else if (wrapper is null)
         {
             settings["Cluster__PersistentStatePath"] = Path.Combine(_folder, "state");
             foreach ((int index, string endpoint) in endpoints.Index())
@@ -48,6 +50,7 @@ internal sealed class LockingCluster : IAsyncDisposable
             {
                 Program = ProgramOf(
                     clones.ElementAtOrDefault(index) ?? Environment.GetEnvironmentVariable("CATGA_LIBRARIES")),
+                Wrapper = wrapper ?? [],
             }),
         ];
     }
@@ -82,6 +85,9 @@ internal sealed class LockingCluster : IAsyncDisposable
         return new LockingCluster(database, settings, clones);
     }
 
+    /// <summary>Creates nodes that use etcd or Kubernetes, which the settings name.</summary>
+    public static LockingCluster WithLeases(string[] settings, string[] wrapper) => new(database: null, settings, [], wrapper);
+
     /// <summary>Starts all nodes, and returns their leader.</summary>
     public Task<LedgerProcess> StartAsync()
     {
@@ -91,12 +97,14 @@ internal sealed class LockingCluster : IAsyncDisposable
     }
 
     /// <summary>Starts a further node, which joins the others.</summary>
-    public LedgerProcess Join()
+    public LedgerProcess Join(string? flag = null)
     {
         string endpoint = $"http://127.0.0.1:{FreePorts.Choose(1)[0]}";
         Dictionary<string, string> settings = new(_settings);
         if (!settings.ContainsKey("Database"))
             settings["Cluster__JoinsExisting"] = "true";
+        if (flag is not null)
+            settings[flag] = "true";
         LedgerProcess node = new(endpoint, LogOf(endpoint), settings);
         Nodes = [.. Nodes, node];
         node.Start();

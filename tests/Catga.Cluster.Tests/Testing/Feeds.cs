@@ -14,6 +14,9 @@ internal sealed class Feeds : IKeySource
 
     public int MaxKeys { get; set; } = 100;
 
+    /// <summary>Decides by node and key whether a start fails.</summary>
+    public Func<string, string, bool> Fails { get; set; } = static (_, _) => false;
+
     public ConcurrentQueue<Run> Starts { get; } = new();
 
     public TaskCompletionSource GiveIn { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -49,9 +52,11 @@ internal sealed class Reader(Feeds feeds, IClusterCoordinator cluster, IServiceP
 {
     public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
     {
-        feeds.Starts.Enqueue(new(key, cluster.NodeId, fencingToken, services, cancellationToken));
+        bool fails = feeds.Fails(cluster.NodeId, key);
+        feeds.Starts.Enqueue(new(key, cluster.NodeId, fencingToken, services, fails ? new(canceled: true) : cancellationToken));
         return key switch
         {
+            _ when fails => throw new IOException("The password is missing."),
             "throws" => throw new IOException("The feed is down."),
             "times-out" => throw new TaskCanceledException(),
             "returns" => Task.CompletedTask,

@@ -79,6 +79,33 @@ public sealed class KeyedTaskTests : IDisposable
     }
 
     [Fact]
+    public async Task A_source_that_suddenly_lists_no_keys_is_reported()
+    {
+        await using TestCluster cluster = await StartAsync("nyse", "lse");
+        await cluster.SpreadKeysAsync<Reader>();
+
+        _feeds.Keys = [];
+        await cluster.SpreadKeysAsync<Reader>();
+
+        const string Warning = "Warning: The key source of Reader returned no keys, so the tasks of all 2 keys";
+        Assert.Equal(3, _log.Lines.Count(line => line.StartsWith(Warning, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_key_cannot_break_or_reverse_a_line_of_the_log()
+    {
+        const string Key = "a\r\n\u202Eb";
+        _feeds.Fails = static (_, _) => true;
+        await using TestCluster cluster = await StartAsync(Key);
+
+        await cluster.AdvanceUntilAsync(() => _log.Lines.Any(line => line.Contains("will try", StringComparison.Ordinal)));
+
+        Assert.Contains(@"Information: This node acquired keys of Reader: 'a\u000D\u000A\u202Eb'", _log.Lines);
+        Assert.DoesNotContain(_log.Lines, line => line.Contains('\r', StringComparison.Ordinal) || line.Contains('\u202E', StringComparison.Ordinal));
+        Assert.All(_feeds.Starts, run => Assert.Equal(Key, run.Key));
+    }
+
+    [Fact]
     public async Task Bad_keys_are_named_and_the_others_run()
     {
         await using TestCluster cluster = await StartAsync("a/b\0<ü>", "", null!, new('k', 200), new('x', 201), "half\ud800");
@@ -135,10 +162,10 @@ public sealed class KeyedTaskTests : IDisposable
     public async Task A_task_that_ends_starts_again_with_a_backoff_and_health_names_its_key(string key, string reason)
     {
         await using TestCluster cluster = await StartAsync(key, "nyse");
-        TestNode node = (await cluster.SpreadKeysAsync<Reader>())[key];
+        await cluster.SpreadKeysAsync<Reader>();
 
         await cluster.AdvanceUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
-        await cluster.SpreadKeysAsync<Reader>();
+        TestNode node = (await cluster.SpreadKeysAsync<Reader>())[key];
 
         Assert.Equal(
             [Failure("00:00:01"), Failure("00:00:02"), Failure("00:00:04")],

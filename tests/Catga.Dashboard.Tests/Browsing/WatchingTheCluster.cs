@@ -35,6 +35,32 @@ public sealed class WatchingTheCluster(Browser browser)
         Assert.Empty(window.ErrorsWithout(leader.Address));
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task An_operator_drains_the_leader_resumes_it_and_moves_a_key_back()
+    {
+        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        OrderNode leader = await nodes.AwaitLeaderAsync();
+        await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address, "nodes");
+        IPage page = window.Page;
+        ILocator keysOfLeader = page.Locator("#tasks li").Filter(new() { HasText = $" on {leader.Name}:" });
+        await Expect(keysOfLeader.Locator(".key").First).ToBeVisibleAsync();
+        string key = await keysOfLeader.Locator(".key").First.InnerTextAsync();
+
+        window.AgreeToAll();
+        await window.Button($"Drain {leader.Name}").ClickAsync();
+
+        await Expect(page.Locator("#message")).ToHaveTextAsync($"{leader.Name} is drained.");
+        await Expect(page.Locator("#nodes .leads .name").Filter(new() { HasNotText = leader.Name })).ToBeVisibleAsync();
+        await Expect(keysOfLeader).ToHaveCountAsync(0);
+        await window.Button(key).ClickAsync();
+        await window.Button($"Resume {leader.Name}").ClickAsync();
+        await window.TakePicturesAsync("resuming-a-node");
+        await window.Button($"Move to {leader.Name}").ClickAsync();
+        await Expect(keysOfLeader).ToContainTextAsync(key);
+        Assert.Empty(window.Errors);
+    }
+
     // The test in which the page shows the next leader is the short form.
     [Fact(Explicit = true)]
     public async Task A_visitor_orders_sees_both_nodes_and_stops_the_leader_without_scrolling()

@@ -49,6 +49,26 @@ public sealed class WatchingTheTasks(Browser browser)
         Assert.Empty(window.Errors);
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task An_operator_pauses_and_resumes_a_key_whose_hidden_characters_are_escaped()
+    {
+        await using DashboardApplication application = await DashboardApplication.StartAsync(
+            "Development",
+            configure: services => services.AddSingletonTasks<FeedReader>(["a&b\u202E\r", "z"])
+                .Configure<LockOptions>(locks => locks.TimeToLive = TimeSpan.FromSeconds(2)));
+        await using BrowserWindow window =
+            await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga#nodes"));
+
+        await window.Button(@"a&b\u202E\u000D").ClickAsync();
+        await window.Button("Pause key").ClickAsync();
+        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync(@"a&b\u202E\u000D (paused), z");
+        await window.Button("Resume key").ClickAsync();
+
+        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync(@"a&b\u202E\u000D, z");
+        Assert.Empty(window.Errors);
+    }
+
     private sealed class FeedReader : IKeyedTask
     {
         public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken) =>

@@ -58,8 +58,7 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
     }
 
     public Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeStoreAsync(
-        () => scenario.TryRaise(fence) ? null : new CatgaError(CatgaErrorCodes.Fenced, "There is a newer token."))
-        .WaitAsync(cancellationToken);
+        () => scenario.Raise(fence)).WaitAsync(cancellationToken);
 
     public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeStoreAsync(() =>
     {

@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Cluster.Control;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Cluster.KeyedTasks;
@@ -38,6 +39,8 @@ internal sealed class KeyNode : IClusterEngine
             .AddSingleton<CommandScope>()
             .AddSingleton<NodeLocks>()
             .AddSingleton<NodeReports>()
+            .AddSingleton<DrainedNodes>()
+            .AddSingleton<KeyChanges>()
             .AddSingleton<ThreadPoolWatch>()
             .AddSingleton<LeadershipTracker>()
             .AddSingleton<LockService>()
@@ -72,6 +75,11 @@ internal sealed class KeyNode : IClusterEngine
     internal bool HasTask => _host is not null;
 
     internal bool IsDead { get; private set; }
+
+    /// <summary>Whether each start of the task throws.</summary>
+    internal bool IsBroken { get; init; }
+
+    internal bool IsDrained { get; private set; }
 
     internal bool IsStopping { get; private set; }
 
@@ -125,6 +133,32 @@ internal sealed class KeyNode : IClusterEngine
         _separatedUntil = _world.Time.Now + duration;
     }
 
+    internal void Drain(bool isDrained)
+    {
+        _world.Note($"{Name} is {(isDrained ? "drained" : "resumed")}");
+        IsDrained = isDrained;
+        if (isDrained)
+            _ = _host?.DrainAsync(CancellationToken.None);
+        else
+            _host?.Resume();
+    }
+
+    internal void Claim(string key)
+    {
+        _world.Note($"{Name} asks for {key}");
+        _ = Services.GetRequiredService<KeyChanges>().HandleAsync(new ClaimKey(nameof(Worker), key, IsClaimed: true), CancellationToken.None).AsTask();
+    }
+
+    /// <summary>Pauses or resumes some keys of this node.</summary>
+    internal void PauseKeys(bool isPaused, int most)
+    {
+        foreach (KeyRun run in _host?.Tasks[0].Runs.Where(run => run.IsPaused != isPaused).Take(most) ?? [])
+        {
+            _world.Note($"{Name} {(isPaused ? "pauses" : "resumes")} {run.Key}");
+            _ = Services.GetRequiredService<KeyChanges>().HandleAsync(new PauseKey(nameof(Worker), run.Key, isPaused), CancellationToken.None).AsTask();
+        }
+    }
+
     internal void Kill()
     {
         _world.Note($"{Name} ends");
@@ -158,7 +192,7 @@ internal sealed class KeyNode : IClusterEngine
             Action end = scenario.Begin(key, fencingToken.Value, node, cancellationToken);
             try
             {
-                while (!world.Chance(world.Failures / 5))
+                while (!node.IsBroken && !world.Chance(world.Failures / 5))
                 {
                     await node.Clock.PassAsync(world.UpTo(4), cancellationToken);
                     await node.Clock.PassAsync(world.UpTo(world.Chance(world.Slowness) ? 15 : 0.5), CancellationToken.None);

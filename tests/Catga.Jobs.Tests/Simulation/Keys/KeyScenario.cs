@@ -5,7 +5,8 @@ namespace Catga.Jobs.Tests.Simulation.Keys;
 
 /// <summary>
 /// Runs the product's keyed tasks and lock service while nodes are killed, paused, stopped and added, leaders and keys
-/// change, and messages are late, lost or doubled. The election and the store are models.
+/// change, and messages are late, lost or doubled. In every second history, operators intervene too, and the task always
+/// throws on some nodes. The election and the store are models.
 /// </summary>
 internal sealed class KeyScenario(World world)
 {
@@ -18,6 +19,8 @@ internal sealed class KeyScenario(World world)
     private readonly List<(string Key, KeyNode Node, CancellationToken Cancelled)> _running = [];
     private int _names;
     private long _term;
+    private long _starts;
+    private bool _isOperated;
 
     internal World World => world;
 
@@ -45,12 +48,12 @@ internal sealed class KeyScenario(World world)
             await script;
     }
 
-    internal bool TryRaise(KeyFence fence)
+    internal CatgaError? Raise(KeyFence fence)
     {
-        if (_fences.GetValueOrDefault(fence.Key) > fence.Token)
-            return false;
+        if (_fences.GetValueOrDefault(fence.Key) is var newest && newest > fence.Token)
+            return newest == KeyFence.PausedToken ? KeyFence.Paused : new(CatgaErrorCodes.Fenced, "There is a newer token.");
         _fences[fence.Key] = fence.Token;
-        return true;
+        return null;
     }
 
     internal void Remove(KeyFence fence)
@@ -71,6 +74,7 @@ internal sealed class KeyScenario(World world)
             !_running.Exists(run => run.Key == key && run.Node.IsAwake && !run.Cancelled.IsCancellationRequested),
             $"{key} begins on {node}, and another node that is awake has not cancelled it.");
         _newest[key] = (token, node);
+        _starts++;
         _running.Add((key, node, cancellationToken));
         return () => _running.Remove((key, node, cancellationToken));
     }
@@ -90,6 +94,7 @@ internal sealed class KeyScenario(World world)
 
     private async Task PlayAsync()
     {
+        _isOperated = world.Chance(0.5);
         ChangeKeys(added: 3 + world.Next(30), removed: 0);
         for (int count = 0; count < 3; count++)
             Add($"node{++_names}");
@@ -99,13 +104,47 @@ internal sealed class KeyScenario(World world)
         {
             await world.PassAsync(world.UpTo(world.Choose(1, 5, 15)));
             Disturb(world.Choose([.. Alive]));
+            if (_isOperated && world.Choose([.. Alive]) is { IsAwake: true, IsStopping: false } node)
+                Operate(node);
         }
 
         world.Note("The faults end");
         (world.Slowness, world.Failures) = (0, 0);
         Add($"node{++_names}", hasTask: true);
         await world.PassAsync(TimeSpan.FromSeconds(90));
+        if (_isOperated)
+            await EndPausesAsync();
         CheckRest();
+    }
+
+    private void Operate(KeyNode node)
+    {
+        switch (world.Next(6))
+        {
+            case 0:
+                node.Drain(!node.IsDrained);
+                break;
+            case 1:
+                node.Claim($"key{world.Next(40)}");
+                break;
+            case 2 or 3:
+                node.PauseKeys(isPaused: world.Chance(0.6), most: 2);
+                break;
+        }
+    }
+
+    private async Task EndPausesAsync()
+    {
+        foreach (KeyNode node in Alive)
+            node.PauseKeys(isPaused: false, most: int.MaxValue);
+        await world.PassAsync(TimeSpan.FromSeconds(90));
+
+        // A node retries one failed key every five minutes, which takes a few starts. Nothing else may move.
+        long starts = _starts;
+        await world.PassAsync(TimeSpan.FromSeconds(30));
+        world.Require(_starts - starts <= 6 * Alive.Count(), $"After the faults, tasks have started {_starts - starts} times.");
+        for (int second = 0; second < 60 && _running.Count(run => !run.Node.IsDead) < Keys.Count; second++)
+            await world.PassAsync(TimeSpan.FromSeconds(1));
     }
 
     private void Disturb(KeyNode node)
@@ -144,7 +183,10 @@ internal sealed class KeyScenario(World world)
     private void Add(string name, bool? hasTask = null)
     {
         bool has = hasTask ?? world.Chance(0.85);
-        _nodes.Add(new(this, name, has, isEarlierRelease: !has && world.Chance(0.5)));
+        _nodes.Add(new(this, name, has, isEarlierRelease: !has && world.Chance(0.5))
+        {
+            IsBroken = _isOperated && hasTask is null && world.Chance(0.2),
+        });
     }
 
     private void Kill(KeyNode node)
@@ -198,6 +240,11 @@ internal sealed class KeyScenario(World world)
         (string Key, KeyNode Node, CancellationToken)[] running = [.. _running.Where(run => !run.Node.IsDead)];
         string[] keys = [.. running.Select(run => run.Key).Order(StringComparer.Ordinal)];
         world.Require(keys.SequenceEqual(Keys), $"After the faults, these keys run: {string.Join(' ', keys)}.");
+        world.Require(!running.Any(run => run.Node.IsDrained), "After the faults, a drained node runs a key.");
+
+        // Claims and failures can keep the nodes uneven.
+        if (_isOperated)
+            return;
 
         int[] counts = [.. Alive.Where(node => node.HasTask).Select(node => running.Count(run => run.Node == node))];
         world.Require(

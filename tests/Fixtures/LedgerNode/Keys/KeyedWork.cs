@@ -43,7 +43,18 @@ internal static class KeyedWork
         listener.SetMeasurementEventCallback<double>(static (_, _, _, _) => Interlocked.Increment(ref _requests));
         listener.Start();
         app.Lifetime.ApplicationStopped.Register(listener.Dispose);
+        app.MapPost("/echo", async (IMediator mediator) => (await mediator.SendAsync(new Echo())).GetValueOrThrow());
+        if (typeof(ClusterRegistrationExtensions).Assembly.GetType("Catga.Cluster.IClusterControl") is not null)
+            MapControl(app);
         app.MapGet("/requests", () => $"{Interlocked.Read(ref _requests)} {Environment.CpuUsage.TotalTime.TotalMilliseconds:0}");
+    }
+
+    private static void MapControl(WebApplication app)
+    {
+        app.MapPost("/drain", async (IClusterControl control, IClusterCoordinator cluster) =>
+            (await control.DrainNodeAsync(cluster.NodeId)).GetValueOrThrow());
+        app.MapPost("/resume", async (IClusterControl control, IClusterCoordinator cluster) =>
+            (await control.ResumeNodeAsync(cluster.NodeId)).GetValueOrThrow());
     }
 
     private static void AddTask(IServiceCollection services, int keys) =>
@@ -57,6 +68,8 @@ internal sealed class Feed(Diary diary, IMediator mediator, IConfiguration confi
     public async Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
     {
         string name = $"{key}@{cluster.NodeId}";
+        if (configuration.GetValue<bool>("LacksPassword"))
+            throw new InvalidOperationException("The password is missing.");
         (await CommitAsync(key)).GetValueOrThrow();
         diary.Write("began", name, fencingToken.Value);
         await new TaskCompletionSource().Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -69,6 +82,15 @@ internal sealed class Feed(Diary diary, IMediator mediator, IConfiguration confi
         configuration.GetValue<bool>("HasStore") ? await mediator.SendAsync(new PutQuote(key))
         : configuration["Database"] is not null ? await mediator.SendAsync(new SaveQuote(key))
         : CatgaResult.Success();
+}
+
+public sealed record Echo : ICommand;
+
+[ForwardToLeader]
+internal sealed class EchoHandler : IRequestHandler<Echo>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Echo request, CancellationToken cancellationToken) =>
+        new(CatgaResult.Success());
 }
 
 public sealed record PutQuote(string Key) : ICommand;

@@ -2,6 +2,7 @@ using Catga;
 using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Kubernetes;
 using Catga.EntityFrameworkCore;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -26,6 +27,10 @@ internal static class LockingNode
                 .AddDatabaseEngine(options => options.QuickTakeover = true); // UseLeader() sets that too.
         }
 
+        if (builder.Configuration["Etcd"] is { } etcd)
+            builder.Services.AddEtcdEngine(etcd, Path.GetFileName(builder.Configuration["Folder"])!);
+        if (builder.Configuration["KUBERNETES_SERVICE_HOST"] is not null)
+            builder.Services.AddKubernetesEngine("shop");
         if (builder.Configuration["Seed"] == "in a hosted service")
             builder.Services.AddHostedService<Seeding>();
 

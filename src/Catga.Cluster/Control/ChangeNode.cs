@@ -1,0 +1,25 @@
+using System.Text.Json.Serialization;
+
+namespace Catga.Cluster.Control;
+
+/// <summary>Drains or resumes the node that receives it.</summary>
+[MessageName("catga.node.drain.v1")]
+internal sealed record ChangeNode(bool IsDrained) : ICommand;
+
+/// <summary>Tells the leader whether a node is drained.</summary>
+[MessageName("catga.node.drained.v1")]
+internal sealed record ReportDrain(string Node, bool IsDrained) : ICommand;
+
+/// <summary>Tells the node that receives it to ask for a key, or to stop asking.</summary>
+[MessageName("catga.keys.claim.v1")]
+internal sealed record ClaimKey(string Task, string Key, bool IsClaimed) : ICommand;
+
+/// <summary>Tells the holder of a key to pause or resume it.</summary>
+[MessageName("catga.keys.pause.v1")]
+internal sealed record PauseKey(string Task, string Key, bool IsPaused) : ICommand;
+
+[JsonSerializable(typeof(ChangeNode))]
+[JsonSerializable(typeof(ReportDrain))]
+[JsonSerializable(typeof(ClaimKey))]
+[JsonSerializable(typeof(PauseKey))]
+internal sealed partial class ControlJson : JsonSerializerContext;

@@ -1,0 +1,167 @@
+using Catga.Background;
+using Catga.Cluster.Engines;
+using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Leadership;
+using Catga.Raft.Hosting.Transport;
+
+namespace Catga.Cluster.Control;
+
+/// <summary>Drains and resumes this node.</summary>
+[Lifetime(ServiceLifetime.Singleton)]
+internal sealed class NodeDrain(
+    IClusterEngine engine,
+    IClusterCoordinator coordinator,
+    IClusterMessenger messenger,
+    IKeyLocks locks,
+    DrainedNodes drained,
+    IHostApplicationLifetime lifetime,
+    IOptions<RaftClusterConfiguration> cluster,
+    TimeProvider clock,
+    ILogger<NodeDrain> logger,
+    KeyedTaskHost? keys = null)
+    : IRequestHandler<ChangeNode>, IRequestHandler<ReportDrain>, IDisposable
+{
+    private readonly SemaphoreSlim _changing = new(1);
+    private readonly LogThrottle _logThrottle = new(clock);
+    private Task? _watching;
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(ReportDrain request, CancellationToken cancellationToken)
+    {
+        drained.Report(request.Node, request.IsDrained);
+        return new(CatgaResult.Success());
+    }
+
+    // The change must not stop halfway if its caller disconnects, or inherit the context of the caller.
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(ChangeNode request, CancellationToken cancellationToken)
+    {
+        Task<CatgaError?> change;
+        using (ExecutionContext.SuppressFlow())
+            change = Task.Run(() => ChangeAsync(request.IsDrained, lifetime.ApplicationStopping), cancellationToken);
+        return await change.WaitAsync(cancellationToken).ConfigureAwait(false) is { } error ? error : Unit.Value;
+    }
+
+    public void Dispose() => _changing.Dispose();
+
+    private async Task<CatgaError?> ChangeAsync(bool isDrained, CancellationToken cancellationToken)
+    {
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (!isDrained)
+            {
+                keys?.Resume();
+                await SetAsync(isDrained: false, cancellationToken).ConfigureAwait(false);
+                return null;
+            }
+
+            return await FindConflictAsync(cancellationToken).ConfigureAwait(false)
+                ?? await DrainAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    private async Task<CatgaError?> FindConflictAsync(CancellationToken cancellationToken)
+    {
+        string self = engine.Status.NodeId;
+        if (engine.Leadership is not null && !drained.HasSuccessor(engine.Status))
+            return CatgaError.Conflict($"{self} was not drained, because no other node can lead.");
+        if (keys?.Tasks.Where(task => task.Runs.Count > 0).ToArray() is not { Length: > 0 } tasks)
+            return null;
+        if (!(await locks.ReadAsync(cancellationToken).ConfigureAwait(false))
+            .TryGetValue(out KeyView? view, out CatgaError? error))
+        {
+            return error;
+        }
+
+        // A new leader may not know the other nodes yet.
+        return Array.Find(tasks, task => view.Tasks.GetValueOrDefault(task.Definition.Name)?.Nodes.Any(
+            node => node != self) != true) is not { Definition.Name: var alone } ? null
+            : view.IsInGracePeriod ? CatgaError.Unavailable("The leader has just changed. Try again in a few seconds.")
+            : CatgaError.Conflict($"{self} was not drained, because no other node runs {alone}.");
+    }
+
+    // Keys go first, because a new leader grants no locks during its grace period.
+    private async Task<CatgaError?> DrainAsync(CancellationToken cancellationToken)
+    {
+        await SetAsync(isDrained: true, cancellationToken).ConfigureAwait(false);
+        _watching ??= new WorkRunner(
+            DrainedNodes.ReportInterval, (failure, _) => ControlLog.ReportFailed(logger, failure), clock)
+            .RunAsync(WatchAsync, cancellationToken);
+        if (keys is not null)
+        {
+            using TimeLimit limit = new(cluster.Value.HandOverTimeout, clock, cancellationToken);
+            await keys.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return await ResignAsync(cancellationToken).ConfigureAwait(false) is { } refusal
+            ? CatgaError.Unavailable($"The node is drained, but still leads. It will retry. {refusal.Message}")
+            : keys?.Tasks.Any(task => task.Runs.Count > 0) == true
+                ? CatgaError.Unavailable("The node is drained, but still has keys. They move when their tasks end.")
+                : null;
+    }
+
+    private async Task SetAsync(bool isDrained, CancellationToken cancellationToken)
+    {
+        if (drained.IncludesSelf == isDrained)
+            return;
+
+        drained.IncludesSelf = isDrained;
+        if (isDrained)
+            ControlLog.Drained(logger);
+        else
+            ControlLog.Resumed(logger);
+        await ReportAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task ReportAsync(CancellationToken cancellationToken)
+    {
+        bool isDrained = drained.IncludesSelf;
+        (engine as IAvoidsLeadership)?.AvoidLeadership(isDrained);
+        if (engine.Status is not { LeaderNodeId: { } leader, NodeId: var self } || leader == self)
+            return;
+
+        using TimeLimit limit = new(DrainedNodes.ReportInterval, clock, cancellationToken);
+        Task sending = messenger.SendToNodeAsync(leader, new ReportDrain(self, isDrained), limit.Token).AsTask();
+        await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task<CatgaError?> ResignAsync(CancellationToken cancellationToken)
+    {
+        if (!coordinator.IsLeader)
+            return null;
+
+        CatgaError? error = (await coordinator.HandOverAsync(null, cancellationToken).ConfigureAwait(false)).Error;
+        return error?.Code == ClusterErrorCodes.NotLeader ? null : error;
+    }
+
+    // Some engines can elect a drained node, and each new leader must learn which nodes are drained.
+    private async Task WatchAsync(CancellationToken cancellationToken)
+    {
+        using PeriodicTimer timer = new(DrainedNodes.ReportInterval, clock);
+        while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
+        {
+            await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                if (!drained.IncludesSelf)
+                    continue;
+                await ReportAsync(cancellationToken).ConfigureAwait(false);
+
+                // An attempt restarts the leader's tasks, so there is none without a successor.
+                if (drained.HasSuccessor(engine.Status)
+                    && await ResignAsync(cancellationToken).ConfigureAwait(false) is { } refusal
+                    && _logThrottle.ShouldLog(nameof(ResignAsync), refusal.Message))
+                {
+                    ControlLog.StillLeads(logger, refusal.Message);
+                }
+            }
+            finally
+            {
+                _changing.Release();
+            }
+        }
+    }
+}

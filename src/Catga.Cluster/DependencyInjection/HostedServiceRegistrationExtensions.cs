@@ -1,0 +1,54 @@
+using System.Diagnostics.CodeAnalysis;
+using Catga.Cluster.SingletonTasks;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Catga.Cluster.DependencyInjection;
+
+/// <summary>Runs ordinary hosted services on the leader only.</summary>
+public static class HostedServiceRegistrationExtensions
+{
+    /// <summary>
+    /// Runs a <see cref="BackgroundService"/> or another hosted service only while this node is the leader. Call this
+    /// method instead of <c>AddHostedService</c>.
+    /// </summary>
+    /// <remarks>
+    /// Catga creates and starts a new instance for each leadership term, and stops and disposes it when the term ends.
+    /// If the service throws, Catga logs the exception and starts a new instance after a backoff.
+    /// </remarks>
+    /// <typeparam name="TService">The service type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection AddHostedServiceOnLeader<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        this IServiceCollection services)
+        where TService : class, IHostedService =>
+        services.AddHostedServiceOnLeader(static provider => ActivatorUtilities.CreateInstance<TService>(provider));
+
+    /// <inheritdoc cref="AddHostedServiceOnLeader{TService}(IServiceCollection)"/>
+    /// <param name="services">The service collection.</param>
+    /// <param name="factory">Creates a new instance on each call.</param>
+    public static IServiceCollection AddHostedServiceOnLeader<TService>(
+        this IServiceCollection services, Func<IServiceProvider, TService> factory)
+        where TService : class, IHostedService
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(factory);
+        services.TryAddSingleton<IClusterCoordinator>(ClusterRegistrationExtensions.MissingCluster);
+        return services.AddHostedService(provider => services.Any(RunsOnEveryNode<TService>)
+            ? throw new InvalidOperationException(
+                $"{typeof(TService).Name} is registered with both AddHostedServiceOnLeader and AddHostedService, so it "
+                + "would run on every node. Remove the call to AddHostedService.")
+            : new HostedServiceOnLeader<TService>(
+                factory,
+                provider.GetRequiredService<IServiceScopeFactory>(),
+                provider.GetRequiredService<IClusterCoordinator>(),
+                provider.GetRequiredService<IOptions<HostOptions>>(),
+                provider.GetRequiredService<TimeProvider>(),
+                provider.GetRequiredService<ILogger<TService>>()));
+    }
+
+    private static bool RunsOnEveryNode<TService>(ServiceDescriptor service) =>
+        service.ServiceType == typeof(IHostedService) && !service.IsKeyedService
+        && (service.ImplementationType ?? service.ImplementationInstance?.GetType()
+            ?? service.ImplementationFactory?.GetType().GenericTypeArguments[1]) == typeof(TService);
+}

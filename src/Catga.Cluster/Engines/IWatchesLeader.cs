@@ -1,0 +1,24 @@
+namespace Catga.Cluster.Engines;
+
+/// <summary>An engine whose elections take longer than a lock lasts. It lets holders keep their locks meanwhile.</summary>
+/// <remarks>
+/// The leader and the holders follow one rule. If the leader has been silent in the store of the leases, its locks stay
+/// taken for a full time to live after the silence. So a holder that sees this silence can count it as a renewal. If
+/// another leader follows, its grace period gives the same guarantee.
+/// </remarks>
+internal interface IWatchesLeader
+{
+    /// <summary>Tells the leader that locks are in use, so that it writes too often to seem silent.</summary>
+    /// <param name="timeToLive">The time to live of the locks.</param>
+    void NoteLocks(TimeSpan timeToLive);
+
+    /// <summary>On the leader, returns how much of the time since a renewal counts against the lock.</summary>
+    TimeSpan CountAgainstLock(TimeSpan sinceRenewal);
+
+    /// <summary>On a follower, checks the store for the silence of the leader.</summary>
+    /// <returns>
+    /// Null unless the leader was still silent after the call began. Otherwise, how long ago a leader may have last
+    /// renewed a lock to which the rule applies.
+    /// </returns>
+    Task<TimeSpan?> ConfirmSilenceAsync();
+}

@@ -1,0 +1,125 @@
+using Catga.Testing;
+using Catga.TestKit.Waiting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Tests.Testing;
+
+/// <summary>Operators drain nodes, and move, pause and resume keys, on any node.</summary>
+public sealed class ControlTests
+{
+    private const string Name = nameof(Reader);
+    private const string Key = "feed-1";
+
+    private readonly Feeds _feeds = new();
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_drained_leader_hands_over_its_keys_and_its_leadership_until_it_is_resumed()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
+        (TestNode node, TestNode other) = (cluster.Leader, cluster.Followers[1]);
+
+        (await other.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+        (TestNode leader, int[] drained) = (cluster.Leader, await _feeds.CountAsync(cluster));
+        NodeStatus status =
+            (await other.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(node.Name, Cancelled)).Value;
+        (await other.Control().ResumeNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+
+        Assert.NotSame(node, leader);
+        Assert.True(status.IsDrained);
+        Assert.Equal([[0, 3, 3], [2, 2, 2]], [drained, await _feeds.CountAsync(cluster)]);
+    }
+
+    [Fact]
+    public async Task Leadership_is_not_handed_to_a_drained_node_and_one_that_is_elected_resigns()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
+        (TestNode drained, TestNode other) = (cluster.Followers[0], cluster.Followers[1]);
+        IClusterCoordinator leader = cluster.Leader.Services.GetRequiredService<IClusterCoordinator>();
+        (await other.Control().DrainNodeAsync(drained.Name, Cancelled)).GetValueOrThrow();
+
+        CatgaResult<Unit> named = await leader.HandOverAsync(drained.Name, Cancelled);
+        (await leader.HandOverAsync(cancellationToken: Cancelled)).GetValueOrThrow();
+        TestNode successor = cluster.Leader;
+        cluster.Elect(drained);
+
+        Assert.Equal(CatgaErrorCodes.Conflict, named.Error?.Code);
+        Assert.Same(other, successor);
+        await cluster.AdvanceUntilAsync(() => cluster.Leader != drained);
+    }
+
+    [Fact]
+    public async Task The_last_node_that_can_do_the_work_is_not_drained()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
+        foreach (TestNode node in cluster.Followers)
+            (await node.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+
+        CatgaResult<Unit> last = await cluster.Leader.Control().DrainNodeAsync(cluster.Leader.Name, Cancelled);
+
+        Assert.Equal(CatgaErrorCodes.Conflict, last.Error?.Code);
+        Assert.Equal([6, 0, 0], (IEnumerable<int>)await _feeds.CountAsync(cluster));
+    }
+
+    [Fact]
+    public async Task A_moved_key_stays_on_its_node_while_others_restore_the_balance()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
+
+        foreach (TestNode target in (TestNode[])[.. cluster.Nodes, cluster.Nodes[0]])
+        {
+            (await cluster.Followers[0].Control().MoveKeyAsync(Name, Key, target.Name, Cancelled)).GetValueOrThrow();
+
+            Assert.Equal([2, 2, 2], (IEnumerable<int>)await _feeds.CountAsync(cluster));
+            Assert.Equal(target.Name, _feeds.Find(Key).Node);
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_paused_key_starts_nowhere_until_it_is_resumed_even_if_its_node_is_killed(bool hasStore)
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 6, hasStore);
+        Run run = _feeds.Find(Key);
+
+        (await cluster.Leader.Control().PauseKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
+        bool isCancelled = run.Cancelled.IsCancellationRequested;
+        await cluster.SpreadKeysAsync<Reader>();
+        int starts = _feeds.Starts.Count(each => each.Key == Key);
+        cluster.Kill(cluster.Nodes.Single(node => node.Name == run.Node));
+        await cluster.PassAsync(steps: 2, secondsEach: 60);
+
+        Assert.True(isCancelled);
+        Assert.Equal((starts, 5), (_feeds.Starts.Count(each => each.Key == Key), _feeds.Running.Length));
+        (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
+        await Poll.UntilAsync("the key runs", () => Task.FromResult(_feeds.Running.Length == 6));
+    }
+
+    [Fact]
+    public async Task Unknown_names_and_a_drained_target_are_refused_and_change_nothing()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
+        (IClusterControl control, string drained) = (cluster.Leader.Control(), cluster.Followers[0].Name);
+        (await control.DrainNodeAsync(drained, Cancelled)).GetValueOrThrow();
+        await cluster.SpreadKeysAsync<Reader>();
+        int starts = _feeds.Starts.Count;
+
+        CatgaResult<Unit>[] unknown =
+        [
+            await control.DrainNodeAsync("nobody", Cancelled),
+            await control.MoveKeyAsync(Name, Key, "nobody", Cancelled),
+            await control.MoveKeyAsync(Name, "no key", cluster.Leader.Name, Cancelled),
+            await control.MoveKeyAsync("no task", Key, cluster.Leader.Name, Cancelled),
+            await control.PauseKeyAsync(Name, "no key", Cancelled),
+            await control.ResumeKeyAsync("no task", Key, Cancelled),
+        ];
+        CatgaResult<Unit> toDrained = await control.MoveKeyAsync(Name, Key, drained, Cancelled);
+        await cluster.SpreadKeysAsync<Reader>();
+
+        Assert.All(unknown, result => Assert.Equal(CatgaErrorCodes.NotFound, result.Error?.Code));
+        Assert.Equal(CatgaErrorCodes.Conflict, toDrained.Error?.Code);
+        Assert.Equal(starts, _feeds.Starts.Count);
+    }
+}
