@@ -72,7 +72,7 @@ public class InProcessMessageBusTests
         Assert.Equal("test.package", refusal.MessageName);
         Assert.Equal(envelope.Id, refusal.MessageId);
         Assert.Contains("'test.package'", refusal.Message);
-        Assert.Contains("Registered are: test.ask, test.parcel, test.stamp.", refusal.Message);
+        Assert.Contains("Registered messages: test.ask, test.parcel, test.stamp.", refusal.Message);
     }
 
     [Fact]
