@@ -19,6 +19,12 @@ tests:
       - { series: 'catga_queue_length{catga_run_state="failed"}', values: '0x240' }
       - { series: 'catga_queue_delay_seconds', values: '3x240' }
       - { series: 'catga_run_given_up_total{catga_run_state="skipped"}', values: '2x240' }
+      # A failover is just ending, and a task has failed twice.
+      - { series: 'catga_cluster_leader_absence_seconds', values: '0x239 4' }
+      - { series: 'catga_cluster_task_restarts_total', values: '0x220 2x19' }
+      - { series: 'catga_cluster_keys_unserved', values: '0x240' }
+      - { series: 'catga_cluster_state_size_bytes', values: '9e8x240' }
+      - { series: 'catga_cluster_certificate_validity_seconds', values: '700000x240' }
     promql_expr_test:
       - { expr: 'ALERTS', eval_time: 1h, exp_samples: [] }
 
@@ -41,6 +47,11 @@ tests:
       - { series: 'catga_queue_length{catga_run_state="failed"}', values: '1x240' }
       - { series: 'catga_queue_delay_seconds', values: '0+15x240' }
       - { series: 'catga_run_given_up_total{catga_run_state="skipped"}', values: '0+1x240' }
+      - { series: 'catga_cluster_leader_absence_seconds', values: '0x239 6' }
+      - { series: 'catga_cluster_task_restarts_total', values: '0+1x240' }
+      - { series: 'catga_cluster_keys_unserved', values: '20x240' }
+      - { series: 'catga_cluster_state_size_bytes', values: '1.1e9x240' }
+      - { series: 'catga_cluster_certificate_validity_seconds', values: '86400-15x240' }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 1h
@@ -57,6 +68,11 @@ tests:
           - { labels: '{alertname="QueueIsBehind"}', value: 1 }
           - { labels: '{alertname="JobDoesNotRun"}', value: 1 }
           - { labels: '{alertname="StoreNearlyFull"}', value: 1 }
+          - { labels: '{alertname="NoLeader"}', value: 1 }
+          - { labels: '{alertname="TaskRestartsOften"}', value: 1 }
+          - { labels: '{alertname="KeysNotServed"}', value: 1 }
+          - { labels: '{alertname="StateFolderLarge"}', value: 1 }
+          - { labels: '{alertname="CertificateExpiresSoon"}', value: 1 }
 
   - name: Metrics that are exported once a minute raise the same alerts
     interval: 1m
@@ -77,7 +93,19 @@ tests:
       - { series: 'catga_queue_length{catga_run_state="failed"}', values: '1x60' }
       - { series: 'catga_queue_delay_seconds', values: '0+60x60' }
       - { series: 'catga_run_given_up_total{catga_run_state="skipped"}', values: '0+1x60' }
+      - { series: 'catga_cluster_leader_absence_seconds', values: '0x59 6' }
+      - { series: 'catga_cluster_task_restarts_total', values: '0+1x60' }
+      - { series: 'catga_cluster_keys_unserved', values: '20x60' }
+      - { series: 'catga_cluster_state_size_bytes', values: '1.1e9x60' }
+      - { series: 'catga_cluster_certificate_validity_seconds', values: '86400-60x60' }
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [ { labels: '{}', value: 12 } ]
+        exp_samples: [ { labels: '{}', value: 17 } ]
+
+  - name: Keys that are moving to another node raise no alert
+    interval: 15s
+    input_series:
+      - { series: 'catga_cluster_keys_unserved', values: '0x15 20x4' }
+    alert_rule_test:
+      - { alertname: KeysNotServed, eval_time: 5m, exp_alerts: [] }

@@ -2,6 +2,12 @@
 groups:
   - name: catga
     rules:
+      - alert: NoLeader
+        expr: catga_cluster_leader_absence_seconds > 5
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.catga_cluster_node_id }} has had no leader for {{ $value | humanizeDuration }}."
+
       - alert: LeaderChangesOften
         expr: increase(catga_cluster_leader_changes_total[1h]) > 5
         labels: { severity: warning }
@@ -93,3 +99,31 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the replicated store is used."
+
+      - alert: TaskRestartsOften
+        expr: sum by (job, catga_cluster_task_name) (increase(catga_cluster_task_restarts_total[15m])) > 5
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.catga_cluster_task_name }} has restarted {{ $value | humanize }} times in 15 minutes."
+
+      - alert: KeysNotServed
+        expr: max by (job, catga_cluster_task_name) (catga_cluster_keys_unserved) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} keys of {{ $labels.catga_cluster_task_name }} run on no node, or keep failing."
+
+      - alert: StateFolderLarge
+        expr: catga_cluster_state_size_bytes > 1e9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The state folder of {{ $labels.catga_cluster_node_id }} uses {{ $value | humanize }}B."
+
+      - alert: CertificateExpiresSoon
+        expr: catga_cluster_certificate_validity_seconds < 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The {{ $labels.catga_cluster_certificate_usage }} certificate of {{ $labels.catga_cluster_node_id }} expires
+            in {{ $value | humanizeDuration }}.

@@ -3,6 +3,7 @@ using Catga.Raft.Hosting.Runtime;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
+using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.AspNetCore.Connections;
 
@@ -135,7 +136,13 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
             bool isDone = address is null || await (change == MemberChange.Add
                 ? _raft.AddMemberAsync(address, cancellationToken)
                 : _raft.RemoveMemberAsync(address, cancellationToken)).ConfigureAwait(false);
-            return isDone ? null : CatgaError.Unavailable("DotNext did not change the members. Try again.");
+
+            // DotNext also returns false if an earlier attempt has already made the change.
+            bool isAdding = change == MemberChange.Add;
+            isDone = isDone || await IsMemberAsync(address!, cancellationToken).ConfigureAwait(false) == isAdding;
+            return isDone ? null : CatgaError.Unavailable(
+                "DotNext did not change the members. Check that the node is running, and try again. On a busy machine, "
+                + "increase Cluster:ElectionTimeout, which limits how long the leader waits for each response.");
         }
         catch (NotLeaderException)
         {
@@ -161,6 +168,12 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // The list of members follows this storage with a delay.
+    private async ValueTask<bool> IsMemberAsync(Uri address, CancellationToken cancellationToken) =>
+        _raft.AuditTrail.ConfigurationStorage is IClusterConfigurationStorage<UriEndPoint> storage
+        && (await storage.LoadConfigurationAsync(cancellationToken).ConfigureAwait(false)).Members
+            .Any(member => member.Uri == address);
 
     // DotNext calls this while it holds the lock under which terms change: leader and term belong together.
     private void TakeNote(IClusterMember? leader)
@@ -225,6 +238,8 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
             {
                 await lease.DisposeAsync().ConfigureAwait(false);
                 _subscribers.Publish(this);
+                if (!cancellationToken.IsCancellationRequested)
+                    DotNextLog.LeaseExpired(_logger, _leaseTime.TotalMilliseconds, term);
             }
         }
     }

@@ -11,4 +11,11 @@ internal static partial class DotNextLog
         Message = "This node rejected a request from {Address} to the cluster endpoint. Either the caller is not a "
             + "cluster node, or it has a different Cluster:Secret, or its clock differs by more than {Tolerance}")]
     internal static partial void Refused(ILogger logger, string address, TimeSpan tolerance);
+
+    [LoggerMessage(EventId = 3802, Level = LogLevel.Warning,
+        Message = "No majority confirmed this leader within {Milliseconds} ms in term {Term}, for example because the "
+            + "process paused. Its singleton tasks and running commands are canceled, and the tasks restart when a "
+            + "majority responds. To tolerate longer pauses, increase Cluster:ElectionTimeout, or lowerElectionTimeout "
+            + "if you configure DotNext yourself")]
+    internal static partial void LeaseExpired(ILogger logger, double milliseconds, long term);
 }

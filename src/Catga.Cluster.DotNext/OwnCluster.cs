@@ -45,9 +45,14 @@ internal sealed class OwnCluster(
     {
         IClusterConfiguration<UriEndPoint> known =
             await members.LoadConfigurationAsync(cancellationToken).ConfigureAwait(false);
-        if (known.Members.Count > 0 || settings.JoinsExisting)
-            return; // A node that joins receives the members from the leader that adds it.
-        foreach (Uri address in settings.Members.Append(settings.LocalNodeEndpoint).Select(AddressOf).Distinct())
+        if (known.Members.Count > 0)
+            return;
+
+        // A joining node becomes a member when the leader adds it. It must know the others before that, because DotNext
+        // votes only for known members. Otherwise, a leader that steps down just after the change is never re-elected.
+        Uri self = AddressOf(settings.LocalNodeEndpoint);
+        IEnumerable<Uri> others = settings.Members.Select(AddressOf).Except([self]);
+        foreach (Uri address in settings.JoinsExisting ? others : others.Append(self))
             known = known.Add(new UriEndPoint(address));
         await members.SaveConfigurationAsync(known, 0, cancellationToken).ConfigureAwait(false);
     }
@@ -60,7 +65,7 @@ internal sealed class OwnCluster(
 
     private static Uri AddressOf(string endpoint) => new(new Uri(endpoint), Path);
 
-    private static string? FolderOf(RaftClusterConfiguration settings) => settings.PersistentStatePath is { } path
+    public static string? FolderOf(RaftClusterConfiguration settings) => settings.PersistentStatePath is { } path
         ? Directory.CreateDirectory(System.IO.Path.Combine(
             path, $"dotnext-{new Uri(settings.LocalNodeEndpoint).Authority.Replace(':', '-')}")).FullName
         : null;

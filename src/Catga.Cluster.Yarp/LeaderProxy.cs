@@ -11,6 +11,7 @@ internal sealed class LeaderProxy(
     IClusterCoordinator coordinator,
     IHttpForwarder forwarder,
     HttpMessageInvoker client,
+    ForwarderRequestConfig settings,
     RequestDelegate next,
     CancellationToken stopping)
 {
@@ -35,7 +36,7 @@ internal sealed class LeaderProxy(
         // The leader does not learn that this node stops, so it would keep a WebSocket open, and the node waiting.
         CancellationToken end = IsWebSocket(context) ? stopping : CancellationToken.None;
         ForwarderError error = await forwarder
-            .SendAsync(context, leader, client, ForwarderRequestConfig.Empty, LeaderTransformer.Instance, end)
+            .SendAsync(context, leader, client, settings, LeaderTransformer.Instance, end)
             .ConfigureAwait(false);
         if (error != ForwarderError.None && !context.Response.HasStarted && IsUnreachable(context))
         {

@@ -17,6 +17,7 @@ public static class LeaderProxyExtensions
     /// <para>
     /// If no leader is reachable, the request is not processed, and the response is 503 with a <c>Retry-After</c>
     /// header. If the response is 502 or 504, the leader may have handled the request.
+    /// <see cref="ForwardingOptions.ProxyTimeout"/> limits the wait for the leader.
     /// </para>
     /// </remarks>
     /// <param name="app">The application builder.</param>
@@ -39,6 +40,9 @@ public static class LeaderProxyExtensions
         // A single slash means all paths, which the framework writes as an empty path.
         PathString below = path == "/" ? PathString.Empty : path;
         CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        return app.Use(next => new LeaderProxy(below, coordinator, forwarder, client, next, stopping).InvokeAsync);
+        ForwardingOptions options = services.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value.Forwarding;
+        ForwarderRequestConfig settings = new() { ActivityTimeout = options.ProxyTimeout };
+        return app.Use(
+            next => new LeaderProxy(below, coordinator, forwarder, client, settings, next, stopping).InvokeAsync);
     }
 }

@@ -83,4 +83,14 @@ public sealed class ForwardingOptions
     /// </summary>
     /// <value>Default: none.</value>
     public IReadOnlyList<string> UserClaims { get; set; } = [];
+
+    /// <summary>
+    /// How long a request that <c>UseLeaderProxy</c> passes to the leader can be idle, for example because the leader
+    /// is frozen. The client then receives status 504, or its connection is closed. This includes WebSockets.
+    /// </summary>
+    /// <value>Greater than zero, up to one day. Default: 100 s.</value>
+    public TimeSpan ProxyTimeout { get; set; } = TimeSpan.FromSeconds(100);
+
+    /// <summary>The longest delay between two attempts.</summary>
+    internal TimeSpan MaxRetryDelay => RetryDelay * 20;
 }

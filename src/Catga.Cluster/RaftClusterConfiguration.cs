@@ -84,6 +84,13 @@ public sealed class RaftClusterConfiguration
     public IReadOnlyList<string> AllowedNetworks { get; set; } = [];
 
     /// <summary>
+    /// The only local port on which this node accepts requests from other nodes and backup commands. On other ports,
+    /// the <c>/.catga</c> endpoints return status 404. Client requests are not affected.
+    /// </summary>
+    /// <value>1 to 65535. Default: null, which allows all ports.</value>
+    public int? AllowedPort { get; set; }
+
+    /// <summary>
     /// This setting no longer has any effect. Nodes that keep their state in memory always form a new cluster when too
     /// many of them have restarted to form a quorum. If the state is on disk, an operator must decide.
     /// </summary>
@@ -190,7 +197,7 @@ public sealed class RaftClusterConfiguration
             Metadata[name] = value;
         HandOverTimeout = section.Time(nameof(HandOverTimeout), HandOverTimeout);
         MapHealth = section.Flag(nameof(MapHealth), MapHealth);
-        ReadForwarding(section.Section(nameof(Forwarding)));
+        ReadForwarding(configuration, section.Section(nameof(Forwarding)));
         ReadMembership(section.Section(nameof(Membership)));
         string[] parts = ["Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft"];
         section.Leave(parts);
@@ -198,6 +205,8 @@ public sealed class RaftClusterConfiguration
         // Applications can have had similar names since before this section, and those must not become mistakes.
         if (configuration.GetSection($"{SectionName}:Tasks").Exists())
             section.Leave("Tasks");
+        if (configuration.GetSection($"{SectionName}:{nameof(AllowedPort)}").Exists())
+            AllowedPort = (int?)section.Value(nameof(AllowedPort), typeof(int)) ?? AllowedPort;
         if (!isStrict)
             TolerateSimilarNames(configuration, section, parts);
         section.CheckNames();
@@ -225,7 +234,7 @@ public sealed class RaftClusterConfiguration
         }
     }
 
-    private void ReadForwarding(SettingsReader section)
+    private void ReadForwarding(IConfiguration configuration, SettingsReader section)
     {
         ForwardingOptions to = Forwarding;
         to.Timeout = section.Time(nameof(to.Timeout), to.Timeout);
@@ -241,6 +250,10 @@ public sealed class RaftClusterConfiguration
         to.MaxRecordedBytes = section.Number(nameof(to.MaxRecordedBytes), to.MaxRecordedBytes);
         to.SendsUser = section.Flag(nameof(to.SendsUser), to.SendsUser);
         to.UserClaims = section.List(nameof(to.UserClaims)) ?? to.UserClaims;
+
+        // Like AllowedPort, this newer name must not turn a similar name of the application into a mistake.
+        if (configuration.GetSection($"{SectionName}:{nameof(Forwarding)}:{nameof(to.ProxyTimeout)}").Exists())
+            to.ProxyTimeout = section.Time(nameof(to.ProxyTimeout), to.ProxyTimeout);
         section.CheckNames();
     }
 

@@ -25,6 +25,11 @@ public static class BackupEndpointExtensions
             services.GetRequiredService<ClusterSecret>().Value,
             services.GetRequiredService<FailedCallers>(),
             services.GetRequiredService<ILogger<BackupEndpoint>>());
-        return endpoints.MapMethods(BackupEndpoint.Path, ["GET"], endpoint.InvokeAsync);
+
+        // With a path base or a route group, the guard's middleware does not recognize the path.
+        NetworkGuard guard = services.GetRequiredService<NetworkGuard>();
+        RequestDelegate serve =
+            context => guard.RefusesPort(context) ? Task.CompletedTask : endpoint.InvokeAsync(context);
+        return endpoints.MapMethods(BackupEndpoint.Path, ["GET"], serve);
     }
 }

@@ -78,6 +78,7 @@ public static class StoreRegistrationExtensions
         SettingsSection.AddTo<StoreOptions>(services, "Store", isAlsoAtTop: true);
         ProcessPart.AddTo(services, PartKind.Store, Describe);
         services.AddOptions<StoreOptions>().ValidateOnStart();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, HeapCheck>());
         services.AddHostedService<StoreGauges>();
         services.AddHostedService(static provider => provider.GetRequiredService<SenderCheck>());
         services.Configure<HealthCheckServiceOptions>(static health => health.Registrations.Add(new(

@@ -30,6 +30,10 @@ internal static class ShopNode
         if (builder.Configuration.GetSection("Cluster:Members").GetChildren().Any())
             commandLine = commandLine with { IsClustered = true };
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
+
+        // This method reports a failed start itself. The host would log it a second time, with a stack trace.
+        LogLevel hostLevel = LogLevel.Critical;
+        builder.Logging.AddFilter("Microsoft.Extensions.Hosting", level => level >= hostLevel);
         builder.Services.AddHttp();
         builder.Services.AddCors();
         builder.AddOrderCluster(commandLine, address);
@@ -42,10 +46,11 @@ internal static class ShopNode
             MapNode(app, commandLine.IsClustered);
             mapShop(app);
             await app.StartAsync();
+            hostLevel = LogLevel.Warning;
         }
         catch (Exception exception) when (FailedStart.Explain(exception) is { } sentence)
         {
-            // The host first writes its own log, so that this message is the last one on the screen.
+            // Disposing flushes the log, so that this message is the last one on the screen.
             await app.DisposeAsync();
             return await FailAsync(sentence, ExitCode.NotStarted);
         }

@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Listening;
+using Catga.Cluster.Telemetry;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
@@ -27,6 +28,7 @@ public static class DotNextRegistrationExtensions
     {
         services.AddEngine();
         services.ConfigureLocalNode(static _ => { });
+        ThrottledWarnings.AddTo(services);
         services.AddOptions<HttpClusterMemberConfiguration>()
             .Configure<IOptions<RaftClusterConfiguration>>((node, cluster) => OwnCluster.Apply(cluster.Value, node));
         services.AddSingleton(static provider => OwnCluster.CreateLog(SettingsOf(provider)));
@@ -36,6 +38,8 @@ public static class DotNextRegistrationExtensions
         services.AddEndpointOfNodes<OwnCluster>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
+        services.AddHostedService(static provider => new StateFolder(
+            provider.GetRequiredService<IClusterEngine>(), _ => OwnCluster.FolderOf(SettingsOf(provider))));
         return services;
     }
 

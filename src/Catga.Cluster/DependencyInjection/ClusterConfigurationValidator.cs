@@ -72,6 +72,9 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
                 "must be in CIDR notation, like 10.0.0.0/8, or 10.0.0.1/32 for one address",
                 $"options.AllowedNetworks:{place}");
         }
+
+        Check(result, options.AllowedPort, options.AllowedPort is null or (> 0 and <= IPEndPoint.MaxPort),
+            $"must be 1 to {IPEndPoint.MaxPort}");
     }
 
     private static void CheckNode(RaftClusterConfiguration options, ValidateOptionsResultBuilder result)
@@ -133,6 +136,7 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
             $"must be more than zero and at most {Section}:Forwarding:Timeout ({timeout})");
         Check(result, options.Forwarding.MaxRetries, forwarding.MaxRetries is >= 0 and <= 100, "must be 0 to 100");
         CheckTime(result, options.Forwarding.RetryDelay, Hour);
+        CheckTime(result, options.Forwarding.ProxyTimeout, Day);
         Check(result, options.Forwarding.MaxWaitingForLeader, forwarding.MaxWaitingForLeader >= 0, "must be 0 or more");
         Check(result, options.Forwarding.MaxConcurrentRequests, forwarding.MaxConcurrentRequests >= 1,
             "must be 1 or more");

@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Leadership;
+using Catga.Cluster.Listening;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Settings;
 using Catga.Cluster.SingletonTasks;
+using Catga.Cluster.Telemetry;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Settings;
@@ -98,6 +100,8 @@ public static class ClusterRegistrationExtensions
         ProcessPart.AddTo(services, PartKind.Engine, ClusterCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();
+        services.AddHostedService<LeaderAbsence>();
+        services.AddHostedService<CertificateExpiry>();
         return services;
     }
 
@@ -194,8 +198,14 @@ public static class ClusterRegistrationExtensions
         settings.Read(configuration, isStrict: provider.GetService<CoreDefaults>()?.RefusesUnknownSettings == true);
         if (provider.GetService<ILogger<RaftClusterConfiguration>>() is not { } logger)
             return;
-        if (settings.UnknownSettings.Count > 0 && new WarningFilter(provider).Allows(WarningCode.UnknownClusterSetting))
+
+        // For a service that one call has set up, ClusterCheck fails startup instead.
+        if (settings.UnknownSettings.Count > 0 && provider.GetService<ServiceSetup>() is null
+            && new WarningFilter(provider).Allows(WarningCode.UnknownClusterSetting))
+        {
             SettingsLog.Unknown(logger, string.Join(", ", settings.UnknownSettings));
+        }
+
         if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1])
             && new WarningFilter(provider).Allows(WarningCode.SecretEndsWithWhiteSpace))
         {

@@ -3,6 +3,7 @@ using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Listening;
 using Catga.Cluster.Replication;
+using Catga.Cluster.Telemetry;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Identity;
@@ -117,6 +118,11 @@ public static class EngineRegistrationExtensions
         services.AddHostedService<ListeningCheck>();
         services.AddHostedService<CompiledMethods>();
         services.AddHostedService<ReturnToCluster>();
+        services.AddHostedService(static provider => new StateFolder(
+            provider.GetRequiredService<IClusterEngine>(),
+            node => provider.GetRequiredService<IOptions<RaftHostOptions>>().Value.PersistentStatePath is { } path
+                ? FolderName.In(path, new NodeId(node))
+                : null));
         services.AddLeaderProbe();
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Catga.Cluster.Forwarding;
+using Catga.Cluster.Forwarding.Custom;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Forwarding.Values;
@@ -57,6 +58,13 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<IEventForwarder, CommandReceiver>();
         services.TryAddSingleton<NodeSender>();
         services.TryAddSingleton<IClusterForwarder, HttpClusterForwarder>();
+        services.TryAddSingleton<HttpClusterForwarder>();
+        services.TryAddSingleton<IForwardingProtocol, ForwardingProtocol>();
+        services.TryAddSingleton<RemoteCommands>();
+
+        // Services stop in reverse order, so this one waits after the hand-over.
+        services.TryAddSingleton<ReturningSenders>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ReturningSenders>());
         services.TryAddSingleton<FailedCallers>();
         services.TryAddSingleton<ForwardedCommandRunner>();
         services.TryAddSingleton<CommandEndpoint>();

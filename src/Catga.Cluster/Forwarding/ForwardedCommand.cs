@@ -87,6 +87,10 @@ internal sealed record ForwardedCommand
     [JsonIgnore]
     public bool RefusesLostValues { get; set; }
 
+    /// <summary>Whether the message is <see cref="IRepeatable"/>.</summary>
+    [JsonIgnore]
+    public bool IsRepeatable { get; set; }
+
     /// <summary>Names the time limit in errors.</summary>
     [JsonIgnore]
     public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the timeout of {Origin}";
@@ -145,11 +149,6 @@ internal sealed record ForwardedDelivery(
 /// </summary>
 internal interface ICarriesMessage;
 
-/// <summary>
-/// Marks a request that does no harm if it runs twice, so that its answer takes no room in the record.
-/// </summary>
-internal interface IRepeatable;
-
 /// <summary>The authenticated user of the HTTP request that caused a command.</summary>
 /// <param name="AuthenticationType">How the user was authenticated.</param>
 /// <param name="NameType">The type of the claim that holds the user's name.</param>
@@ -205,5 +204,6 @@ internal sealed class RawJsonConverter : JsonConverter<ReadOnlyMemory<byte>>
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ForwardedCommand[]))]
+[JsonSerializable(typeof(ForwardedCommand))]
 [JsonSerializable(typeof(ForwardedAnswer))]
 internal sealed partial class ForwardingJson : JsonSerializerContext;

@@ -36,4 +36,8 @@ internal static partial class ForwardingLog
     [LoggerMessage(EventId = 3207, Level = LogLevel.Information,
         Message = "This node can forward commands again. The leader is at {Leader}")]
     internal static partial void CanForward(ILogger logger, string leader);
+
+    [LoggerMessage(EventId = 3208, Level = LogLevel.Debug,
+        Message = "The sender of {Message} {CommandId} stopped waiting for this attempt")]
+    internal static partial void SenderLeft(ILogger logger, string message, Guid commandId);
 }

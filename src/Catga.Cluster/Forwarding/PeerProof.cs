@@ -102,7 +102,19 @@ internal sealed class PeerProof
         if (!_isSecret && !needsCertificate)
             return "this node has no Cluster:Secret, and the request has no client certificate";
 
-        string text = context.Request.Headers[Header].ToString();
+        return Verify(context.Request.Headers[Header].ToString(), out request);
+    }
+
+    /// <summary>Checks who sent a request that did not arrive as HTTP, so that only the secret can prove it.</summary>
+    public string? Check(string header, out ProvedRequest? request)
+    {
+        request = null;
+        return _isSecret ? Verify(header, out request) : "this node has no Cluster:Secret";
+    }
+
+    private string? Verify(string text, out ProvedRequest? request)
+    {
+        request = null;
         Span<byte> header = stackalloc byte[LongestHeader];
         Span<byte> expected = stackalloc byte[Length];
         Span<Range> words = stackalloc Range[6];

@@ -44,6 +44,13 @@ internal sealed class ListeningCheck(
                 + "remove the addresses from your code so that the server uses Cluster:LocalNodeEndpoint.");
         }
 
+        if (cluster.Value.AllowedPort is { } port && port != local.Port)
+        {
+            throw new InvalidOperationException(
+                $"Cluster:AllowedPort is {port}, but the other nodes connect to {Endpoints.Format(local)}, which is "
+                + "Cluster:LocalNodeEndpoint. Use the same port in both settings.");
+        }
+
         bool hasMutualTls = host.Value.Tls.ValidateClient is not null;
         string[] exposed = cluster.Value.Secret is not null
             ? []

@@ -22,6 +22,25 @@ public static class ClusterTelemetry
     public const string LeaderChanges = "catga.cluster.leader.changes";
 
     /// <summary>
+    /// Gauge: how long this node has been without a leader, in seconds; 0 while it knows one. Tag: <see cref="Node"/>.
+    /// </summary>
+    public const string LeaderAbsence = "catga.cluster.leader.absence";
+
+    /// <summary>
+    /// Gauge: the size of this node's folder in <c>Cluster:PersistentStatePath</c>, in bytes. Tag: <see cref="Node"/>.
+    /// </summary>
+    public const string StateSize = "catga.cluster.state.size";
+
+    /// <summary>
+    /// Gauge: the time until a certificate that this node presents to other nodes expires, in seconds. It is negative
+    /// after that. Tags: <see cref="Node"/> and <see cref="CertificateUsage"/>.
+    /// </summary>
+    public const string CertificateValidity = "catga.cluster.certificate.validity";
+
+    /// <summary>Tag: <c>server</c> or <c>client</c>.</summary>
+    public const string CertificateUsage = "catga.cluster.certificate.usage";
+
+    /// <summary>
     /// Gauge: 1 for each singleton task that has returned on the leader, so that no node runs it. Tags:
     /// <see cref="Node"/> and <see cref="TaskName"/>.
     /// </summary>

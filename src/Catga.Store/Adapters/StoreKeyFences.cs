@@ -20,11 +20,6 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions trans
     {
         ChangeKeyFence change = new(fence, IsRemoved: false);
         CatgaError? error = (await mediator.SendAsync(change, cancellationToken).ConfigureAwait(false)).Error;
-
-        // A leader that stops hands its keys over just before its leadership, so the answer can be lost. The change
-        // is idempotent, and the next leader can get it without a backoff.
-        if (error?.Code == ClusterErrorCodes.OutcomeUnknown)
-            error = (await mediator.SendAsync(change, cancellationToken).ConfigureAwait(false)).Error;
         return error?.Code != ClusterErrorCodes.UnknownMessage ? error : error with
         {
             Message = "The leader runs an earlier version of Catga, whose replicated store cannot reject writes from "

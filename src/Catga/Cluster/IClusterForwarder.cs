@@ -10,7 +10,8 @@ namespace Catga.Cluster;
 /// </para>
 /// <para>
 /// A forwarder must send the request through the leader's mediator. It is also responsible for retrying with the same
-/// command ID, for the deadline, and for authentication.
+/// command ID, for the deadline, and for authentication. <c>IForwardingProtocol</c> in the Catga.Cluster package does
+/// all of that for both sides.
 /// </para>
 /// </remarks>
 public interface IClusterForwarder

@@ -97,6 +97,8 @@ internal sealed class SettingsReader
         {
             if (_names.FirstOrDefault(known => Spelling.IsSimilar(name, known)) is { } meant)
                 Mistakes.Add($"{_section.Path}:{name} is not a setting. Did you mean {_section.Path}:{meant}?");
+            else if (Spelling.Suggest(name, _names) is { } suggestion)
+                Warnings.Add($"{_section.Path}:{name} (did you mean {suggestion}?)");
             else
                 Warnings.Add($"{_section.Path}:{name}");
         }

@@ -4,6 +4,7 @@ namespace Catga.Settings;
 internal static class Spelling
 {
     private const int LettersForEachMistake = 5;
+    private const int LettersForEachSuggestedChange = 3;
 
     /// <summary>
     /// Returns true if few letters have to be added, removed or replaced to get from one name to the other: one for
@@ -12,6 +13,17 @@ internal static class Spelling
     public static bool IsSimilar(string name, string known) =>
         DistanceBetween(name.ToUpperInvariant(), known.ToUpperInvariant())
             <= Math.Max(name.Length, known.Length) / LettersForEachMistake;
+
+    /// <summary>
+    /// Returns the closest known name; null if all differ in more than a third of their letters. This is more lenient
+    /// than <see cref="IsSimilar"/>, so use it only for the text of a message.
+    /// </summary>
+    public static string? Suggest(string name, IEnumerable<string> known) => (
+        from candidate in known
+        let distance = DistanceBetween(name.ToUpperInvariant(), candidate.ToUpperInvariant())
+        where distance <= Math.Max(name.Length, candidate.Length) / LettersForEachSuggestedChange
+        orderby distance
+        select candidate).FirstOrDefault();
 
     /// <summary>The Levenshtein distance.</summary>
     private static int DistanceBetween(string one, string other)

@@ -281,6 +281,9 @@ internal enum WarningCode
     /// <summary>Forwarded commands are not encrypted.</summary>
     UnencryptedForwarding = 3202,
 
+    /// <summary>A certificate of this node expires within a week.</summary>
+    CertificateExpires = 3260,
+
     /// <summary>The Cluster section contains an unknown name.</summary>
     UnknownClusterSetting = 3900,
 
@@ -292,6 +295,9 @@ internal enum WarningCode
 
     /// <summary>A probable liveness probe includes the health checks of Catga.</summary>
     LivenessRunsAllChecks = 3951,
+
+    /// <summary>The heap is too small for a full replicated store.</summary>
+    HeapTooSmall = 7700,
 
     /// <summary>Each replica with the same database would make itself the leader.</summary>
     EveryReplicaLeads = 7901,

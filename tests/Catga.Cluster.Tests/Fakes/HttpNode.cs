@@ -66,7 +66,7 @@ internal sealed class HttpNode : IAsyncDisposable
         return new HttpNode(application, host, log);
     }
 
-    internal Task StopAsync() => _application.StopAsync();
+    internal Task StopAsync(CancellationToken cancellationToken = default) => _application.StopAsync(cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Net.WebSockets;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
@@ -44,6 +45,26 @@ public sealed class LeaderProxyTests : IDisposable
                 $"{RealCluster.CoordinatorOf(leader).NodeId}: ann with Bearer token orders 2 tea pot, ?size=large",
                 await response.Content.ReadAsStringAsync(Cancelled));
         }
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task A_request_to_a_frozen_leader_ends_after_the_proxy_timeout()
+    {
+        using TcpListener frozen = new(IPAddress.Loopback, 0);
+        frozen.Start();
+        await using HttpNode follower = await HttpNode.StartAsync(
+            FreePorts.Endpoints(1)[0],
+            builder =>
+            {
+                Configure(builder);
+                builder.Configuration["Cluster:Forwarding:ProxyTimeout"] = "00:00:00.300";
+            },
+            Map);
+        follower.Host.Follows($"http://{frozen.LocalEndpoint}", term: 1);
+
+        using HttpResponseMessage response = await _http.GetAsync($"{follower.Endpoint}/orders/lines", Cancelled);
+
+        Assert.Equal(HttpStatusCode.GatewayTimeout, response.StatusCode);
     }
 
     [Fact(Timeout = 120_000)]

@@ -42,6 +42,7 @@ public sealed partial class Alerts
             ("histogram", "s") => [$"{name}_seconds_bucket", $"{name}_seconds_count"],
             ("gauge", "1") => [$"{name}_ratio"],
             ("gauge", "s") => [$"{name}_seconds"],
+            ("gauge", "By") => [$"{name}_bytes"],
             _ => [name],
         };
         string[] labels = instrument.Groups["tags"].Value.Split([',', '`', ' '], StringSplitOptions.RemoveEmptyEntries);

@@ -93,6 +93,23 @@ public sealed class Starting
 
     [Fact]
     [Trait("Suite", "Full")]
+    public async Task A_misspelled_cluster_setting_ends_it_with_one_message_that_suggests_the_name()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-setting-");
+
+        CommandRun run = await CommandRun.ToEndAsync(
+            OrderSystemProcess.Program,
+            "--port", $"{FreePorts.Choose(1)[0]}", "--data", folder.FullName, "--Cluster:Forwarding:MaxRetry=3");
+
+        folder.Delete(recursive: true);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(
+            "Cluster:Forwarding:MaxRetry (did you mean MaxRetries?)",
+            Assert.Single((run.Output + run.Errors).TrimEnd().Split('\n')));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_port_that_another_process_has_ends_it_with_a_sentence()
     {
         await using OrderSystemProcess first = await OrderSystemProcess.StartAsync();

@@ -16,7 +16,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// order in which they are done: the proof of the answer, a space, and a <see cref="ForwardedAnswer"/> as JSON.
 /// </remarks>
 internal sealed class CommandEndpoint(
-    ForwardedCommandRunner runner,
+    RemoteCommands remote,
     PeerProof proof,
     FailedCallers failedCallers,
     IOptions<RaftClusterConfiguration> cluster,
@@ -152,18 +152,8 @@ internal sealed class CommandEndpoint(
     private async Task<ForwardedAnswer> RunAsync(
         ForwardedCommand command, int index, CancellationToken cancellationToken)
     {
-        try
-        {
-            ForwardedAnswer answer =
-                await runner.RunAsync(command.AsReceived(), cancellationToken).ConfigureAwait(false);
-            return answer.Index == index ? answer : answer with { Index = index };
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
-            return ForwardedAnswer.Unknown(command, "An error occurred on the leader. See its log for details.")
-                with { Index = index };
-        }
+        ForwardedAnswer answer = await remote.RunAsync(command, cancellationToken).ConfigureAwait(false);
+        return answer.Index == index ? answer : answer with { Index = index };
     }
 
     private void Write(PipeWriter writer, ForwardedAnswer answer, string requestProof)

@@ -103,13 +103,12 @@ internal sealed class ForwardedCommandRunner(
                 command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes"));
         }
 
+        if (FindBegun(command, target) is { } begun)
+            return await begun.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
+
         ClusterStatus status = coordinator.Status;
         if (status.LeadershipTerm is null && !command.IsForThisNode)
-        {
-            return FindBegun(command, target) is { } begun
-                ? await begun.Answer.WaitAsync(cancellationToken).ConfigureAwait(false)
-                : Redirect(command, status);
-        }
+            return Redirect(command, status);
 
         object message;
         try
@@ -168,7 +167,7 @@ internal sealed class ForwardedCommandRunner(
 
     // A leader that hands over finishes its commands. Unless a transaction records an answer, no other node has it.
     private RecordedAnswer? FindBegun(ForwardedCommand command, CommandTarget target) =>
-        command is { BegunTerm: not null, RecordedSince: null }
+        command is { BegunTerm: not null, RecordedSince: null, IsForThisNode: false }
             ? Volatile.Read(ref _answers)?.Find(new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
             : null;
 

@@ -4,7 +4,8 @@ namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>
 /// Rejects requests to the node endpoints if they come from outside
-/// <see cref="RaftClusterConfiguration.AllowedNetworks"/>.
+/// <see cref="RaftClusterConfiguration.AllowedNetworks"/>, or arrive on a port other than
+/// <see cref="RaftClusterConfiguration.AllowedPort"/>.
 /// </summary>
 internal sealed class NetworkGuard(
     IOptions<RaftClusterConfiguration> cluster, FailedCallers failedCallers, ILogger<NetworkGuard> logger)
@@ -25,15 +26,30 @@ internal sealed class NetworkGuard(
         next(application);
     };
 
-    /// <summary>Answers 403 if the request comes from another network.</summary>
+    /// <summary>Answers 404 on another port, and 403 if the request comes from another network.</summary>
     /// <returns>True if the request is answered.</returns>
     public bool Refuses(HttpContext context)
     {
+        if (RefusesPort(context))
+            return true;
         if (_allowed.Length == 0 || IsAllowed(context.Connection.RemoteIpAddress))
             return false;
         if (failedCallers.Refuse(context) is { } caller)
             ForwardingLog.Refused(logger, caller, "its address is not in Cluster:AllowedNetworks");
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
+        return true;
+    }
+
+    /// <summary>Answers 404 if the connection was made to another port. No header affects this.</summary>
+    /// <returns>True if the request is answered.</returns>
+    public bool RefusesPort(HttpContext context)
+    {
+        int port = context.Connection.LocalPort;
+        if (cluster.Value.AllowedPort is not { } allowed || port == allowed)
+            return false;
+        if (failedCallers.Refuse(context) is { } caller)
+            ForwardingLog.Refused(logger, caller, $"it arrived on port {port}, but Cluster:AllowedPort is {allowed}");
+        context.Response.StatusCode = StatusCodes.Status404NotFound;
         return true;
     }
 

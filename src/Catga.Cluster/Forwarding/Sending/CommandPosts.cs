@@ -4,7 +4,7 @@ using Catga.Background;
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Posts commands to other nodes. Commands that wait at the same moment share a request.</summary>
-internal sealed class CommandPosts : IDisposable
+internal sealed class CommandPosts : ICommandPosts, IDisposable
 {
     private readonly ConcurrentDictionary<string, NodePosts> _nodes = new(StringComparer.Ordinal);
     private readonly HttpClient _http;
@@ -28,12 +28,6 @@ internal sealed class CommandPosts : IDisposable
         _refused = refused;
     }
 
-    /// <summary>Sends a command to a node, and waits for the answer.</summary>
-    /// <param name="endpoint">The node, like <c>http://node1:5000</c>.</param>
-    /// <param name="command">The command.</param>
-    /// <param name="limit">How long to wait. A later attempt finds the command running, and gets its answer.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The node's answer. Without one, it tells whether the command can have run.</returns>
     public async Task<ForwardedAnswer> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {

@@ -27,11 +27,16 @@ internal sealed class CommandSender(
     /// <see cref="ClusterGate.LeaderIsHere"/>. Null for a command that can also run here.
     /// </param>
     /// <param name="cancellationToken">Cancelled when nobody waits for the answer.</param>
+    public ValueTask<ForwardedAnswer> SendAsync(
+        ForwardedCommand command, string? leader, CancellationToken cancellationToken) =>
+        SendAsync(command, leader, customPosts: null, cancellationToken);
+
+    /// <summary>Sends a command through a custom transport, or with HTTP if there is none.</summary>
     public async ValueTask<ForwardedAnswer> SendAsync(
-        ForwardedCommand command, string? leader, CancellationToken cancellationToken)
+        ForwardedCommand command, string? leader, ICommandPosts? customPosts, CancellationToken cancellationToken)
     {
         ClusterStatus status = coordinator.Status;
-        Attempts attempts = new(runner.DemandRecord(command, status), leader, status, clock);
+        Attempts attempts = new(runner.DemandRecord(command, status), leader, status, customPosts ?? posts, clock);
 
         // A bus can allow more time than all retries take. Its command is waited for as long as it runs.
         bool hasOwnTime = command.Timeout > _options.Timeout;
@@ -66,7 +71,7 @@ internal sealed class CommandSender(
                 Delay = options.RetryDelay,
                 BackoffType = DelayBackoffType.Exponential,
                 UseJitter = true,
-                MaxDelay = options.RetryDelay * 20,
+                MaxDelay = options.MaxRetryDelay,
             });
         }
 
@@ -106,6 +111,8 @@ internal sealed class CommandSender(
         ClusterStatus? view = coordinator.Status;
         if (attempts.IsRetry)
             attempts.LookAt(view); // The leader may have changed during the delay.
+        if (await AskFormerLeaderAsync(attempts, view, cancellationToken).ConfigureAwait(false) is { } found)
+            return found;
         if (attempts.Leader is null)
         {
             view = await queue.WaitAsync(attempts.Left, cancellationToken).ConfigureAwait(false);
@@ -118,10 +125,7 @@ internal sealed class CommandSender(
         ForwardedAnswer answer;
         if (attempts.Leader is { } leader)
         {
-            TimeSpan limit = command.Timeout < _options.AttemptTimeout ? command.Timeout : _options.AttemptTimeout;
-            answer = await posts.SendAsync(leader, command, limit, cancellationToken).ConfigureAwait(false);
-            ForwardingLog.Attempted(
-                logger, command.Message, command.CommandId, leader, answer.Outcome, answer.Error);
+            answer = await PostAsync(attempts, leader, cancellationToken).ConfigureAwait(false);
         }
         else if (attempts.CanRunHere || command is { BegunTerm: not null, RecordedSince: not null })
         {
@@ -134,119 +138,39 @@ internal sealed class CommandSender(
             return ForwardedAnswer.NotExecuted(ClusterGate.LeaderIsHere(command.CommandId));
         }
 
-        if (answer.Node is { } node)
-            nodes.Note(node);
-        return attempts.Learn(answer, isLast: command.Timeout < _options.AttemptTimeout);
+        return Learn(attempts, answer);
     }
 
-    /// <summary>What the attempts to send one command have learned.</summary>
-    private sealed class Attempts(ForwardedCommand command, string? leader, ClusterStatus status, TimeProvider clock)
+    /// <summary>Asks the node that began the command. A leader finishes its commands before it hands over.</summary>
+    /// <returns>Null if there is no such node, or if it has no answer.</returns>
+    private async ValueTask<ForwardedAnswer?> AskFormerLeaderAsync(
+        Attempts attempts, ClusterStatus view, CancellationToken cancellationToken)
     {
-        private readonly long _start = clock.GetTimestamp();
-        private readonly TimeSpan _timeout = command.Timeout;
+        if (attempts.TakeFormerLeader() is not { } former)
+            return null;
 
-        // Of two nodes that name a leader, the one with the higher term is right.
-        private long _term;
+        attempts.Next(view);
+        ForwardedAnswer answer = await PostAsync(attempts, former, cancellationToken).ConfigureAwait(false);
+        if (answer is { Failure: null, Outcome: not ForwardedOutcome.NotExecuted })
+            return Learn(attempts, answer);
+        return attempts.Left > TimeSpan.Zero ? null : attempts.GiveUp("No leader accepted the command in time.");
+    }
 
-        // The term in which the leader is known to lead; 0 if it is not known. The status can name a newer leader.
-        private long _leaderTerm = leader == status.LeaderEndpoint ? status.Term : 0;
+    private async ValueTask<ForwardedAnswer> PostAsync(
+        Attempts attempts, string endpoint, CancellationToken cancellationToken)
+    {
+        ForwardedCommand command = attempts.Command;
+        TimeSpan limit = command.Timeout < _options.AttemptTimeout ? command.Timeout : _options.AttemptTimeout;
+        ForwardedAnswer answer =
+            await attempts.Posts.SendAsync(endpoint, command, limit, cancellationToken).ConfigureAwait(false);
+        ForwardingLog.Attempted(logger, command.Message, command.CommandId, endpoint, answer.Outcome, answer.Error);
+        return answer;
+    }
 
-        // Why the attempts have failed, as a sentence. The last one often just runs out of time.
-        private string? _cause;
-
-        public ForwardedCommand Command { get; private set; } = command;
-
-        /// <summary>Cancelled when this node learns of another leader than the one that the attempts know.</summary>
-        public CancellationToken NewLeader { get; set; }
-
-        public bool IsRetry { get; private set; }
-
-        /// <summary>Whether the command may be running, and the last attempt has learned nothing about it.</summary>
-        public bool IsUnanswered { get; private set; }
-
-        /// <summary>Whether this node runs the command if it leads.</summary>
-        public bool CanRunHere { get; } = leader is null;
-
-        /// <summary>Where the next attempt goes; null when no other node is known to lead.</summary>
-        public string? Leader { get; private set; } = leader;
-
-        public TimeSpan Left => _timeout - clock.GetElapsedTime(_start);
-
-        public void LookAt(ClusterStatus view)
-        {
-            if (Leader is not null && view.Term < _term)
-                return;
-            (Leader, _leaderTerm) = (view.IsSelf ? null : view.LeaderEndpoint, view.Term);
-            _term = Math.Max(_term, view.Term);
-        }
-
-        /// <summary>The command as the next attempt sends it.</summary>
-        public ForwardedCommand Next(ClusterStatus view)
-        {
-            // As long as no attempt can have run, no record can lie before the newest index.
-            bool isRecorded = Command.RecordedSince is not null;
-            IsRetry = true;
-            return Command = Command with
-            {
-                Age = clock.GetElapsedTime(_start),
-                Timeout = Left,
-                RecordedSince = isRecorded && Command.BegunTerm is null ? view.CommitIndex : Command.RecordedSince,
-            };
-        }
-
-        /// <summary>Takes in an answer.</summary>
-        /// <param name="answer">The answer.</param>
-        /// <param name="isLast">Whether the attempt had only the rest of the command's time.</param>
-        /// <returns>The answer as the sender sees it.</returns>
-        public ForwardedAnswer Learn(ForwardedAnswer answer, bool isLast)
-        {
-            if (!answer.IsLate)
-                _cause = answer.Failure ?? answer.Error?.Message;
-            else if (_cause is null || !isLast)
-                _cause = answer.Failure;
-            IsUnanswered =
-                answer.MayRetry && (answer.Outcome == ForwardedOutcome.Unknown || Command.BegunTerm is not null);
-            if (answer.Outcome == ForwardedOutcome.Unknown)
-            {
-                Command = Command with { BegunTerm = Command.BegunTerm ?? _leaderTerm };
-
-                // When the command ran, its answer is recorded, and a later leader finds it.
-                bool isRecorded = Command.RecordedSince is not null && !answer.IsFinal;
-                answer = answer with { MayRetry = answer.MayRetry || isRecorded };
-            }
-
-            if (answer.Outcome == ForwardedOutcome.NotRecordable)
-                Command = Command with { RecordedSince = null };
-            if (answer.Error?.Code == ClusterErrorCodes.NotLeader && answer.Outcome == ForwardedOutcome.NotExecuted)
-            {
-                if (answer.Term >= _term)
-                {
-                    _term = _leaderTerm = answer.Term;
-                    Leader = answer.Leader == Leader ? null : answer.Leader;
-                }
-
-                _cause = "No node accepted the command as the leader.";
-                answer = answer with { Error = ClusterErrors.NoLeader(_cause) };
-            }
-
-            return answer;
-        }
-
-        /// <summary>Ends the attempts, because no further one is possible.</summary>
-        public ForwardedAnswer GiveUp(string reason) =>
-            ForwardedAnswer.NotExecuted(AddCause(ClusterErrors.NoLeader(reason)));
-
-        /// <summary>Turns the answer to the last attempt into that of the command.</summary>
-        public ForwardedAnswer Conclude(ForwardedAnswer last)
-        {
-            if (last.Outcome != ForwardedOutcome.NotExecuted || Command.BegunTerm is null)
-                return last;
-
-            ForwardedAnswer unknown = ForwardedAnswer.Unknown(Command, $"No response arrived within {Command.Limit}.");
-            return unknown with { Error = AddCause(unknown.Error!) };
-        }
-
-        private CatgaError AddCause(CatgaError error) =>
-            _cause is null ? error : error with { Message = $"{error.Message} The last failure was: {_cause}" };
+    private ForwardedAnswer Learn(Attempts attempts, ForwardedAnswer answer)
+    {
+        if (answer.Node is { } node)
+            nodes.Note(node);
+        return attempts.Learn(answer, isLast: attempts.Command.Timeout < _options.AttemptTimeout);
     }
 }

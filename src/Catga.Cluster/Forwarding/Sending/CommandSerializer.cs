@@ -65,6 +65,7 @@ internal sealed class CommandSerializer(
             Message = registry.GetName(type),
             Body = body,
             RefusesLostValues = values.RefusesLostValues(type),
+            IsRepeatable = request is IRepeatable,
             Timeout = context.Timeout,
             Caller = context.Caller,
             Origin = context.Origin,

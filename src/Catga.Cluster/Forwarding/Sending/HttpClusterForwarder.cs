@@ -22,15 +22,27 @@ internal sealed class HttpClusterForwarder(
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CancellationToken cancellationToken = default)
         where TRequest : IRequest<TResponse> =>
-        ForwardAsync<TRequest, TResponse>(
-            request, leaderEndpoint, CommandContext.Of(request, _options.Timeout, caller, clock), cancellationToken);
+        ForwardAsync<TRequest, TResponse>(request, leaderEndpoint, context: null, customPosts: null, cancellationToken);
 
-    public async Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
+    public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CommandContext context, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>
     {
-        ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(context);
+        return ForwardAsync<TRequest, TResponse>(request, leaderEndpoint, context, null, cancellationToken);
+    }
+
+    /// <summary>Forwards a request through a custom transport, or with HTTP if there is none.</summary>
+    public async Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
+        TRequest request,
+        string leaderEndpoint,
+        CommandContext? context,
+        ICommandPosts? customPosts,
+        CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        context ??= CommandContext.Of(request, _options.Timeout, caller, clock);
         if (serializer.Write(request, typeof(TResponse), context, out ForwardedCommand? command) is { } refusal)
             return refusal;
 
@@ -41,7 +53,8 @@ internal sealed class HttpClusterForwarder(
         ForwardedAnswer? answer = null;
         try
         {
-            answer = await sender.SendAsync(command, leaderEndpoint, cancellationToken).ConfigureAwait(false);
+            answer = await sender.SendAsync(command, leaderEndpoint, customPosts, cancellationToken)
+                .ConfigureAwait(false);
             return serializer.Read<TResponse>(command, answer);
         }
         finally

@@ -120,6 +120,8 @@ internal sealed class NodeConnection(string endpoint, HttpClient http, PeerProof
     {
         HttpStatusCode.Unauthorized => "Check that Cluster:Secret is the same on both nodes",
         HttpStatusCode.Forbidden => "Check that its Cluster:AllowedNetworks contains the address of this node",
+        HttpStatusCode.NotFound =>
+            $"Check its Cluster:AllowedPort, and that no proxy or other program handles {CommandEndpoint.Path}",
         HttpStatusCode.BadRequest =>
             "If it runs an earlier version of Catga, add the host of this address to its AllowedHosts",
         _ => $"Check that no proxy or other program handles {CommandEndpoint.Path}",

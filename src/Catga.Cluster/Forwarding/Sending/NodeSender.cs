@@ -31,11 +31,14 @@ internal sealed class NodeSender(
             return await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
 
         long start = clock.GetTimestamp();
-        bool mayHaveRun = false;
+        string? loss = null; // Why the most recent attempt that may have run has no answer.
         ForwardedAnswer answer = await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        if (answer.Outcome == ForwardedOutcome.NotExecuted && mayHaveRun)
-            return ForwardedAnswer.Unknown(command, "No response arrived within Cluster:Forwarding:Timeout.");
+        if (answer.Outcome == ForwardedOutcome.NotExecuted && loss is not null)
+        {
+            bool isLate = clock.GetElapsedTime(start) >= command.Timeout;
+            return ForwardedAnswer.Unknown(command, isLate ? $"No response arrived within {command.Limit}." : loss);
+        }
 
         // A node that cannot be reached does not mean that there is no leader.
         return answer.Error is { Code: ClusterErrorCodes.NoLeader } error
@@ -52,11 +55,12 @@ internal sealed class NodeSender(
                     CatgaError.Unavailable($"{member.Endpoint} did not respond in time."));
             }
 
-            ForwardedCommand attempt = command with { Age = age, Timeout = left, BegunTerm = mayHaveRun ? 0 : null };
+            ForwardedCommand attempt = command with { Age = age, Timeout = left, BegunTerm = loss is null ? null : 0 };
             TimeSpan limit = left < _attemptTimeout ? left : _attemptTimeout;
             ForwardedAnswer latest =
                 await posts.SendAsync(member.Endpoint, attempt, limit, cancellationToken).ConfigureAwait(false);
-            mayHaveRun |= latest.Outcome == ForwardedOutcome.Unknown;
+            if (latest.Outcome == ForwardedOutcome.Unknown)
+                loss = latest.Failure ?? "An earlier attempt may have run.";
             return latest with { MayRetry = latest.MayRetry && IsConnected(member.Endpoint) };
         }
     }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Catga.Cluster.Forwarding;
 using Catga.Execution;
 using Microsoft.Extensions.Logging;
 
@@ -122,7 +123,8 @@ public sealed class ClusterGate
                     (next, request),
                     cancellationToken).ConfigureAwait(false);
                 check?.CheckLocalRun(typeof(TRequest), outcome.Result, _clock.GetElapsedTime(begun));
-                if (outcome.End != CommandEnd.NothingDone)
+                bool isRepeated = outcome.End == CommandEnd.Unknown && canForward && request is IRepeatable;
+                if (outcome.End != CommandEnd.NothingDone && !isRepeated)
                     return outcome.Result;
                 if (_coordinator.Status.IsSelf)
                     await Task.Delay(PauseAfterChange, _clock, cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Jobs;
 using Catga.Outbox;
@@ -101,9 +102,16 @@ public sealed class ObservedCluster : IAsyncLifetime
     {
         StoreClusterTests.Configure(builder);
         builder.Services.AddRequestHandler<Restock, Unit, RestockHandler>().AddJobs();
+        builder.Services.AddSingletonTasks<IdleTask>(keys: []);
         builder.Services.AddOpenTelemetry()
             .WithTracing(tracing => tracing.AddCatgaInstrumentation())
             .WithMetrics(metrics => metrics.AddCatgaInstrumentation());
+    }
+
+    internal sealed class IdleTask : IKeyedTask
+    {
+        public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken) =>
+            Task.Delay(Timeout.Infinite, cancellationToken);
     }
 
     internal sealed record Restock : ICommand;

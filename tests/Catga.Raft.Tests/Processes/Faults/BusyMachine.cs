@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Catga.Raft.Tests.Processes.Harness;
 using Catga.Raft.Tests.Processes.Oracle;
+using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Processes.Faults;

@@ -1,12 +1,12 @@
 using System.Diagnostics;
 
-namespace Catga.Raft.Tests.Processes.Harness;
+namespace Catga.TestKit.Processes;
 
 /// <summary>
 /// Processes that use all processor time that they get. They belong to the session of the tests, as the nodes do.
 /// The kernel can give each session an equal share of the processor, and the nodes must not have one of their own.
 /// </summary>
-internal sealed class BusyLoops : IAsyncDisposable
+public sealed class BusyLoops : IAsyncDisposable
 {
     // A loop ends by itself when the tests are gone, whatever ended them.
     private const string Loop =

@@ -1,0 +1,45 @@
+using System.Text;
+
+namespace Catga.Cluster.Forwarding.Custom;
+
+/// <summary>Writes and reads the signed messages that a custom forwarder transports.</summary>
+/// <remarks>
+/// A request consists of the header that <see cref="PeerProof"/> creates, a line feed, and a
+/// <see cref="ForwardedCommand"/> as JSON. A reply consists of its proof, a <see cref="ReplyKind"/>, and the content.
+/// </remarks>
+internal static class CustomMessages
+{
+    public static byte[] WriteRequest(string header, ReadOnlySpan<byte> body) =>
+        [.. Encoding.ASCII.GetBytes(header), (byte)'\n', .. body];
+
+    /// <summary>Splits a request. The header of a malformed request is empty.</summary>
+    public static (string Header, ReadOnlyMemory<byte> Body) ReadRequest(ReadOnlyMemory<byte> message) =>
+        message.Span.IndexOf((byte)'\n') is >= 0 and var end
+            ? (Encoding.ASCII.GetString(message.Span[..end]), message[(end + 1)..])
+            : ("", message);
+
+    public static byte[] WriteReply(PeerProof proof, ProvedRequest request, ReplyKind kind, ReadOnlySpan<byte> content)
+    {
+        byte[] reply = [.. new byte[PeerProof.Length], (byte)kind, .. content];
+        proof.SignAnswer(request.Proof, reply.AsSpan(PeerProof.Length), reply.AsSpan(0, PeerProof.Length));
+        return reply;
+    }
+
+    /// <summary>Splits the reply to the request with the given header.</summary>
+    /// <returns>Null if no node of this cluster has signed the reply.</returns>
+    public static (ReplyKind Kind, ReadOnlyMemory<byte> Content)? ReadReply(
+        PeerProof proof, string header, ReadOnlyMemory<byte> reply) =>
+        reply.Length > PeerProof.Length
+        && proof.IsAnswer(header[^PeerProof.Length..], reply.Span[PeerProof.Length..], reply.Span[..PeerProof.Length])
+            ? ((ReplyKind)reply.Span[PeerProof.Length], reply[(PeerProof.Length + 1)..])
+            : null;
+}
+
+internal enum ReplyKind
+{
+    /// <summary>Nothing ran, because the request was not for this process. The content is the process number.</summary>
+    Number = 'n',
+
+    /// <summary>The content is a <see cref="ForwardedAnswer"/> as JSON.</summary>
+    Answer = 'a',
+}

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using System.Text;
+using System.Text.Json;
+using Catga.Cluster.Forwarding.Receiving;
+using Catga.Cluster.Forwarding.Sending;
+using Catga.Raft.Hosting.Transport;
+
+namespace Catga.Cluster.Forwarding.Custom;
+
+/// <summary>Connects the transport of a custom forwarder to the built-in sender and runner.</summary>
+internal sealed class ForwardingProtocol(
+    HttpClusterForwarder forwarder,
+    RemoteCommands commands,
+    PeerProof proof,
+    TimeProvider clock,
+    ILogger<ForwardingProtocol> logger)
+    : IForwardingProtocol
+{
+    private const string Caller = "a caller of the custom forwarder";
+
+    private readonly ConcurrentDictionary<string, string> _numbers = new(StringComparer.Ordinal);
+    private readonly LogThrottle _logThrottle = new(clock);
+
+    public Task<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
+        TRequest request,
+        string leaderEndpoint,
+        CommandContext? context,
+        ForwardingCall transport,
+        CancellationToken cancellationToken = default)
+        where TRequest : IRequest<TResponse>
+    {
+        ArgumentNullException.ThrowIfNull(leaderEndpoint);
+        ArgumentNullException.ThrowIfNull(transport);
+        return forwarder.ForwardAsync<TRequest, TResponse>(
+            request, leaderEndpoint, context, new CustomPosts(transport, _numbers, proof, clock), cancellationToken);
+    }
+
+    public async Task<ReadOnlyMemory<byte>> ReceiveAsync(
+        ReadOnlyMemory<byte> message, CancellationToken cancellationToken = default)
+    {
+        (string header, ReadOnlyMemory<byte> body) = CustomMessages.ReadRequest(message);
+        if (proof.Check(header, out ProvedRequest? request) is { } reason)
+            return Reject(reason);
+        if (request!.Recipient != proof.Number)
+            return CustomMessages.WriteReply(proof, request, ReplyKind.Number, Encoding.ASCII.GetBytes(proof.Number));
+        if (!PeerProof.Covers(request, body.Span))
+            return Reject("its body does not match its signature");
+        if (!proof.IsNew(request))
+            return Reject("it is a replay of an earlier request");
+
+        ForwardedCommand command = JsonSerializer.Deserialize(body.Span, ForwardingJson.Default.ForwardedCommand)!;
+
+        // The command replaces the current HTTP context and activity, which the transport may still need.
+        Task<ForwardedAnswer> running;
+        using (ExecutionContext.SuppressFlow())
+            running = Task.Run(() => commands.RunAsync(command, cancellationToken), cancellationToken);
+        byte[] answer = JsonSerializer.SerializeToUtf8Bytes(
+            await running.ConfigureAwait(false), ForwardingJson.Default.ForwardedAnswer);
+        return CustomMessages.WriteReply(proof, request, ReplyKind.Answer, answer);
+    }
+
+    private ReadOnlyMemory<byte> Reject(string reason)
+    {
+        if (_logThrottle.ShouldLog(reason, reason))
+            ForwardingLog.Refused(logger, Caller, reason);
+        return ReadOnlyMemory<byte>.Empty;
+    }
+}
