@@ -1,6 +1,6 @@
 namespace Catga.Cluster.Engines;
 
-/// <summary>An engine whose elections take longer than a lock lasts. It lets holders keep their locks meanwhile.</summary>
+/// <summary>An engine whose elections take longer than a lock lasts. Holders keep their locks meanwhile.</summary>
 /// <remarks>
 /// The leader and the holders follow one rule. If the leader has been silent in the store of the leases, its locks stay
 /// taken for a full time to live after the silence. So a holder that sees this silence can count it as a renewal. If
