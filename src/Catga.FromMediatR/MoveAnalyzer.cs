@@ -13,41 +13,47 @@ internal sealed class MoveAnalyzer : DiagnosticAnalyzer
     private static readonly DiagnosticDescriptor CanMove = new(
         Movable,
         "A file uses MediatR",
-        "This file uses MediatR. \"dotnet format analyzers --diagnostics CATGA201\" moves the solution to Catga.",
+        "This file uses MediatR. \"dotnet format analyzers --diagnostics CATGA201\" converts the solution.",
         "Catga.FromMediatR",
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
         helpLinkUri: FileMove.Guide);
 
-    private static readonly DiagnosticDescriptor NeedsHand = new(
+    private static readonly DiagnosticDescriptor NeedsManualChange = new(
         "CATGA202",
-        "A use of MediatR needs a change by hand",
+        "A use of MediatR needs a manual change",
         "{0}",
         "Catga.FromMediatR",
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
         helpLinkUri: FileMove.Guide + FileMove.Section);
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [CanMove, NeedsHand];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [CanMove, NeedsManualChange];
 
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+
+        // The code of Razor files is generated.
+        context.ConfigureGeneratedCodeAnalysis(
+            GeneratedCodeAnalysisFlags.Analyze | GeneratedCodeAnalysisFlags.ReportDiagnostics);
         context.RegisterCompilationStartAction(static start =>
         {
-            if (ProjectFacts.From(start.Compilation) is { } project)
+            if (ProjectFacts.From(start.Compilation, new([start.Compilation], isComplete: false), []) is { } project)
                 start.RegisterSemanticModelAction(file => Report(file, project));
         });
     }
 
     private static void Report(SemanticModelAnalysisContext context, ProjectFacts project)
     {
-        FileMove move = MovePlanner.Plan(context.SemanticModel, project, context.CancellationToken);
         SyntaxTree file = context.SemanticModel.SyntaxTree;
+        if (context.IsGeneratedCode && RazorFile.SourceOf(file) is null)
+            return;
+
+        FileMove move = MovePlanner.Plan(context.SemanticModel, project, context.CancellationToken);
         if (move.Edits.ToChanges() is [var first, ..])
             context.ReportDiagnostic(Diagnostic.Create(CanMove, file.GetLocation(first.Span)));
         foreach ((SyntaxNode place, string advice) in move.LeftOver)
-            context.ReportDiagnostic(Diagnostic.Create(NeedsHand, place.GetLocation(), advice));
+            context.ReportDiagnostic(Diagnostic.Create(NeedsManualChange, place.GetLocation(), advice));
     }
 }

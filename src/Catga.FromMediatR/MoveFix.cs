@@ -23,33 +23,59 @@ internal sealed class MoveFix : CodeFixProvider
         return Task.CompletedTask;
     }
 
-    private static CodeAction Move(Solution solution, IEnumerable<Document> documents) =>
+    private static CodeAction Move(Solution solution, IEnumerable<TextDocument> documents) =>
         CodeAction.Create(Title, token => MoveAsync(solution, documents, token), Title);
 
     // Each file is read as it was before, because a half-moved solution does not compile.
     private static async Task<Solution> MoveAsync(
-        Solution solution, IEnumerable<Document> documents, CancellationToken cancellationToken)
+        Solution solution, IEnumerable<TextDocument> documents, CancellationToken cancellationToken)
     {
-        foreach (IGrouping<Project, Document> project in documents.GroupBy(document => document.Project))
+        Dictionary<ProjectId, Compilation> projects = [];
+        foreach (Project project in solution.Projects)
         {
-            Compilation? compilation = await project.Key.GetCompilationAsync(cancellationToken).ConfigureAwait(false);
-            if (compilation is null || ProjectFacts.From(compilation) is not { } facts)
+            if (await project.GetCompilationAsync(cancellationToken).ConfigureAwait(false) is CSharpCompilation found)
+                projects[project.Id] = found;
+        }
+
+        SolutionFacts all = new(projects.Values, isComplete: true);
+        foreach (IGrouping<ProjectId, TextDocument> project in documents.GroupBy(document => document.Project.Id))
+        {
+            if (!projects.TryGetValue(project.Key, out Compilation? compilation))
                 continue;
 
-            foreach (Document document in project)
-            {
-                SemanticModel? model = await document.GetSemanticModelAsync(cancellationToken).ConfigureAwait(false);
-                if (model is null || ProjectFacts.IsOfBuild(model.SyntaxTree))
-                    continue;
+            ILookup<string?, SyntaxTree> files = compilation.SyntaxTrees.ToLookup<SyntaxTree, string?>(
+                file => RazorFile.SourceOf(file) ?? (ProjectFacts.IsOfBuild(file) ? "" : file.FilePath),
+                StringComparer.Ordinal);
+            if (ProjectFacts.From(compilation, all, project.SelectMany(each => files[each.FilePath])) is not { } facts)
+                continue;
 
-                FileMove move = MovePlanner.Plan(model, facts, cancellationToken);
-                if (move.Edits.ToChanges() is [_, ..] changes)
-                    solution = solution.WithDocumentText(document.Id, move.Text.WithChanges(changes));
+            foreach (TextDocument document in project)
+            {
+                if (files[document.FilePath].FirstOrDefault() is { } file)
+                {
+                    FileMove move = MovePlanner.Plan(compilation.GetSemanticModel(file), facts, cancellationToken);
+                    solution = await ApplyAsync(solution, document, move, cancellationToken).ConfigureAwait(false);
+                }
             }
         }
 
         return solution;
     }
+
+    private static async Task<Solution> ApplyAsync(
+        Solution solution, TextDocument document, FileMove move, CancellationToken cancellationToken)
+    {
+        SourceText before = await document.GetTextAsync(cancellationToken).ConfigureAwait(false);
+        SourceText after = document is Document
+            ? before.WithChanges(move.Edits.ToChanges())
+            : RazorFile.Convert(move, before);
+        return after.ContentEquals(before) ? solution
+            : document is Document ? solution.WithDocumentText(document.Id, after)
+            : solution.WithAdditionalDocumentText(document.Id, after);
+    }
+
+    private static IEnumerable<TextDocument> FilesOf(Project project) =>
+        project.AdditionalDocuments.Concat(project.Documents);
 
     private sealed class AllAtOnce : FixAllProvider
     {
@@ -58,9 +84,8 @@ internal sealed class MoveFix : CodeFixProvider
             context.Scope switch
             {
                 FixAllScope.Document => [context.Document!],
-                FixAllScope.Project => context.Project.Documents,
-                _ => context.Solution.Projects.Where(project => project.Language == LanguageNames.CSharp)
-                    .SelectMany(project => project.Documents),
+                FixAllScope.Project => FilesOf(context.Project),
+                _ => context.Solution.Projects.SelectMany(FilesOf),
             }));
     }
 }

@@ -34,6 +34,15 @@ internal static class Calls
             return;
         }
 
+        if (IsInExpressionTree(move, call) && Mocks.FindSetup(move, call) is null)
+        {
+            // The call stays as it is, so that the build fails until the user has changed it.
+            move.Renamed.Add(name);
+            move.Leave(name, "This call is in an expression tree, which a library such as Hangfire reads instead of "
+                + $"running it. Call {NewNameOf(method)} in a method of your own, and call that method here.");
+            return;
+        }
+
         bool isEvent = method.Name == "Publish" || kind == HandlerKind.Notification;
         ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
         move.Edits.Replace(response is null && !isEvent ? name.Span : name.Identifier.Span, NewNameOf(method));
@@ -45,6 +54,11 @@ internal static class Calls
         if (kind is HandlerKind.Behavior or HandlerKind.StreamBehavior)
             ConvertNext(move, call, method);
     }
+
+    private static bool IsInExpressionTree(FileMove move, SyntaxNode call) => call.Ancestors().Any(each =>
+        each is LambdaExpressionSyntax or QueryExpressionSyntax
+        && move.Model.GetTypeInfo(each).ConvertedType?.Name
+            is "Expression" or "LambdaExpression" or "IQueryable" or "IOrderedQueryable");
 
     private static void KeepTask(FileMove move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
@@ -75,7 +89,7 @@ internal static class Calls
         if (move.SymbolOf(next) is IParameterSymbol { ContainingSymbol: IMethodSymbol caller }
             && MediatRSymbols.KindOf(caller) == HandlerKind.Behavior)
         {
-            move.Leave(call, "Pass next on to this behavior as it is.");
+            move.Leave(call, "Pass next to this behavior unchanged.");
             return;
         }
 

@@ -1,6 +1,6 @@
 namespace Catga.FromMediatR.Converting;
 
-/// <summary>The move of one file: its changes, and what is left for a person.</summary>
+/// <summary>The move of one file: its changes, and the places that need manual changes.</summary>
 internal sealed class FileMove(SemanticModel model, ProjectFacts project)
 {
     internal const string Guide = "https://github.com/catga/catga/blob/main/docs/guides/migration-from-mediatr.md";
@@ -25,9 +25,13 @@ internal sealed class FileMove(SemanticModel model, ProjectFacts project)
     /// <summary>The names of called methods that have been dealt with. Their type arguments have not.</summary>
     internal HashSet<SyntaxNode> Renamed { get; } = [];
 
+    internal bool IsRazor { get; } = RazorFile.SourceOf(model.SyntaxTree) is not null;
+
     internal string NewLine => Text.Lines is [var first, _, ..]
         ? Text.ToString(TextSpan.FromBounds(first.End, first.EndIncludingLineBreak))
         : "\n";
+
+    internal static string Warning(string advice) => $"#warning CATGA202: {advice} See {Guide}{Section}";
 
     internal ISymbol? SymbolOf(SyntaxNode node) => model.GetSymbolInfo(node).Symbol;
 
@@ -69,7 +73,7 @@ internal sealed class FileMove(SemanticModel model, ProjectFacts project)
     internal string Lifetime(string name, SyntaxNode place) =>
         $"{Named("Microsoft.Extensions.DependencyInjection", "ServiceLifetime", place)}.{name}";
 
-    /// <summary>Reports a place. The warning above it stays until a person removes it.</summary>
+    /// <summary>Flags a place. The warning above it stays until the user removes it.</summary>
     internal void Leave(SyntaxNode place, string advice)
     {
         TextLine line = Text.Lines.GetLineFromPosition(place.SpanStart);
@@ -77,10 +81,10 @@ internal sealed class FileMove(SemanticModel model, ProjectFacts project)
             return;
 
         LeftOver.Add((place, advice));
-        string warning = $"#warning CATGA202: {advice} See {Guide}{Section}";
+        string warning = Warning(advice);
         IEnumerable<string> above = Text.Lines.Take(line.LineNumber).Reverse().Select(each => each.ToString())
-            .TakeWhile(each => each.StartsWith("#warning", StringComparison.Ordinal) || each.Contains("[Lifetime("));
-        if (!above.Contains(warning, StringComparer.Ordinal))
+            .TakeWhile(each => each.StartsWith("#warning", StringComparison.Ordinal));
+        if (!IsRazor && !above.Contains(warning, StringComparer.Ordinal))
             Edits.After(line.Start, warning + NewLine);
     }
 }

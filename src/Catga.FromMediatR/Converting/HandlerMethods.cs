@@ -7,8 +7,20 @@ internal static class HandlerMethods
     {
         IMethodSymbol? method = move.Model.GetDeclaredSymbol(declaration);
         HandlerKind kind = MediatRSymbols.KindOf(method);
+        if (method is { IsExtensionMethod: true, Name: "SendAsync" or "PublishAsync" or "StreamAsync" }
+            && method.Parameters[0].Type.IsMediator())
+        {
+            move.Leave(declaration, $"Catga's own {method.Name} hides this extension method. Rename it and its calls.");
+        }
+
         if (kind == HandlerKind.None)
             return;
+
+        if (MediatRSymbols.BasesOf(method!.ContainingType).Append(method.ContainingType)
+            .Any(type => !type.GetMembers("HandleAsync").IsEmpty))
+        {
+            move.Leave(declaration, "This class already has a HandleAsync. Rename the other method and its calls.");
+        }
 
         bool isBehavior = kind is HandlerKind.Behavior or HandlerKind.StreamBehavior;
         move.Edits.Replace(declaration.Identifier.Span, move.OfCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
@@ -17,10 +29,10 @@ internal static class HandlerMethods
         if (kind == HandlerKind.VoidRequest && declaration.ExplicitInterfaceSpecifier?.Name is { } contract)
             move.Edits.Before(contract.Span.End - 1, $", {move.Unit(contract)}");
 
-        NextCalls? next = isBehavior ? new(move, declaration, method!) : null;
+        NextCalls? next = isBehavior ? new(move, declaration, method) : null;
         if (kind is not (HandlerKind.Stream or HandlerKind.StreamBehavior))
         {
-            new Returns(move, declaration, method!, kind, next).Convert();
+            new Returns(move, declaration, method, kind, next).Convert();
             ConvertReturnType(move, declaration, kind);
         }
 

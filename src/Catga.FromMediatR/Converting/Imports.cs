@@ -7,6 +7,17 @@ internal static class Imports
     {
         UsingDirectiveSyntax[] all = [.. root.DescendantNodes(IsAroundUsings).OfType<UsingDirectiveSyntax>()];
         ProjectFacts project = move.Project;
+        if (move.IsRazor)
+        {
+            // RazorFile changes the directives. One in _Imports.razor also applies to files that do not need it.
+            bool isImported = all.Any(each => NameOf(each) is "MediatR" or "Catga");
+            if (isImported || move.Imports.Contains("Catga"))
+                Qualify(move);
+            if (isImported || project.ImportsCatga)
+                move.Imports.Remove("Catga");
+            return;
+        }
+
         if (project.Import is { } global && ProjectFacts.IsOfBuild(global.SyntaxTree)
             && move.Imports.Contains("Catga") && IsFirstFile(move))
         {
@@ -21,21 +32,28 @@ internal static class Imports
             Qualify(move);
 
         UsingDirectiveSyntax[] old = Array.FindAll(all, each => each.Alias is null && IsOfMediatR(NameOf(each)));
-        if (project.ImportsCatga && Array.Find(old, each => each == project.Import) is { } kept)
-        {
-            move.Edits.Replace(kept.Name!.Span, "Catga");
-            old = [.. old.Except([kept])];
-        }
+        HashSet<int> added = [];
+        if (project.ImportsCatga && old.Contains(project.Import))
+            added.Add(Add(move, root, Array.FindAll(all, each => each.GlobalKeyword.RawKind > 0), "Catga"));
 
         UsingDirectiveSyntax[] local = Array.FindAll(all, each => each.GlobalKeyword.RawKind == 0);
-        foreach (string space in move.Imports)
-            Add(move, root, local, space);
+        added.UnionWith(move.Imports.Select(space => Add(move, root, local, space)));
         if (local.Length == 0 && move.Imports.Count > 0)
             move.Edits.Before(StartOfCode(root), move.NewLine);
 
         foreach (UsingDirectiveSyntax directive in old)
-            Remove(move, directive, isLast: directive == all[all.Length - 1] && old.Length == all.Length);
+            Remove(move, directive, old, added);
     }
+
+    // A comment at the top of a file stays there, but that of a type stays with the type.
+    internal static int StartOfCode(CompilationUnitSyntax root) => root switch
+    {
+        { AttributeLists: [var attribute, ..] } => attribute.SpanStart,
+        { Members: [BaseNamespaceDeclarationSyntax space, ..] } => space.SpanStart,
+        { Members: [var member, ..] } => member.FullSpan.Start + member.GetLeadingTrivia()
+            .TakeWhile(trivia => trivia.IsKind(SyntaxKind.EndOfLineTrivia)).Sum(trivia => trivia.Span.Length),
+        _ => root.EndOfFileToken.SpanStart,
+    };
 
     private static bool IsAroundUsings(SyntaxNode node) =>
         node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax;
@@ -57,45 +75,48 @@ internal static class Imports
             move.Edits.Before(name.SpanStart, $"{type.ContainingNamespace.ToDisplayString()}.");
     }
 
-    private static void Add(FileMove move, CompilationUnitSyntax root, UsingDirectiveSyntax[] others, string space)
+    // Returns the position of the new line.
+    private static int Add(FileMove move, CompilationUnitSyntax root, UsingDirectiveSyntax[] others, string space)
     {
         bool isSystem = space.StartsWith("System", StringComparison.Ordinal);
         UsingDirectiveSyntax? next = Array.Find(others, each => each.Alias is not null || each.StaticKeyword.RawKind > 0
             || (isSystem == NameOf(each).StartsWith("System", StringComparison.Ordinal)
-                ? string.CompareOrdinal(NameOf(each), space) > 0
+                ? string.Compare(NameOf(each), space, StringComparison.OrdinalIgnoreCase) > 0
                 : isSystem));
         if (others.Length == 0)
         {
             move.Edits.Before(StartOfCode(root), $"using {space};{move.NewLine}");
-            return;
+            return StartOfCode(root);
         }
 
         TextLine line = move.Text.Lines.GetLineFromPosition((next ?? others[others.Length - 1]).SpanStart);
         string indent = move.Break(line.Start).Substring(move.NewLine.Length);
+        string global = others[0].GlobalKeyword.RawKind > 0 ? "global " : "";
         int position = next is null ? line.EndIncludingLineBreak : line.Start;
-        move.Edits.Before(position, $"{indent}using {space};{move.NewLine}");
+        string end = position == line.End ? move.NewLine : "";
+        move.Edits.Before(position, $"{end}{indent}{global}using {space};{move.NewLine}");
+        return position;
     }
 
-    // A comment at the top of a file stays there, but that of a type stays with the type.
-    private static int StartOfCode(CompilationUnitSyntax root) => root switch
+    private static void Remove(
+        FileMove move, UsingDirectiveSyntax directive, UsingDirectiveSyntax[] removed, HashSet<int> added)
     {
-        { AttributeLists: [var attribute, ..] } => attribute.SpanStart,
-        { Members: [BaseNamespaceDeclarationSyntax space, ..] } => space.SpanStart,
-        { Members: [var member, ..] } => member.FullSpan.Start,
-        _ => root.EndOfFileToken.SpanStart,
-    };
-
-    private static void Remove(FileMove move, UsingDirectiveSyntax directive, bool isLast)
-    {
-        TextLine line = move.Text.Lines.GetLineFromPosition(directive.SpanStart);
+        TextLineCollection lines = move.Text.Lines;
+        TextLine line = lines.GetLineFromPosition(directive.SpanStart);
         if (line.ToString().Trim() != directive.ToString())
         {
             move.Edits.Replace(directive.Span, "");
             return;
         }
 
-        TextLine following = move.Text.Lines.GetLineFromPosition(line.EndIncludingLineBreak);
-        bool leavesGap = isLast && move.Imports.Count == 0 && following.Span.IsEmpty;
+        // If a whole group of directives disappears, so does the blank line after it.
+        TextLine first = line;
+        while (first.LineNumber > 0 && removed.Any(each => lines[first.LineNumber - 1].Span.Contains(each.Span)))
+            first = lines[first.LineNumber - 1];
+        TextLine following = lines.GetLineFromPosition(line.EndIncludingLineBreak);
+        bool leavesGap = following.Span.IsEmpty
+            && (first.LineNumber == 0 || lines[first.LineNumber - 1].ToString().Trim() is "" or "{")
+            && !added.Any(position => position >= first.Start && position <= following.Start);
         move.Edits.Replace(line.Start, (leavesGap ? following : line).EndIncludingLineBreak, "");
     }
 }

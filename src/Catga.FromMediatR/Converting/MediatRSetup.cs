@@ -1,138 +1,177 @@
 namespace Catga.FromMediatR.Converting;
 
-/// <summary>Converts one call of <c>AddMediatR</c>. The new calls keep the order of its pipeline.</summary>
-internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax call, IMethodSymbol method)
+/// <summary>Converts one <c>AddMediatR</c> call. Code that has no exact equivalent becomes a flagged comment.</summary>
+internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax call, IInvocationOperation setup)
 {
     private readonly List<(string Contract, string Type)> _processors = [];
     private readonly List<string> _behaviors = [];
-    private readonly List<SyntaxNode> _unknown = [];
+    private readonly List<string> _unknown = [];
+    private readonly ScannedAssemblies _assemblies = new(move.Project.Solution);
     private string _publisher = "StopAtFirstFailurePublisher";
 
-    // Before version 12.1, MediatR always scanned for processors.
-    private bool _findsProcessors = move.Model.Compilation
-        .GetTypeByMetadataName("Microsoft.Extensions.DependencyInjection.MediatRServiceConfiguration")?
-        .GetMembers("AddRequestPreProcessor").IsEmpty != false;
+    private SimpleNameSyntax Name => call.NameOf()!;
 
     internal void Convert()
     {
-        if (method.ReducedFrom is null || call.ArgumentList.Arguments.Any(argument =>
-            argument.Expression is not LambdaExpressionSyntax
-            && move.Model.GetTypeInfo(argument.Expression).ConvertedType?.Name
-                is "Action" or "MediatRServiceConfiguration"))
+        ExpressionSyntax[] arguments = [.. call.ArgumentList.Arguments.Select(argument => argument.Expression)];
+        if (move.SymbolOf(call) is IMethodSymbol { ReducedFrom: null } || call.ArgumentList.ContainsDirectives
+            || arguments.Any(value => value is not LambdaExpressionSyntax
+                && move.Model.GetTypeInfo(value).ConvertedType?.Name is "Action" or "MediatRServiceConfiguration"))
         {
-            move.Leave(call, "Replace this call by AddCatga(), and register each behavior with AddPipelineBehavior.");
+            move.Leave(Name, "Replace this call with AddCatga(), and register each behavior with AddPipelineBehavior.");
             return;
         }
 
-        foreach (SyntaxNode node in call.ArgumentList.DescendantNodes().OrderBy(each => each.Span.End))
-            Read(node);
-        if (_findsProcessors)
-            FindProcessors();
-        if (call.ArgumentList.DescendantNodes().OfType<IdentifierNameSyntax>().Any(IsUnknownAssembly))
-            move.Leave(call, "AddCatga() finds the handlers of the projects that this one references. Check that.");
+        foreach (LambdaExpressionSyntax lambda in arguments.OfType<LambdaExpressionSyntax>())
+        {
+            foreach (SyntaxNode step in lambda.Block?.Statements.AsEnumerable<SyntaxNode>() ?? [lambda.Body])
+                Read((step as ExpressionStatementSyntax)?.Expression ?? step);
+        }
+
+        foreach (string advice in _assemblies.Compare(setup))
+            move.Leave(Name, advice);
+        CheckProcessors();
         if (_unknown.Count > 0)
         {
-            move.Leave(call, "The settings in the comments below have no counterpart. Check whether you need them. "
-                + "[NotRegistered] leaves a handler out.");
+            move.Leave(Name, "The code in the comments below has no exact equivalent. If you need it, use "
+                + "AddPipelineBehavior for a behavior or processor, and [NotRegistered] to exclude a handler.");
         }
 
-        Registrations.Replace(move, call, string.Join(move.Break(call.NameOf()!.SpanStart, 1), Write()));
+        Registrations.Replace(move, call, Write());
     }
 
-    private IEnumerable<string> Write() =>
-    [
-        "AddCatga().WithRecommendedDefaults().ResolveHandlersLazily()",
-        .. call.ArgumentList.DescendantTrivia()
-            .Where(trivia => trivia.Kind() is SyntaxKind.SingleLineCommentTrivia or SyntaxKind.MultiLineCommentTrivia)
-            .Select(comment => comment.ToString()),
-        .. _unknown.Distinct().SelectMany(node => node.ToString().Split('\n')).Select(line => $"// {line.Trim()}"),
-        $".AddNotificationPublisher<{_publisher}>()",
-
-        // Behaviors end in the reverse order of their registration.
-        .. _processors.Where(each => each.Contract == Processors.Before)
-            .Concat(_processors.Where(each => each.Contract == Processors.After).Reverse()).Distinct()
-            .SelectMany(each => new[]
-            {
-                $".AddTransient(typeof({each.Type}))",
-                $".AddPipelineBehavior(typeof({Processors.BehaviorOf(each.Type, each.Contract)}), "
-                    + $"lifetime: {move.Lifetime("Transient", call)})",
-            }),
-        .. _behaviors,
-    ];
-
-    private void Read(SyntaxNode node)
+    private string Write()
     {
-        ExpressionSyntax? member = (node as AssignmentExpressionSyntax)?.Left ?? node as InvocationExpressionSyntax;
-        if (member is null || move.SymbolOf(member) is not { } setting || !setting.ContainingType.IsOfMediatR())
-            return;
+        string[] comments =
+        [
+            .. call.ArgumentList.DescendantTrivia()
+                .Where(each => each.Kind() is SyntaxKind.SingleLineCommentTrivia or SyntaxKind.MultiLineCommentTrivia)
+                .Select(comment => comment.ToString()),
+            .. _unknown.SelectMany(code => code.Split('\n')).Select(line => $"// {line.Trim()}".TrimEnd()),
+        ];
+        string[] lines =
+        [
+            .. comments,
+            ".ResolveHandlersLazily().ResolveHandlersInCallerScope()",
+            $".AddNotificationPublisher<{_publisher}>()",
 
-        // A setting under a condition keeps that condition only by hand.
-        SyntaxNode? condition = node.Ancestors().TakeWhile(each => each != call).LastOrDefault(each =>
-            each is ConditionalExpressionSyntax
-                or (StatementSyntax and not (BlockSyntax or ExpressionStatementSyntax)));
-        bool isKnown = node is AssignmentExpressionSyntax assignment
-            ? condition is null && TryAssign(setting.Name, assignment.Right.ToString())
-            : setting.Name.StartsWith("RegisterServicesFrom", StringComparison.Ordinal)
-                || (condition is null && TryAdd(setting.Name, (InvocationExpressionSyntax)node));
-        if (!isKnown)
-            _unknown.Add(condition ?? node);
+            // Behaviors end in the reverse order of their registration.
+            .. _processors.Distinct().Where(each => each.Contract == Processors.Before)
+                .Concat(_processors.Distinct().Where(each => each.Contract == Processors.After).Reverse())
+                .SelectMany(each => new[]
+                {
+                    $".AddTransient(typeof({each.Type}))",
+                    $".AddPipelineBehavior(typeof({Processors.BehaviorOf(each.Type, each.Contract)}))",
+                }),
+            .. _behaviors,
+        ];
+        return "AddCatga().WithRecommendedDefaults()" + (comments.Length > 0 ? move.NewLine : "")
+            + string.Concat(lines.Select(line => move.Break(Name.SpanStart, 1) + line));
     }
 
-    private bool TryAssign(string setting, string value)
+    private void Read(SyntaxNode step)
     {
-        if (setting == "AutoRegisterRequestProcessors")
-            _findsProcessors = value == "true";
-        if (setting.StartsWith("NotificationPublisher", StringComparison.Ordinal) && value.Contains("TaskWhenAll"))
+        switch (step)
+        {
+            case AssignmentExpressionSyntax assignment when move.SymbolOf(assignment.Left) is { } setting
+                && setting.IsOfMediatR() && TryAssign(setting.Name, assignment.Right):
+            case IdentifierNameSyntax:
+                break;
+            case LocalDeclarationStatementSyntax { Declaration.Type: var type }
+                when move.SymbolOf(type)?.Name == "Assembly":
+                break;
+            case InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax access } link
+                when move.SymbolOf(link) is IMethodSymbol method && method.IsOfMediatR():
+                Read(access.Expression);
+                if (!ScannedAssemblies.IsScan(method) && !TryAdd(method.Name, link))
+                    _unknown.Add($"{access.Name}{link.ArgumentList}");
+                break;
+            default:
+                _unknown.Add(step.ToString());
+                break;
+        }
+    }
+
+    private bool TryAssign(string setting, ExpressionSyntax value)
+    {
+        string? named = move.Model.GetOperation(value) switch
+        {
+            ITypeOfOperation type => type.TypeOperand.Name,
+            IObjectCreationOperation creation => creation.Type?.Name,
+            IFieldReferenceOperation constant => constant.Field.Name,
+            _ => null,
+        };
+        if (setting is "NotificationPublisher" or "NotificationPublisherType" && named == "TaskWhenAllPublisher")
         {
             _publisher = "ParallelPublisher";
-            move.Leave(call, "ParallelPublisher throws an AggregateException with the failures of all handlers.");
+            move.Leave(Name, "ParallelPublisher throws an AggregateException with the exceptions of all handlers. "
+                + "MediatR threw only the first one. Check your catch blocks.");
             return true;
         }
 
-        return setting is "AutoRegisterRequestProcessors" or "Lifetime" or "LicenseKey" or "RegisterGenericHandlers"
-            || value.Contains("ForeachAwaitPublisher");
+        // Each generic handler is flagged at its declaration.
+        return (setting, named) is ("LicenseKey" or "RegisterGenericHandlers", _)
+            or ("Lifetime", "Transient" or "Scoped")
+            or ("NotificationPublisher" or "NotificationPublisherType", "ForeachAwaitPublisher");
     }
 
     private bool TryAdd(string setting, InvocationExpressionSyntax adding)
     {
-        if (Registrations.TypesOf(move, adding) is not [.., var (type, text)])
+        ExpressionSyntax? lifetime = adding.ArgumentList.Arguments.Select(argument => argument.Expression)
+            .FirstOrDefault(value => move.Model.GetTypeInfo(value).Type?.Name == "ServiceLifetime");
+        if (Registrations.TypesOf(move.Model, adding, except: lifetime) is not [.., var (type, text)] named)
             return false;
 
         string? contract = new[] { Processors.Before, Processors.After }
             .FirstOrDefault(each => setting.EndsWith(each.Substring(1), StringComparison.Ordinal));
         if (contract is not null)
         {
+            if (type is { IsGenericType: true, IsUnboundGenericType: false })
+                return false;
+
             _processors.Add((contract, text));
-            return type.IsUnboundGenericType || !type.IsGenericType;
+            return lifetime is null;
         }
 
-        if (!setting.EndsWith("Behavior", StringComparison.Ordinal))
+        // With a service type, MediatR uses only that one of the interfaces of the class.
+        if (!setting.EndsWith("Behavior", StringComparison.Ordinal)
+            || (named.Length > 1 && MediatRSymbols.ContractsOf(type).Count(MediatRSymbols.IsBehavior) != 1))
+        {
             return false;
+        }
 
-        NewlyActive.CheckBehavior(move, call, type);
-        ExpressionSyntax? lifetime = adding.ArgumentList.Arguments.Select(argument => argument.Expression)
-            .FirstOrDefault(value => move.Model.GetTypeInfo(value).Type?.Name == "ServiceLifetime");
+        NewlyActive.CheckBehavior(move, Name, type);
         _behaviors.Add($".AddPipelineBehavior(typeof({text}){(lifetime is null ? "" : $", lifetime: {lifetime}")})");
         return true;
     }
 
-    private void FindProcessors()
+    private void CheckProcessors()
     {
-        IAssemblySymbol own = move.Model.Compilation.Assembly;
-        IEnumerable<IAssemblySymbol> scanned = call.ArgumentList.DescendantNodes().OfType<SimpleNameSyntax>()
-            .Select(name => move.SymbolOf(name)?.ContainingAssembly).OfType<IAssemblySymbol>()
-            .Where(MediatRSymbols.UsesMediatR);
+        if (_processors.Count > 0 && move.Project.Solution.RegistrationsBeside(call, move.Model.Compilation)
+            .Where(other => other.TargetMethod.Is("AddMediatR"))
+            .Any(other => other.Syntax.ToString().Contains("Processor")))
+        {
+            move.Leave(Name, "Another AddMediatR call also has processors, and MediatR ran them together. Catga runs "
+                + "them in registration order among the behaviors. Reorder the AddPipelineBehavior calls.");
+        }
+
+        // Before version 12.1, MediatR always scanned for processors.
+        if (move.Model.Compilation
+            .GetTypeByMetadataName("Microsoft.Extensions.DependencyInjection.MediatRServiceConfiguration")?
+            .GetMembers("AddRequestPreProcessor").IsEmpty == false)
+        {
+            return;
+        }
+
+        string?[] scanned = _assemblies.Of(setup);
         _processors.AddRange(
-            from assembly in scanned.Prepend(own).Distinct<IAssemblySymbol>(SymbolEqualityComparer.Default)
-            from type in MediatRSymbols.TypesOf(assembly.GlobalNamespace)
-            where type is { IsAbstract: false, TypeKind: TypeKind.Class } && !type.IsOfMediatR()
+            from type in move.Project.Solution.Types
+            where !type.IsAbstract && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)
             from contract in type.Interfaces
             where contract.Is(Processors.Before) || contract.Is(Processors.After)
             let name = move.Display(type.IsGenericType ? type.ConstructUnboundGenericType() : type, call)
             select (contract.Name, name));
+        if (_processors.Count > 0)
+            move.Leave(Name, "MediatR found the processors below by scanning. Check their order among the behaviors.");
     }
-
-    private bool IsUnknownAssembly(IdentifierNameSyntax name) =>
-        name.Identifier.Text is "AppDomain" or "Load" or "LoadFrom" or "GetEntryAssembly" or "GetCallingAssembly"
-        || (move.SymbolOf(name) is IParameterSymbol parameter && parameter.Type.ToDisplayString().Contains("Assembly"));
 }

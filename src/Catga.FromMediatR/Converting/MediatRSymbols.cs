@@ -15,6 +15,25 @@ internal static class MediatRSymbols
     internal static IEnumerable<INamedTypeSymbol> TypesOf(INamespaceOrTypeSymbol container) =>
         container.GetMembers().OfType<INamespaceOrTypeSymbol>().SelectMany(TypesOf).Concat(container.GetTypeMembers());
 
+    /// <summary>Lists the base classes and interfaces of a type.</summary>
+    internal static IEnumerable<ITypeSymbol> BasesOf(ITypeSymbol type) =>
+        type.BaseType is { } parent ? [parent, .. BasesOf(parent), .. type.AllInterfaces] : type.AllInterfaces;
+
+    // The symbols can come from different compilations, so their names are compared.
+    internal static bool IsDerivedFrom(this ITypeSymbol type, ITypeSymbol parent) =>
+        BasesOf(type).Any(each => each.Name == parent.Name && each.ToDisplayString() == parent.ToDisplayString());
+
+    /// <summary>Lists the handler and behavior interfaces of a class, which can be unbound.</summary>
+    internal static IEnumerable<INamedTypeSymbol> ContractsOf(INamedTypeSymbol type) =>
+        (type.IsUnboundGenericType ? type.OriginalDefinition : type).AllInterfaces
+            .Where(each => KindOf(each) != HandlerKind.None);
+
+    internal static bool IsBehavior(this INamedTypeSymbol contract) =>
+        KindOf(contract) is HandlerKind.Behavior or HandlerKind.StreamBehavior;
+
+    internal static bool IsMediator(this ISymbol? type) =>
+        type.Is("IMediator") || type.Is("ISender") || type.Is("IPublisher");
+
     internal static bool Is(this ISymbol? symbol, string name) => symbol?.Name == name && symbol.IsOfMediatR();
 
     internal static bool IsQualified(this SimpleNameSyntax name) =>

@@ -3,20 +3,40 @@ namespace Catga.FromMediatR.Converting;
 /// <summary>Converts the calls with which Moq, NSubstitute and FakeItEasy set up or check a mock.</summary>
 internal static class Mocks
 {
+    private const string Unconfigured =
+        "An unconfigured mock returns a failure from SendAsync. Set it up to return CatgaResult.Success(…).";
+
     private static readonly string[] Denials = ["Never", "DidNotReceive", "MustNotHaveHappened", "Received(0)"];
 
-    /// <summary>Returns false if the call is a real one.</summary>
-    internal static bool TryConvert(FileMove move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
+    /// <summary>Returns the call that sets up or verifies a mock; null if the call is a real one.</summary>
+    internal static InvocationExpressionSyntax? FindSetup(FileMove move, InvocationExpressionSyntax call)
     {
         // These libraries take the call in a lambda, follow it with their own, or put theirs in front of it.
         InvocationExpressionSyntax? around = call.Parent is LambdaExpressionSyntax { Parent: ArgumentSyntax argument }
             ? argument.Parent!.Parent as InvocationExpressionSyntax
             : null;
         ExpressionSyntax? receiver = (call.Expression as MemberAccessExpressionSyntax)?.Expression;
-        InvocationExpressionSyntax? setup = IsOfLibrary(move, around) && !IsAnswer(around!) ? around
+        return IsOfLibrary(move, around) && !IsAnswer(around!) ? around
             : IsOfLibrary(move, call.NextCall()) || IsOfLibrary(move, receiver as InvocationExpressionSyntax) ? call
             : null;
-        if (setup is null)
+    }
+
+    /// <summary>Flags the creation of a mediator mock whose file never sets up or verifies a call.</summary>
+    internal static void CheckCreation(FileMove move, SimpleNameSyntax mediator)
+    {
+        SyntaxNode? creation = mediator.Ancestors()
+            .FirstOrDefault(each => each is ObjectCreationExpressionSyntax or InvocationExpressionSyntax);
+        if (mediator.Parent is TypeArgumentListSyntax && IsOfLibrary(move, creation)
+            && !mediator.SyntaxTree.GetRoot().DescendantTokens().Any(token => token.Text is "Send" or "Publish"))
+        {
+            move.Leave(mediator, Unconfigured);
+        }
+    }
+
+    /// <summary>Returns false if the call is a real one.</summary>
+    internal static bool TryConvert(FileMove move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
+    {
+        if (FindSetup(move, call) is not { } setup)
             return false;
 
         bool hasAnswer = false;
@@ -28,11 +48,11 @@ internal static class Mocks
         }
 
         if (!hasAnswer && !isEvent && move.Model.GetTypeInfo(call).Type?.Name == "Task" && !HasSetup(call, setup))
-            move.Leave(call, "A mock without an answer returns a failure. Let it return CatgaResult.Success(…).");
+            move.Leave(call, Unconfigured);
         return true;
     }
 
-    private static bool IsOfLibrary(FileMove move, InvocationExpressionSyntax? call) =>
+    private static bool IsOfLibrary(FileMove move, SyntaxNode? call) =>
         call is not null && move.SymbolOf(call)?.ContainingAssembly?.Name is "Moq" or "NSubstitute" or "FakeItEasy";
 
     private static bool IsAnswer(InvocationExpressionSyntax call) => call.NameOf()!.Identifier.Text is var name
@@ -77,7 +97,7 @@ internal static class Mocks
             }
             else
             {
-                move.Leave(given, $"Let this mock return a {(isEvent ? "ValueTask" : "CatgaResult")}.");
+                move.Leave(given, $"Change this mock to return a {(isEvent ? "ValueTask" : "CatgaResult")}.");
             }
         }
     }

@@ -23,6 +23,9 @@ internal static class MovePlanner
                     Registrations.Convert(move, call, method);
                     Calls.Convert(move, call, method);
                     break;
+                case BranchingDirectiveTriviaSyntax { BranchTaken: false } branch:
+                    TypeNames.CheckExcludedCode(move, branch);
+                    break;
                 case SimpleNameSyntax name:
                     TypeNames.Convert(move, name);
                     break;
@@ -30,6 +33,8 @@ internal static class MovePlanner
         }
 
         Imports.Convert(move, root);
+        if (model.SyntaxTree == project.LifetimeFile)
+            Lifetimes.Add(move, root);
         return move;
     }
 }

@@ -22,6 +22,7 @@ internal sealed class NextCalls(FileMove move, MethodDeclarationSyntax declarati
         bool isStream = kind == HandlerKind.StreamBehavior;
         (ParameterSyntax next, ParameterSyntax token) = (Declared(_next), Declared(_token));
         move.Done.Add(next);
+        DocumentTypeParameter();
 
         // Before version 11, the token came first.
         bool isSwapped = _token.Ordinal < _next.Ordinal;
@@ -40,27 +41,40 @@ internal sealed class NextCalls(FileMove move, MethodDeclarationSyntax declarati
             ConvertUse(use, isStream ? "Invoke" : "InvokeAsync", isStream ? "" : ".GetValueOrThrowAsync()");
     }
 
-    /// <summary>Keeps a behavior from requests without a response, if MediatR has done so.</summary>
-    internal void SkipVoidRequests(bool isAsync)
+    // StyleCop and the compiler (CS1712) expect a documented method to document its type parameters.
+    private void DocumentTypeParameter()
     {
-        if (move.Project.VoidRequestsHaveUnit || method.Parameters[0].Type is not ITypeParameterSymbol request
-            || request.ConstraintTypes is not [INamedTypeSymbol { IsGenericType: true } only] || !only.Is("IRequest"))
+        XmlElementSyntax[] elements =
+        [
+            .. declaration.GetLeadingTrivia().Select(trivia => trivia.GetStructure())
+                .OfType<DocumentationCommentTriviaSyntax>().SelectMany(each => each.Content).OfType<XmlElementSyntax>(),
+        ];
+        if (Array.Find(elements, each => each.StartTag.Name.ToString() == "summary") is { } summary)
         {
-            return;
+            move.Edits.After(summary.Span.End, move.Break(declaration.SpanStart)
+                + "/// <typeparam name=\"TNext\">The type of the next step in the pipeline.</typeparam>");
         }
+    }
 
-        if (declaration.Body is not { Statements: [var first, ..] } body)
+    // MediatR ignores these variables, but the converted call passes them on.
+    private void CheckArguments(IdentifierNameSyntax use, InvocationExpressionSyntax? call)
+    {
+        DataFlowAnalysis? flow =
+            move.Model.AnalyzeDataFlow(declaration.Body ?? (SyntaxNode)declaration.ExpressionBody!.Expression);
+        if (new[] { method.Parameters[0], _token }.Any(parameter =>
+            flow?.WrittenInside.Contains(parameter, SymbolEqualityComparer.Default) == true
+            || !move.Model.LookupSymbols(use.SpanStart, name: parameter.Name)
+                .Contains(parameter, SymbolEqualityComparer.Default)))
         {
-            move.Leave(declaration, "In Catga, this behavior also runs for requests without a response.");
-            return;
+            move.Leave(use, $"This method reassigns or hides {Request} or {Token}. MediatR passed the original "
+                + "values to the handler. Pass those to next.");
         }
-
-        string line = move.Break(first.SpanStart);
-        move.Edits.After(
-            body.OpenBraceToken.Span.End,
-            $"{line}// MediatR did not call this behavior for requests without a response.{line}if ({Request} is "
-            + $"IRequest){move.Break(first.SpanStart, 1)}return {(isAsync ? "await " : "")}{_next.Name}.InvokeAsync("
-            + $"{Request}, {Token});{move.NewLine}");
+        else if (call?.ArgumentList.Arguments is [var token]
+            && !SymbolEqualityComparer.Default.Equals(move.SymbolOf(token.Expression), _token))
+        {
+            move.Leave(use, "Catga passes this token on to the handler. MediatR used the caller's token instead if "
+                + "this one was None, or if a later behavior called next() without it. Check which one you need.");
+        }
     }
 
     private void ConvertUse(IdentifierNameSyntax use, string invoke, string unwrap)
@@ -68,10 +82,11 @@ internal sealed class NextCalls(FileMove move, MethodDeclarationSyntax declarati
         InvocationExpressionSyntax? call = use.NextCall() is { } named && named.NameOf()!.Identifier.Text == "Invoke"
             ? named
             : use.Parent as InvocationExpressionSyntax;
+        CheckArguments(use, call);
         if (call is null)
         {
             (string parameter, string token) = move.Project.NextTakesToken && unwrap.Length > 0
-                ? ("innerToken", "innerToken")
+                ? ("innerToken", $"innerToken.CanBeCanceled ? innerToken : {Token}")
                 : ("()", Token);
             move.Edits.Wrap(use, $"{parameter} => ", $".{invoke}({Request}, {token}){unwrap}");
             return;

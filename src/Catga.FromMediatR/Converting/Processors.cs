@@ -39,19 +39,26 @@ internal static class Processors
             : Write(owner, "AfterHandler", arguments[0], arguments[1],
                 "var result = await next.InvokeAsync(request, cancellationToken);",
                 "if (result.IsSuccess)",
+                "{",
                 "\tawait processor.Process(request, result.Value, cancellationToken);",
+                "}",
+                "",
                 "return result;");
         int end = declaration.CloseBraceToken.GetPreviousToken().FullSpan.End;
-        move.Edits.Before(end, move.OfCatga(string.Concat(lines.Select(line =>
-            move.Break(declaration.SpanStart, 1 + line.Count(letter => letter == '\t')) + line.TrimStart('\t'))))
+        move.Edits.Before(end, move.OfCatga(string.Concat(lines.Select(line => line.Trim().Length == 0
+            ? move.NewLine
+            : move.Break(declaration.SpanStart, 1 + line.Count(letter => letter == '\t')) + line.TrimStart('\t'))))
             + move.NewLine);
     }
 
-    private static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);
+    internal static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);
 
     private static string[] Write(string owner, string name, string request, string response, params string[] body) =>
     [
-        "/// <summary>Calls this processor in the chain of a request.</summary>",
+        "/// <summary>Calls this processor in the pipeline of a request.</summary>",
+        .. name.EndsWith(">", StringComparison.Ordinal)
+            ? ["/// <typeparam name=\"TResult\">The type of the response.</typeparam>"]
+            : Array.Empty<string>(),
         $"public sealed class {name}({owner} processor) : IPipelineBehavior<{request}, {response}>",
         "{",
         "\t/// <inheritdoc/>",

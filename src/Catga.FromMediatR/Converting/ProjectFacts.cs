@@ -5,15 +5,11 @@ internal sealed class ProjectFacts
 {
     private readonly HashSet<string> _typesOfCatga;
     private readonly HashSet<string> _namesOfCatga;
-    private readonly Lazy<INamedTypeSymbol[]> _types;
 
-    private ProjectFacts(Compilation compilation)
+    private ProjectFacts(Compilation compilation, SolutionFacts solution, IEnumerable<SyntaxTree> files)
     {
-        _types = new(() =>
-        [
-            .. compilation.SourceModule.ReferencedAssemblySymbols.Where(MediatRSymbols.UsesMediatR)
-                .Prepend(compilation.Assembly).SelectMany(assembly => MediatRSymbols.TypesOf(assembly.GlobalNamespace)),
-        ]);
+        Solution = solution;
+        LifetimeFile = Lifetimes.ChooseFile(compilation, files);
         INamedTypeSymbol[] types =
         [
             .. compilation.GlobalNamespace.GetNamespaceMembers().Where(space => space.Name == "Catga")
@@ -30,12 +26,12 @@ internal sealed class ProjectFacts
 
         INamedTypeSymbol? next = compilation.GetTypeByMetadataName("MediatR.RequestHandlerDelegate`1");
         NextTakesToken = next?.DelegateInvokeMethod?.Parameters.Length == 1;
-        VoidRequestsHaveUnit = compilation.GetTypeByMetadataName("MediatR.IRequest")!.Interfaces
-            .Any(parent => parent.IsGenericType);
     }
 
-    /// <summary>The types of the project, and of its references that use MediatR.</summary>
-    internal INamedTypeSymbol[] Types => _types.Value;
+    internal SolutionFacts Solution { get; }
+
+    /// <summary>The file that gets the lifetime attribute; null if the project needs none.</summary>
+    internal SyntaxTree? LifetimeFile { get; }
 
     /// <summary>The global using directive for MediatR; null if there is none.</summary>
     internal UsingDirectiveSyntax? Import { get; }
@@ -46,15 +42,13 @@ internal sealed class ProjectFacts
     /// <summary>Whether the delegate of a behavior has a parameter, as from version 12.5.</summary>
     internal bool NextTakesToken { get; }
 
-    /// <summary>Whether a request without a response is an <c>IRequest&lt;Unit&gt;</c>, as before version 12.</summary>
-    internal bool VoidRequestsHaveUnit { get; }
-
-    /// <summary>Returns null unless the project references both libraries.</summary>
-    internal static ProjectFacts? From(Compilation compilation) =>
+    /// <summary>Returns null unless the project references both libraries. The files are those to convert.</summary>
+    internal static ProjectFacts? From(
+        Compilation compilation, SolutionFacts solution, IEnumerable<SyntaxTree> files) =>
         compilation.GetTypeByMetadataName("MediatR.IRequest") is null
         || compilation.GetTypeByMetadataName("Catga.IRequest") is null
             ? null
-            : new(compilation);
+            : new(compilation, solution, files);
 
     internal static bool IsOfBuild(SyntaxTree file) => file.FilePath.EndsWith(".g.cs", StringComparison.Ordinal);
 

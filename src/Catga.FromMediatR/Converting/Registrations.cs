@@ -1,72 +1,123 @@
 namespace Catga.FromMediatR.Converting;
 
-/// <summary>Converts the registrations of behaviors and handlers with the methods of the container.</summary>
+/// <summary>Converts the container registrations that have an exact equivalent, and flags the others.</summary>
+/// <remarks><see cref="TypeNames"/> flags each handler or behavior interface that remains in a call.</remarks>
 internal static class Registrations
 {
-    private static readonly string[] Verbs = ["Add", "TryAdd", "Register", "Decorate", "TryDecorate", "As"];
-
     internal static void Convert(FileMove move, InvocationExpressionSyntax call, IMethodSymbol method)
     {
         NewlyActive.CheckCall(move, call, method);
-        if (method.Is("AddMediatR"))
-        {
-            new MediatRSetup(move, call, method).Convert();
+        if (call.NameOf() is not { } name)
             return;
-        }
 
-        if (!Verbs.Any(verb => method.Name.StartsWith(verb, StringComparison.Ordinal))
-            || TypesOf(move, call) is not [var service, ..] named || !service.Type.IsOfMediatR()
-            || MediatRSymbols.KindOf(service.Type) == HandlerKind.None)
+        if (method.Is("AddMediatR") && move.Model.GetOperation(call) is IInvocationOperation setup)
         {
-            return;
+            new MediatRSetup(move, call, setup).Convert();
         }
-
-        string lifetime = method.Name.Replace("TryAdd", "").Replace("Add", "");
-        bool isPlain = lifetime is "Transient" or "Scoped" or "Singleton" && named.Length == 2
-            && call.Expression is MemberAccessExpressionSyntax
-            && call.ArgumentList.Arguments.All(argument => argument.Expression is TypeOfExpressionSyntax);
-        if (isPlain && service.Type.Name.EndsWith("Behavior", StringComparison.Ordinal))
+        else if (method.Name is "AsImplementedInterfaces" or "AsSelfWithInterfaces")
         {
-            string option = lifetime == "Transient" ? "" : $", lifetime: {move.Lifetime(lifetime, call)}";
-            NewlyActive.CheckBehavior(move, call, named[1].Type);
-            Replace(move, call, $"AddPipelineBehavior(typeof({named[1].Text}){option})");
+            move.Leave(name, "If this call registers handlers or behaviors, exclude them. AddCatga() registers "
+                + "handlers, and AddPipelineBehavior registers behaviors.");
         }
-        else if (isPlain && service.Type is { IsUnboundGenericType: false, TypeArguments: var types })
+        else if (IsOfContainer(method) && !TryConvert(move, call, method))
         {
-            IEnumerable<string> names = types.Select(type => move.Display(type, call));
-            if (service.Type.MetadataName == "IRequestHandler`1")
-                names = names.Append(move.Unit(call));
-            string arguments = string.Join(", ", names.Append(named[1].Text));
-
-            // AddCatga() may have registered the class before. The last registration decides its lifetime.
-            string own = lifetime == "Transient" ? "" : $"Add{lifetime}<{named[1].Text}>().";
-
-            // A file that has only called TryAdd can lack the namespace of these methods.
-            _ = move.Named("Microsoft.Extensions.DependencyInjection", "IServiceCollection", call);
-            Replace(move, call, $"{own}Add{service.Type.Name.Substring(1)}<{arguments}>()");
-        }
-        else
-        {
-            move.Leave(call.NameOf() ?? (SyntaxNode)call, "Catga does not look for this in the container. Use "
-                + "AddPipelineBehavior for a behavior or a decorator, and AddRequestHandler for a handler.");
+            CheckService(move, call, method);
         }
     }
 
-    /// <summary>The types that a call names, as type arguments or with <c>typeof</c>.</summary>
-    internal static (INamedTypeSymbol Type, string Text)[] TypesOf(FileMove move, InvocationExpressionSyntax call) =>
-    [
-        .. from type in ((call.NameOf() as GenericNameSyntax)?.TypeArgumentList.Arguments ?? []).Concat(
-               call.ArgumentList.Arguments.Select(each => each.Expression).OfType<TypeOfExpressionSyntax>()
-                   .Select(each => each.Type))
-           let symbol = move.SymbolOf(type) as INamedTypeSymbol
-           where symbol is not null
-           select (symbol, type.ToString()),
-    ];
+    /// <summary>The types that a call names. The result is empty unless all its arguments are constant types.</summary>
+    internal static (INamedTypeSymbol Type, string Text)[] TypesOf(
+        SemanticModel model, InvocationExpressionSyntax call, ExpressionSyntax? except = null)
+    {
+        TypeSyntax?[] names =
+        [
+            .. (call.NameOf() as GenericNameSyntax)?.TypeArgumentList.Arguments ?? [],
+            .. call.ArgumentList.Arguments.Where(each => each.Expression != except)
+                .Select(each => (each.Expression as TypeOfExpressionSyntax)?.Type),
+        ];
+        return names.All(name => name is not null && model.GetSymbolInfo(name).Symbol is INamedTypeSymbol)
+            ? [.. names.Select(name => ((INamedTypeSymbol)model.GetSymbolInfo(name!).Symbol!, name!.ToString()))]
+            : [];
+    }
 
     internal static void Replace(FileMove move, InvocationExpressionSyntax call, string text)
     {
         SimpleNameSyntax name = call.NameOf()!;
         move.Done.UnionWith([name, call.ArgumentList]);
         move.Edits.Replace(name.SpanStart, call.Span.End, move.OfCatga(text));
+    }
+
+    private static bool IsOfContainer(IMethodSymbol method) =>
+        method.ContainingNamespace?.ToDisplayString()
+            .StartsWith("Microsoft.Extensions.DependencyInjection", StringComparison.Ordinal) == true
+        && method.Locations.All(location => location.IsInMetadata)
+        && (method.ContainingType.Name == "ServiceDescriptor"
+            || (method.ReducedFrom ?? method).Parameters.FirstOrDefault()?.Type.Name == "IServiceCollection");
+
+    private static bool TryConvert(FileMove move, InvocationExpressionSyntax call, IMethodSymbol method)
+    {
+        if (method is not { Name: "AddTransient" or "AddScoped" or "AddSingleton", ReducedFrom: not null }
+            || TypesOf(move.Model, call) is not [var (service, _), var (type, text)]
+            || MediatRSymbols.KindOf(service) is HandlerKind.None or HandlerKind.Notification
+            || MediatRSymbols.ContractsOf(type).Count() != 1)
+        {
+            return false;
+        }
+
+        string lifetime = method.Name.Substring("Add".Length);
+        if (service.IsBehavior())
+        {
+            string option = lifetime == "Transient" ? "" : $", lifetime: {move.Lifetime(lifetime, call)}";
+            NewlyActive.CheckBehavior(move, call.NameOf()!, type);
+            CheckRepetition(move, call, type);
+            Replace(move, call, $"AddPipelineBehavior(typeof({text}){option})");
+            return true;
+        }
+
+        if (service.IsUnboundGenericType)
+            return false;
+
+        IEnumerable<string> names = service.TypeArguments.Select(each => move.Display(each, call));
+        if (service.MetadataName == "IRequestHandler`1")
+            names = names.Append(move.Unit(call));
+
+        // AddCatga() may already have registered the class. The last registration decides its lifetime.
+        string own = lifetime == "Transient" ? "" : $"Add{lifetime}<{text}>().";
+        Replace(move, call, $"{own}Add{service.Name.Substring(1)}<{string.Join(", ", names.Append(text))}>()");
+        return true;
+    }
+
+    private static void CheckRepetition(FileMove move, InvocationExpressionSyntax call, INamedTypeSymbol behavior)
+    {
+        if (move.Project.Solution.RegistrationsBeside(call, move.Model.Compilation)
+            .SelectMany(other => other.TargetMethod.TypeArguments.Concat(other.Arguments
+                .Select(argument => argument.Value).OfType<ITypeOfOperation>().Select(type => type.TypeOperand)))
+            .Any(type => type.ToDisplayString() == behavior.ToDisplayString()))
+        {
+            move.Leave(call.NameOf()!, $"Another call also registers {behavior.Name}. If both calls ran, MediatR "
+                + "may have run it twice per request. Catga runs it once.");
+        }
+    }
+
+    private static void CheckService(FileMove move, InvocationExpressionSyntax call, IMethodSymbol method)
+    {
+        ITypeSymbol? service = method.TypeArguments.FirstOrDefault()
+            ?? call.ArgumentList.Arguments.Select(argument => move.Model.GetOperation(argument.Expression))
+                .OfType<ITypeOfOperation>().FirstOrDefault()?.TypeOperand;
+        if (service is not INamedTypeSymbol type)
+            return;
+
+        SimpleNameSyntax name = call.NameOf()!;
+        if (type.IsMediator() || (type.IsOfMediatR() && method.IsGenericMethod && name is not GenericNameSyntax))
+        {
+            move.Leave(name, TypeNames.AdviceForContainer(type));
+        }
+        else if (type.TypeKind == TypeKind.Class && MediatRSymbols.ContractsOf(type).Any()
+            && method.Name != "AddHostedService"
+            && (method.Name != "AddTransient" || TypesOf(move.Model, call).Length != 1))
+        {
+            move.Leave(name, $"Catga uses this registration of {type.Name} when it handles a message, but MediatR "
+                + "used the registration of its interface. Check that this instance should handle messages.");
+        }
     }
 }

@@ -31,7 +31,6 @@ internal sealed class Returns(
                 declaration.Body?.Statements.Count is null or 1 && values is [var one] && Values.IsCompleted(move, one),
             _ => values.SelectMany(ChoicesOf).All(IsReady),
         };
-        next?.SkipVoidRequests(isAsync: !staysSynchronous);
         if (staysSynchronous)
         {
             foreach (ExpressionSyntax task in values.SelectMany(ChoicesOf))
@@ -42,7 +41,7 @@ internal sealed class Returns(
         if (!method.IsAsync)
             move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
         if (!method.IsAsync && Array.Find(values, IsInLock) is { } locked)
-            move.Leave(locked, "This method is async now. Await this task outside of the lock.");
+            move.Leave(locked, "This method is now async. Await this task outside the lock.");
 
         if (kind == HandlerKind.VoidRequest)
         {
@@ -125,7 +124,8 @@ internal sealed class Returns(
             int end = last.TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
                 ? move.Text.Lines.GetLineFromPosition(last.Span.End).End
                 : last.Span.End;
-            move.Edits.Before(end, $"{move.Break(declaration.SpanStart, 1)}return {Nothing};");
+            string gap = last.IsKind(SyntaxKind.CloseBraceToken) ? move.NewLine : "";
+            move.Edits.Before(end, $"{gap}{move.Break(declaration.SpanStart, 1)}return {Nothing};");
         }
         else if (declaration.ExpressionBody is { Expression: not ThrowExpressionSyntax and var work })
         {

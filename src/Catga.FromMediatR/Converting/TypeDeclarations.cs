@@ -26,10 +26,9 @@ internal static class TypeDeclarations
 
         Processors.Convert(move, declaration, type);
         if (bases.Types.Any(each => move.SymbolOf(each.Type) is { Name: "IMediator" or "ISender" or "IPublisher" }))
-            move.Leave(declaration, "Implement the methods of Catga in this class, or use a mocking library.");
+            move.Leave(declaration, "Implement Catga's methods in this class, or use a mocking library.");
 
-        INamedTypeSymbol[] contracts =
-            [.. type.AllInterfaces.Where(each => MediatRSymbols.KindOf(each) != HandlerKind.None)];
+        INamedTypeSymbol[] contracts = [.. MediatRSymbols.ContractsOf(type)];
         if (contracts.Length > 0 && IsFirstPart(declaration, type))
             ConvertHandler(move, declaration, type, contracts);
     }
@@ -41,36 +40,22 @@ internal static class TypeDeclarations
         if (!type.BaseType.IsOfMediatR() && contracts.SelectMany(each => each.GetMembers("Handle")).Any(member =>
             MediatRSymbols.KindOf(type.FindImplementationForInterfaceMember(member) as IMethodSymbol) == default))
         {
-            move.Leave(declaration, "This class inherits Handle from a class that is no handler. Add HandleAsync.");
+            move.Leave(declaration, "This class inherits Handle from a non-handler class. Add HandleAsync.");
         }
 
         if (!type.IsAbstract)
-            NewlyActive.CheckHandler(move, declaration, type);
-        if (type is { IsAbstract: false, IsGenericType: true }
-            && contracts.Any(each => !each.Name.EndsWith("Behavior", StringComparison.Ordinal)))
         {
-            move.Leave(declaration, "Catga does not find a generic handler. Register each of its uses with "
+            NewlyActive.CheckHandler(move, declaration, type);
+            NewlyActive.CheckConstraint(move, declaration, type);
+            NotificationOrder.Check(move, declaration, type);
+        }
+
+        if (type is { IsAbstract: false, IsGenericType: true } && !contracts.All(MediatRSymbols.IsBehavior))
+        {
+            move.Leave(declaration, "Catga does not register a generic handler. Register each closed type with "
                 + "AddRequestHandler or AddNotificationHandler, and add [NotRegistered].");
         }
-
-        // MediatR creates an instance for each message. Only a class without state and services cannot notice that.
-        // On a base class, the attribute says that its fields may change.
-        if ((type.IsAbstract ? type.GetMembers().Any(IsChangeable) : HasState(type))
-            && !type.GetAttributes().Any(each => each.AttributeClass?.Name == "LifetimeAttribute"))
-        {
-            string attribute = move.OfCatga($"[Lifetime({move.Lifetime("Transient", declaration)})]");
-            move.Edits.Before(declaration.SpanStart, attribute + move.Break(declaration.SpanStart));
-        }
     }
-
-    private static bool IsChangeable(ISymbol member) => member is IFieldSymbol { IsStatic: false, IsReadOnly: false };
-
-    private static bool HasState(INamedTypeSymbol? type) =>
-        type is { SpecialType: not SpecialType.System_Object }
-        && (type.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared)
-            || type.GetMembers().Any(member => member is IFieldSymbol { IsStatic: false })
-            || type.Interfaces.Any(each => each.Name is "IDisposable" or "IAsyncDisposable")
-            || HasState(type.BaseType));
 
     private static bool IsFirstPart(TypeDeclarationSyntax declaration, INamedTypeSymbol type) =>
         declaration == type.DeclaringSyntaxReferences.Select(part => part.GetSyntax())

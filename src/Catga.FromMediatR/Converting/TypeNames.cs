@@ -31,8 +31,39 @@ internal static class TypeNames
                 else
                     move.Leave(name, $"Call {Calls.NewNameOf(method)} here, with arguments that are not dynamic.");
                 break;
+            case null when name is
+            {
+                Identifier.Text: "Handle" or "Send" or "Publish" or "CreateStream",
+                Parent: MemberAccessExpressionSyntax access,
+            } && move.Model.GetTypeInfo(access.Expression).Type is IDynamicTypeSymbol:
+                move.Leave(name, "If this dynamic call reaches a handler or the mediator, use a typed call instead.");
+                break;
         }
     }
+
+    /// <summary>Flags code that <c>#if</c> excludes, because the compiler has no symbols for it.</summary>
+    internal static void CheckExcludedCode(FileMove move, DirectiveTriviaSyntax branch)
+    {
+        int end = branch.GetRelatedDirectives().Find(each => each.SpanStart > branch.SpanStart)?.SpanStart
+            ?? move.Text.Length;
+        if (SyntaxFactory.ParseTokens(move.Text.ToString(TextSpan.FromBounds(branch.Span.End, end))).Any(token =>
+            Shared.Contains(token.Text) || token.Text is "MediatR" or "AddMediatR" or "Send" or "Publish"))
+        {
+            move.Leave(branch, "The converter skipped this conditional code. If it uses MediatR, convert it manually.");
+        }
+    }
+
+    internal static string AdviceForContainer(INamedTypeSymbol type) => type.Name switch
+    {
+        "IMediator" or "ISender" or "IPublisher" =>
+            "In Catga, ISender and IPublisher do not forward to IMediator. Replace each interface that you use, "
+                + "after AddCatga().",
+        "INotificationHandler" =>
+            "Catga does not register handlers under this interface in the container. Use AddNotificationHandler or "
+                + "RemoveNotificationHandler. Each handler runs once per notification.",
+        _ => "Catga does not register this interface in the container. Use AddPipelineBehavior for a behavior or a "
+            + "decorator, and AddRequestHandler for a handler.",
+    };
 
     /// <summary>The delegate of a behavior, as a test declares it.</summary>
     internal static string FuncOf(FileMove move, SyntaxNode place) => $"{move.Named("System", "Func", place)}<"
@@ -41,12 +72,42 @@ internal static class TypeNames
     private static bool IsInNameOf(SyntaxNode name) =>
         name.FirstAncestorOrSelf<InvocationExpressionSyntax>()?.Expression.ToString() == "nameof";
 
-    /// <summary>Whether a type is that of a constructor's parameter, or is asked of the container.</summary>
-    private static bool IsResolved(SimpleNameSyntax name) =>
-        name.FirstAncestorOrSelf<ParameterSyntax>()?.Parent?.Parent
-            is ConstructorDeclarationSyntax or ClassDeclarationSyntax or RecordDeclarationSyntax
-        || name.Ancestors().OfType<GenericNameSyntax>()
-            .Any(call => call.Identifier.Text is "GetService" or "GetServices" or "GetRequiredService");
+    // Declarations mean the same in both libraries. Other uses can reach the container or reflection.
+    private static void CheckUse(FileMove move, SimpleNameSyntax name, INamedTypeSymbol type)
+    {
+        SyntaxNode use = name.Ancestors().First(each => each is not (NameSyntax or NullableTypeSyntax));
+        if (MediatRSymbols.KindOf(type) != HandlerKind.None)
+        {
+            if (name.IsPartOfStructuredTrivia() || IsInNameOf(name) || use is BaseTypeSyntax or TypeConstraintSyntax
+                or ExplicitInterfaceSpecifierSyntax or VariableDeclarationSyntax or CastExpressionSyntax)
+            {
+                return;
+            }
+
+            bool isResolved = name.FirstAncestorOrSelf<ParameterSyntax>() is not null || name.Ancestors()
+                .OfType<GenericNameSyntax>().Any(call => call.Identifier.Text is "GetService" or "GetRequiredService");
+            if (name.FirstAncestorOrSelf<VariableDeclarationSyntax>()?.Type.Span.Contains(name.Span) != true)
+            {
+                move.Leave(name, isResolved
+                    ? "Catga registers a handler or behavior only under its class. Resolve that class instead."
+                    : AdviceForContainer(type));
+            }
+        }
+        else if (type.IsMediator() && use is TypeOfExpressionSyntax)
+        {
+            move.Leave(name, AdviceForContainer(type));
+        }
+        else if (type.Name is "IMediator" or "ISender")
+        {
+            Mocks.CheckCreation(move, name);
+        }
+        else if (type.MetadataName == "IRequest`1"
+            && use is TypeOfExpressionSyntax or PatternSyntax or BinaryExpressionSyntax)
+        {
+            move.Leave(name, "In Catga, IRequest<T> is not covariant, and a request without a response is an "
+                + "IRequest<Unit>. Check this type test.");
+        }
+    }
 
     private static void ConvertType(FileMove move, SimpleNameSyntax name, INamedTypeSymbol type)
     {
@@ -57,8 +118,7 @@ internal static class TypeNames
                 move.Edits.Replace(start, name.SpanStart, "Catga.");
             else
                 move.Imports.Add("Catga");
-            if (type.Name.EndsWith("Handler", StringComparison.Ordinal) && IsResolved(name))
-                move.Leave(name, "Catga registers a handler under its class alone. Ask the container for that class.");
+            CheckUse(move, name, type);
         }
         else if (type.Name == "RequestHandlerDelegate" && name is GenericNameSyntax { TypeArgumentList: var response })
         {
@@ -86,10 +146,10 @@ internal static class TypeNames
             "Catga does not call this class. Write a behavior that catches the exception.",
         "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or an interface of your own.",
         "INotificationPublisher" or "NotificationHandlerExecutor" =>
-            "Implement the INotificationPublisher of Catga, and register it with AddNotificationPublisher.",
+            "Implement Catga's INotificationPublisher, and register it with AddNotificationPublisher.",
         "AsyncRequestHandler" or "RequestHandler" or "NotificationHandler" =>
             "Catga has no base class for handlers. Implement the interface instead, with a public HandleAsync.",
-        "Mediator" => "Catga's mediator has no public class. Take IMediator from the container.",
-        _ => $"Catga has no {type}.",
+        "Mediator" => "Catga's mediator has no public class. Resolve IMediator from the container.",
+        _ => $"Catga has no equivalent of {type}.",
     };
 }

@@ -46,7 +46,7 @@ internal static class Values
     internal static bool IsCompleted(FileMove move, ExpressionSyntax task) => move.SymbolOf(task) is { } symbol
         && (symbol is { Name: "CompletedTask", ContainingType.Name: "Task" } || symbol.Is("Task"));
 
-    private static ExpressionSyntax Unwrap(ExpressionSyntax value) => value switch
+    internal static ExpressionSyntax Unwrap(ExpressionSyntax value) => value switch
     {
         ParenthesizedExpressionSyntax inner => Unwrap(inner.Expression),
         PostfixUnaryExpressionSyntax { OperatorToken.Text: "!" } inner => Unwrap(inner.Operand),
