@@ -49,6 +49,12 @@ internal static class Calls
         move.Renamed.Add(name);
         if (!Mocks.TryConvert(move, call, response, isEvent) && method.ReturnType.Name == "Task")
             KeepTask(move, call, response, isEvent);
+        if (method.Name == "CreateStream" && call.Parent is not CommonForEachStatementSyntax && call.NextCall() is null)
+        {
+            move.Leave(name, "StreamAsync creates and calls the handler immediately. MediatR did that at each "
+                + "enumeration. Check that this stream is enumerated once, right away.");
+        }
+
         if (method.Name == "Publish" && !method.IsGenericMethod)
             CastEvent(move, arguments[0].Expression);
         if (kind is HandlerKind.Behavior or HandlerKind.StreamBehavior)

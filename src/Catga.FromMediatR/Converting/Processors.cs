@@ -22,6 +22,9 @@ internal static class Processors
         }
 
         move.Done.Add(listed);
+        foreach (MethodDeclarationSyntax method in declaration.Members.OfType<MethodDeclarationSyntax>())
+            ReplaceInheritedDocumentation(move, method);
+
         int index = bases.IndexOf(listed);
         SyntaxToken separator = listed.GetFirstToken().GetPreviousToken();
         if (index + 1 < bases.Count)
@@ -52,6 +55,29 @@ internal static class Processors
     }
 
     internal static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);
+
+    // Without its interface, the method has no documentation to inherit.
+    private static void ReplaceInheritedDocumentation(FileMove move, MethodDeclarationSyntax method)
+    {
+        if (method.Identifier.Text != "Process" || method.Modifiers.Any(SyntaxKind.OverrideKeyword)
+            || method.DescendantNodes(descendIntoTrivia: true).OfType<XmlEmptyElementSyntax>()
+                .FirstOrDefault(each => each.Name.ToString() == "inheritdoc") is not { } inherited)
+        {
+            return;
+        }
+
+        SeparatedSyntaxList<ParameterSyntax> parameters = method.ParameterList.Parameters;
+        string[] meanings = parameters.Count == 2
+            ? ["request", "cancellation token"]
+            : ["request", "response", "cancellation token"];
+        string[] lines =
+        [
+            "<summary>Processes a request.</summary>",
+            .. parameters.Zip(meanings, (each, meaning) => $"<param name=\"{each.Identifier}\">The {meaning}.</param>"),
+            "<returns>A task that represents the operation.</returns>",
+        ];
+        move.Edits.Replace(inherited.Span, string.Join($"{move.Break(method.SpanStart)}/// ", lines));
+    }
 
     private static string[] Write(string owner, string name, string request, string response, params string[] body) =>
     [

@@ -79,7 +79,5 @@ internal sealed class CaptiveDependencyAnalyzer() : CatgaAnalyzer(Rule)
         symbols.HandlersOf(type).Any() || symbols.IsBehavior(type);
 
     private static AttributeData? SingletonAttributeOf(INamedTypeSymbol type) =>
-        type.GetAttributes().FirstOrDefault(each =>
-            each.AttributeClass.Is(Names.LifetimeAttribute)
-            && each.ConstructorArguments.FirstOrDefault().Value is (int)Lifetime.Singleton);
+        PartReader.LifetimeOf(type) == Lifetime.Singleton ? PartReader.FindLifetimeAttribute(type) : null;
 }

@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>
-/// The base class of all analyzers. They run in parallel, skip generated code, and do nothing in a project that does
-/// not reference Catga.
+/// The base class of all analyzers. They run in parallel, and do nothing in a project that does not
+/// reference Catga.
 /// </summary>
 internal abstract class CatgaAnalyzer(DiagnosticDescriptor rule) : DiagnosticAnalyzer
 {
@@ -15,10 +15,13 @@ internal abstract class CatgaAnalyzer(DiagnosticDescriptor rule) : DiagnosticAna
 
     public sealed override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [rule];
 
+    /// <summary>Whether the analyzer reads generated code. Default: no.</summary>
+    protected virtual GeneratedCodeAnalysisFlags GeneratedCode => GeneratedCodeAnalysisFlags.None;
+
     public sealed override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCode);
         context.RegisterCompilationStartAction(start =>
         {
             if (KnownSymbols.From(start.Compilation) is { } symbols)

@@ -68,6 +68,6 @@ internal sealed class ChangedFieldAnalyzer() : CatgaAnalyzer(Rule)
     private static bool IsShared(INamedTypeSymbol type, KnownSymbols symbols) =>
         type.TypeKind == TypeKind.Class
         && (symbols.HandlersOf(type).Any() || symbols.IsBehavior(type))
-        && !type.GetAttributes().Any(each =>
-            each.AttributeClass.Is(Names.LifetimeAttribute) || each.AttributeClass.Is(Names.NotRegisteredAttribute));
+        && PartReader.FindLifetimeAttribute(type) is null
+        && !type.GetAttributes().Any(each => each.AttributeClass.Is(Names.NotRegisteredAttribute));
 }

@@ -23,6 +23,7 @@ internal static class DiagnosticIds
     internal const string DoubtfulSchedule = "CATGA018";
     internal const string DynamicResult = "CATGA019";
     internal const string UncheckedResultType = "CATGA020";
+    internal const string RazorHandler = "CATGA021";
 
     /// <summary>
     /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.

@@ -19,15 +19,18 @@ internal static class PartReader
     /// </summary>
     internal static Lifetime LifetimeOf(INamedTypeSymbol type)
     {
-        AttributeData? attribute = type.GetAttributes()
-            .FirstOrDefault(each => each.AttributeClass.Is(Names.LifetimeAttribute));
-        if (attribute?.ConstructorArguments.FirstOrDefault().Value is int lifetime)
+        if (FindLifetimeAttribute(type)?.ConstructorArguments.FirstOrDefault().Value is int lifetime)
             return (Lifetime)lifetime;
 
         return PublicConstructors(type).All(constructor => constructor.Parameters.IsEmpty)
             ? Lifetime.Singleton
             : Lifetime.Scoped;
     }
+
+    /// <summary>Returns the lifetime attribute of a class, or otherwise that of its assembly.</summary>
+    internal static AttributeData? FindLifetimeAttribute(INamedTypeSymbol type) =>
+        type.GetAttributes().Concat(type.ContainingAssembly.GetAttributes())
+            .FirstOrDefault(each => each.AttributeClass.Is(Names.LifetimeAttribute));
 
     internal static IEnumerable<IMethodSymbol> PublicConstructors(INamedTypeSymbol type) =>
         type.InstanceConstructors.Where(each => each.DeclaredAccessibility == Accessibility.Public);

@@ -76,11 +76,8 @@ internal sealed record EventTarget(string Name, BoundRoute Route, IReadOnlyList<
         }
 
         NotificationSubscription only = Subscriptions[0];
-        foreach (object handler in only.Resolve(scope))
-        {
-            if (only.Handler is not null || !Route.HasHandler(handler.GetType()))
-                await only.HandleAsync(handler, message, cancellationToken).ConfigureAwait(false);
-        }
+        foreach (object handler in Route.ResolveHandlers(only, scope))
+            await only.HandleAsync(handler, message, cancellationToken).ConfigureAwait(false);
     }
 
     private ValueTask DecorateAsync(

@@ -104,6 +104,40 @@ public static class CatgaRegistrationExtensions
         return services;
     }
 
+    /// <summary>Turns off one notification handler, for example in a test. The other handlers still run.</summary>
+    /// <remarks>
+    /// You can call this method before or after <c>AddCatga()</c> and <c>AddNotificationHandler</c>. It does not affect
+    /// other notification types that the class handles.
+    /// </remarks>
+    /// <typeparam name="TNotification">The notification type in the handler's interface.</typeparam>
+    /// <typeparam name="THandler">The type of the handler.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection RemoveNotificationHandler<TNotification, THandler>(
+        this IServiceCollection services)
+        where TNotification : INotification
+        where THandler : class, INotificationHandler<TNotification>
+    {
+        RouteCatalog.Of(services).RemoveHandler(typeof(TNotification), typeof(THandler));
+        return services;
+    }
+
+    /// <summary>
+    /// Resolves handlers from the same service provider as the mediator, as MediatR does, even if that is the root.
+    /// </summary>
+    /// <remarks>
+    /// By default, a mediator from the root provider creates a scope for each message. After this call, its messages
+    /// share their scoped services, such as a <c>DbContext</c>, and the root provider keeps disposable services until
+    /// the application stops. Use this method only to preserve the behavior of an existing application.
+    /// </remarks>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection ResolveHandlersInCallerScope(this IServiceCollection services)
+    {
+        RouteCatalog.Of(services).OpensScopes = false;
+        return services;
+    }
+
     /// <summary>
     /// Resolves each handler when its behaviors call it, as MediatR does, instead of before they run.
     /// </summary>
@@ -233,6 +267,7 @@ public static class CatgaRegistrationExtensions
         ServiceLifetime? lifetime) =>
         lifetime
         ?? type.GetCustomAttribute<LifetimeAttribute>()?.Lifetime
+        ?? Attributes.Find<LifetimeAttribute>(type.Assembly)?.Lifetime
         ?? (Array.TrueForAll(type.GetConstructors(), constructor => constructor.GetParameters().Length == 0)
             ? ServiceLifetime.Singleton
             : ServiceLifetime.Scoped);

@@ -46,7 +46,14 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// <summary>The route with all handlers, if <see cref="Subscriptions"/> has only some of them.</summary>
     internal BoundRoute? Whole { get; init; }
 
-    /// <summary>True when the class is one of the handlers of the notification.</summary>
-    internal bool HasHandler(Type type) =>
-        (Whole ?? this).Subscriptions.Any(subscription => subscription.Handler?.Type == type);
+    /// <summary>Creates the handlers of a subscription.</summary>
+    /// <remarks>A class that is also registered under its interface must not run twice, or after its removal.</remarks>
+    internal IEnumerable<object> ResolveHandlers(NotificationSubscription subscription, IServiceProvider services) =>
+        subscription.Handler is null ? ResolveOthers(subscription, services) : subscription.Resolve(services);
+
+    private IEnumerable<object> ResolveOthers(NotificationSubscription subscription, IServiceProvider services) =>
+        subscription.Resolve(services).Where(instance =>
+            !(Whole ?? this).Subscriptions.Any(each => each.Handler?.Type == instance.GetType())
+            && !services.GetRequiredService<RouteCatalog>()
+                .IsRemoved(subscription.NotificationType, instance.GetType()));
 }

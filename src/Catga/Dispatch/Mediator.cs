@@ -184,7 +184,7 @@ internal sealed class Mediator : IMediator
                 : _root.Mediator.ChainOf(bound);
         }
 
-        if (_root.Owns(_services))
+        if (_root.Owns(_services) && _root.OpensScopes)
             return bound.Route.CreateScopeOpeningChain(
                 bound, _services.GetRequiredService<IServiceScopeFactory>());
 

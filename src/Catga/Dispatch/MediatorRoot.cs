@@ -36,6 +36,9 @@ internal sealed class MediatorRoot
     /// <summary>Null unless the application has registered a custom <see cref="IMediator"/>.</summary>
     internal MediatorDecoration? Decoration { get; }
 
+    /// <inheritdoc cref="RouteCatalog.OpensScopes"/>
+    internal bool OpensScopes => _catalog.OpensScopes;
+
     /// <summary>True for the container's own services, and false for those of a scope.</summary>
     internal bool Owns(IServiceProvider services) => ReferenceEquals(services, _services);
 

@@ -38,6 +38,8 @@ public abstract class NotificationRoute : Route
     /// <summary>Adds the handlers that another module has for the same notification.</summary>
     internal virtual void Join(NotificationRoute other) => _subscriptions.AddRange(other._subscriptions);
 
+    internal void Remove(Predicate<NotificationSubscription> isRemoved) => _subscriptions.RemoveAll(isRemoved);
+
     /// <summary>Creates a route for a notification type for which no code was generated.</summary>
     internal static NotificationRoute ForRuntimeType(Type messageType) =>
         new NotificationRoute<INotification>(messageType, SlotNumbers.Take());
@@ -99,12 +101,8 @@ public class NotificationRoute<TNotification> : NotificationRoute
         List<INotificationHandler<TNotification>> handlers = [];
         foreach (NotificationSubscription subscription in bound.Subscriptions)
         {
-            foreach (object instance in subscription.Resolve(services))
+            foreach (object instance in bound.ResolveHandlers(subscription, services))
             {
-                // The application also registered this handler under its interface. It must not run twice.
-                if (subscription.Handler is null && bound.HasHandler(instance.GetType()))
-                    continue;
-
                 object called = subscription.TakesTurns
                     ? new TurnTakingHandler<TNotification>(services.GetService<IHandlerTurns>(), subscription, instance)
                     : instance;

@@ -17,6 +17,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
     private readonly Dictionary<Type, ChainPart> _handlersByHand = [];
     private readonly List<RunTimeBehavior> _runTimeBehaviors = [];
     private readonly List<Type> _enqueuedMessages = [];
+    private readonly List<RemovedHandler> _removedHandlers = [];
     private int _registrations;
 
     /// <summary>The routes, in the order in which their messages were first registered.</summary>
@@ -58,6 +59,19 @@ internal sealed class RouteCatalog(IServiceCollection services)
 
     /// <inheritdoc cref="BoundRoute.IsLazy"/>
     internal bool HasLazyHandlers { get; set; }
+
+    /// <summary>Whether the mediator of the root provider creates a scope for each message.</summary>
+    internal bool OpensScopes { get; set; } = true;
+
+    /// <summary>Turns off a notification handler, including its later registrations.</summary>
+    internal void RemoveHandler(Type notification, Type handler)
+    {
+        _removedHandlers.Add(new(notification, handler));
+        (Find(notification) as NotificationRoute)?.Remove(each => each.Handler?.Type == handler);
+    }
+
+    internal bool IsRemoved(Type notification, Type? handler) =>
+        _removedHandlers.Contains(new(notification, handler));
 
     internal void Add(CatgaModule module) => Add(module, new PartRegistration(services));
 
@@ -157,8 +171,10 @@ internal sealed class RouteCatalog(IServiceCollection services)
     // handlers of a notification are combined.
     private void AddRoute(Route route, PartRegistration parts)
     {
-        if (route is NotificationRoute { Subscriptions: var subscriptions })
+        if (route is NotificationRoute { Subscriptions: var subscriptions } added)
         {
+            if (_removedHandlers.Count > 0)
+                added.Remove(each => IsRemoved(each.NotificationType, each.Handler?.Type));
             foreach (NotificationSubscription subscription in subscriptions)
                 subscription.Sequence = _registrations;
         }
@@ -177,4 +193,6 @@ internal sealed class RouteCatalog(IServiceCollection services)
 
     private bool IsMadeByHand(Route route) =>
         route is HandlerRoute { Handler: var handler } && ReferenceEquals(handler, HandlerByHand(route.MessageType));
+
+    private sealed record RemovedHandler(Type Notification, Type? Handler);
 }

@@ -20,7 +20,7 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
         global using System.Threading; global using System.Threading.Tasks;
         """;
 
-    private static readonly string[] Foreign = ["Shop.dll", "Orders.dll", "Billing.dll", "SourceGen.dll", "FromMediatR.dll"];
+    private static readonly string[] Foreign = ["Shop.dll", "Orders.dll", "Billing.dll", "SourceGen.dll", "FromMediatR.dll", "Analyzers.dll"];
 
     private static readonly MetadataReference[] Libraries =
     [
@@ -30,22 +30,24 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
             .Select(file => MetadataReference.CreateFromFile(file)),
     ];
 
-    internal static Application Of(params IEnumerable<string> files)
-    {
-        Project project = new AdhocWorkspace().AddProject("Shop", LanguageNames.CSharp)
-            .WithMetadataReferences(Libraries)
-            .WithCompilationOptions(new CSharpCompilationOptions(
-                OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable))
-            .AddDocument("Usings.g.cs", Usings, filePath: "Usings.g.cs").Project;
-        return new(files.Select((text, index) => (Text: text, Name: $"File{index}.cs"))
-            .Aggregate(project, (each, file) => each.AddDocument(file.Name, file.Text, filePath: file.Name).Project));
-    }
+    internal static Application Of(params IEnumerable<string> files) => new(Add(new AdhocWorkspace().CurrentSolution, "Shop", files));
+
+    /// <summary>Adds a project that references all earlier ones.</summary>
+    internal Application ReferencedBy(string name, string file) =>
+        new(Add(project.Solution, name, [file]).AddProjectReferences(project.Solution.ProjectIds.Select(id => new ProjectReference(id))));
+
+    /// <summary>Adds a Razor file, and a file that stands for the output of the Razor compiler.</summary>
+    internal Application WithRazor(string path, string source, string generated) => new(project
+        .AddDocument("Razor.g.cs", generated, filePath: "Razor.g.cs").Project
+        .AddAdditionalDocument(path, source, filePath: path).Project);
 
     internal static Application Read(string folder, string pattern = "*.cs") => Of(
         Directory.GetFiles(Path.Combine(Release.Repository, "tests", folder), pattern).Order(StringComparer.Ordinal).Select(File.ReadAllText));
 
-    internal async Task<string> ReadTextAsync() =>
-        string.Concat(await Task.WhenAll(project.Documents.Skip(1).Select(async file => $"{await file.GetTextAsync()}")));
+    internal async Task<string> ReadTextAsync() => string.Concat(await Task.WhenAll(project.Solution.Projects
+        .SelectMany(each => each.AdditionalDocuments.Concat(each.Documents))
+        .Where(file => !file.Name.EndsWith(".g.cs", StringComparison.Ordinal))
+        .Select(async file => $"{await file.GetTextAsync()}")));
 
     /// <summary>Applies the fix to the whole solution, as <c>dotnet format</c> does.</summary>
     internal async Task<Application> MoveAsync()
@@ -66,23 +68,23 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
         return await ApplyAsync(Assert.Single(offered));
     }
 
-    internal async Task<Diagnostic[]> AnalyzeAsync(string? id = null)
+    internal async Task<Diagnostic[]> AnalyzeAsync(string? id = null, IEnumerable<DiagnosticAnalyzer>? analyzers = null)
     {
-        ImmutableArray<Diagnostic> found =
-            await (await project.GetCompilationAsync())!.WithAnalyzers([new MoveAnalyzer()]).GetAnalyzerDiagnosticsAsync();
+        ImmutableArray<Diagnostic> found = await (await project.GetCompilationAsync())!
+            .WithAnalyzers([.. analyzers ?? [new MoveAnalyzer()]]).GetAnalyzerDiagnosticsAsync();
         Assert.DoesNotContain(found, each => each.Id == "AD0001");
         return [.. found.Where(each => id is null || each.Id == id)
-            .OrderBy(each => each.Location.SourceTree!.FilePath, StringComparer.Ordinal).ThenBy(each => each.Location.SourceSpan.Start)];
+            .OrderBy(each => each.Location.SourceTree?.FilePath, StringComparer.Ordinal).ThenBy(each => each.Location.SourceSpan.Start)];
     }
 
-    /// <summary>Compiles the sources with only one of the two libraries. A warning fails the test too.</summary>
+    /// <summary>Compiles the sources before or after the move. A warning fails the test too.</summary>
     internal async Task<Assembly> LoadAsync(bool isMoved)
     {
         Compilation compilation = (await project.GetCompilationAsync())!.WithAssemblyName($"Shop{Guid.NewGuid():N}");
-        compilation = compilation.RemoveReferences(compilation.References.Where(
-            each => Path.GetFileName(each.Display)!.StartsWith(isMoved ? "MediatR" : "Catga", StringComparison.Ordinal)));
         if (isMoved)
         {
+            compilation = compilation.RemoveReferences(compilation.References.Where(
+                each => Path.GetFileName(each.Display)!.StartsWith("MediatR", StringComparison.Ordinal)));
             var generator = (IIncrementalGenerator)Assembly.Load("Catga.SourceGen").CreateInstance("Catga.SourceGen.CatgaGenerator")!;
             CSharpGeneratorDriver.Create(generator).RunGeneratorsAndUpdateCompilation(compilation, out compilation, out _);
         }
@@ -105,6 +107,17 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
 
     public override async Task<IEnumerable<Diagnostic>> GetProjectDiagnosticsAsync(Project project, CancellationToken cancellationToken) =>
         await AnalyzeAsync();
+
+    private static Project Add(Solution solution, string name, IEnumerable<string> files)
+    {
+        Project project = solution.AddProject(name, name, LanguageNames.CSharp)
+            .WithMetadataReferences(Libraries)
+            .WithCompilationOptions(new CSharpCompilationOptions(
+                OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable))
+            .AddDocument("Usings.g.cs", Usings, filePath: "Usings.g.cs").Project;
+        return files.Select((text, index) => (Text: text, Name: $"{name}{index}.cs"))
+            .Aggregate(project, (each, file) => each.AddDocument(file.Name, file.Text, filePath: file.Name).Project);
+    }
 
     private async Task<Application> ApplyAsync(CodeAction action) => new(
         (await action.GetOperationsAsync(default)).OfType<ApplyChangesOperation>().Single().ChangedSolution.GetProject(project.Id)!);

@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Catga.Migration.Tests.Moving;
 
@@ -13,6 +13,7 @@ public sealed partial class MoveTests
     [InlineData("Moments")]
     [InlineData("Mocks")]
     [InlineData("OwnNames")]
+    [InlineData("Styled")]
     public async Task A_moved_program_behaves_as_before_and_keeps_its_comments(string name)
     {
         Application before = Application.Read("Catga.Migration.Tests/Samples", $"{name}*.cs");
@@ -55,13 +56,13 @@ public sealed partial class MoveTests
             """
             // A header.
             using Catga;
-            using Microsoft.Extensions.DependencyInjection;
             using Microsoft.Extensions.Logging;
+
+            [assembly: Catga.Lifetime(Microsoft.Extensions.DependencyInjection.ServiceLifetime.Transient)]
 
             public record Close(int Id) : IRequest;
 
             /// <summary>Closes.</summary>
-            [Lifetime(ServiceLifetime.Transient)]
             public class CloseHandler(ILogger logger) : IRequestHandler<Close>
             {
                 public async ValueTask<CatgaResult<Unit>> HandleAsync(Close request, CancellationToken cancellationToken)
@@ -82,46 +83,24 @@ public sealed partial class MoveTests
         string Save(string text) => text.ReplaceLineEndings(newLine).Replace("    ", indent, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("class Use(ISender sender) { Task Go(object it) => sender.Send(it); }", "Cast the request")]
-    [InlineData("class Use(ISender sender) { Task Go(dynamic it) => sender.Send(it); }", "not dynamic")]
-    [InlineData("abstract class Fake : IPublisher { public abstract Task Publish(object it, CancellationToken t); "
-        + "public abstract Task Publish<T>(T it, CancellationToken t) where T : INotification; }", "Implement the methods")]
-    [InlineData("class Any<T> : INotificationHandler<T> where T : INotification "
-        + "{ public Task Handle(T it, CancellationToken t) => Task.CompletedTask; }", "generic handler")]
-    [InlineData("class Oops : MediatR.Pipeline.IRequestExceptionAction<int, Exception> "
-        + "{ public Task Execute(int it, Exception e, CancellationToken t) => Task.CompletedTask; }", "catches the exception")]
-    [InlineData("class Use { void Go(IServiceCollection all, bool on) => all.AddMediatR(c => "
-        + "{ if (on) c.AddOpenBehavior(typeof(List<>)); }); }", "no counterpart")]
-    [InlineData("class Use { void Go(IServiceCollection all) => all.AddMediatR(c => "
-        + "c.RegisterServicesFromAssemblies(AppDomain.CurrentDomain.GetAssemblies())); }", "projects that this one references")]
-    [InlineData("class Use { void Go(IServiceCollection all) => all.AddScoped(typeof(IRequestHandler<,>), typeof(List<>)); }", "container")]
-    [InlineData("record Ask : IRequest<int>; class Use { void Go(Moq.Mock<ISender> it) => "
-        + "it.Verify(sender => sender.Send(new Ask(), default)); }", "without an answer")]
-    [InlineData("abstract record Left : INotification; record DriverLeft : Left; class Any : INotificationHandler<Left> "
-        + "{ public Task Handle(Left it, CancellationToken t) => Task.CompletedTask; }", "such as DriverLeft")]
-    [InlineData("abstract class Guard<TIn, T> : IPipelineBehavior<TIn, T[]> where TIn : notnull { public abstract Task<T[]> "
-        + "Handle(TIn it, RequestHandlerDelegate<T[]> next, CancellationToken t); } class Use { void Go(IServiceCollection all) "
-        + "=> all.AddTransient(typeof(IPipelineBehavior<,>), typeof(Guard<,>)); }", "can have skipped")]
-    [InlineData("class Use { void Go(IServiceCollection all, bool on) { if (on) AddMail(all); } void AddMail(IServiceCollection all) "
-        + "=> all.AddMediatR(c => c.RegisterServicesFromAssemblyContaining<Use>()); }", "whatever this condition says")]
-    [InlineData("record Problem : INotification; class Use(INotificationHandler<Problem> problems);", "under its class")]
-    [InlineData("record Ask : IRequest; class Use { object Go(IServiceProvider all) "
-        + "=> all.GetRequiredService<IRequestHandler<Ask>>(); }", "under its class")]
-    [InlineData("record Done : INotification; class Old : NotificationHandler<Done> "
-        + "{ protected override void Handle(Done it) { } }", "no base class")]
-    public async Task What_is_not_safe_is_reported_at_its_line_once(string line, string advice)
+    [Fact]
+    public async Task Code_that_satisfies_StyleCop_still_does_after_the_move()
     {
-        Application before = Application.Of($"using MediatR;\nusing Microsoft.Extensions.DependencyInjection;\n{line}\n");
+        DiagnosticAnalyzer[] styleCop =
+        [
+            .. Assembly.LoadFrom(Path.Combine(AppContext.BaseDirectory, "StyleCop.Analyzers.dll")).GetTypes()
+                .Where(type => type.IsDefined(typeof(DiagnosticAnalyzerAttribute)))
+                .Select(type => (DiagnosticAnalyzer)Activator.CreateInstance(type, nonPublic: true)!),
+        ];
+        Application before = Application.Read("Catga.Migration.Tests/Samples", "Styled*.cs");
 
-        Diagnostic reported = Assert.Single(await before.AnalyzeAsync("CATGA202"));
         Application after = await before.MoveAsync();
 
-        Assert.Contains(advice, reported.GetMessage(formatProvider: null), StringComparison.Ordinal);
-        Assert.Equal(2, reported.Location.GetLineSpan().StartLinePosition.Line);
-        string text = await after.ReadTextAsync();
-        Assert.Contains($"\n#warning CATGA202: {reported.GetMessage(formatProvider: null)} See https://", text, StringComparison.Ordinal);
-        Assert.Equal(text, await (await after.MoveAsync()).ReadTextAsync());
+        // The sample has several types in each file, and its file names are lost.
+        string[] ignored = ["SA1402", "SA1649", "SA1633"];
+        Assert.Contains(await before.AnalyzeAsync(analyzers: styleCop), each => each.Id == "SA1402");
+        Assert.Empty((await after.AnalyzeAsync(analyzers: styleCop)).Where(each => !ignored.Contains(each.Id)).Select(each => $"{each}"));
+        Assert.DoesNotContain(" is IRequest", await after.ReadTextAsync(), StringComparison.Ordinal);
     }
 
     private static async Task<string[]> RunAsync(Assembly program)

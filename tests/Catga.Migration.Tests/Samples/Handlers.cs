@@ -12,6 +12,7 @@ public static class Program
         await using AsyncServiceScope scope = root.CreateAsyncScope();
         IMediator mediator = scope.ServiceProvider.GetRequiredService<IMediator>();
 
+        journal.Add(await Catga.Migration.HandlerList.CreateAsync(root));
         for (int way = 0; way < 4; way++)
         {
             journal.Add($"number {await mediator.Send(new Number(way))}");

@@ -20,6 +20,10 @@ public static class Program
             journal.Add(item);
         journal.Add($"scoped {await sender.Send(new Count())} {await sender.Send(new Count())}");
 
+        // The root provider has its own scoped services, which all its messages share.
+        ISender outside = root.GetRequiredService<ISender>();
+        journal.Add($"root {await outside.Send(new Count())} {await outside.Send(new Count())}");
+
         Task[] sent = [sender.Send(new Check(IsValid: false)), sender.Send(new Check(IsValid: true)), sender.Send(new Nothing())];
         journal.AddRange(sent.Select(task => $"{task.Status}"));
     }

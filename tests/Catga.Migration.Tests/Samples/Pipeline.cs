@@ -21,11 +21,14 @@ public static class Program
             setup.AddBehavior<Doubling>();
             setup.AddOpenStreamBehavior(typeof(Streaming<,>));
         });
-        services.AddSingleton(typeof(IPipelineBehavior<,>), typeof(WithResponse<,>));
+        services.AddSingleton(typeof(IPipelineBehavior<,>), typeof(Innermost<,>));
         await using ServiceProvider root = services.BuildServiceProvider();
         await using AsyncServiceScope scope = root.CreateAsyncScope();
         ISender sender = scope.ServiceProvider.GetRequiredService<ISender>();
 
+        string list = await Catga.Migration.HandlerList.CreateAsync(root);
+        journal.Clear();
+        journal.Add(list);
         journal.Add($"answer {await sender.Send(new Ask())}");
         await sender.Send(new Tell());
         await foreach (int item in sender.CreateStream(new Items()))
@@ -102,9 +105,8 @@ public class Doubling : IPipelineBehavior<Ask, int>
         2 * await next.Invoke(t: cancellationToken).ConfigureAwait(false);
 }
 
-// MediatR does not call this one for a request without a response.
-public class WithResponse<TRequest, TResponse>(List<string> journal) : IPipelineBehavior<TRequest, TResponse>
-    where TRequest : IRequest<TResponse>
+public class Innermost<TRequest, TResponse>(List<string> journal) : IPipelineBehavior<TRequest, TResponse>
+    where TRequest : notnull
 {
     public async Task<TResponse> Handle(TRequest request, RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using Catga.AspNetCore;
 using Catga.Jobs;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -44,6 +45,7 @@ internal static class TestCompilation
         typeof(RequestEndpointExtensions).Assembly.Location,
         typeof(ScheduleAttribute).Assembly.Location,
         typeof(BackgroundService).Assembly.Location,
+        typeof(ComponentBase).Assembly.Location,
         typeof(IEndpointRouteBuilder).Assembly.Location,
         typeof(IEndpointConventionBuilder).Assembly.Location,
     ];

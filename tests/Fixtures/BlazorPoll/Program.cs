@@ -1,0 +1,1 @@
+await BlazorPoll.PollApplication.Create(args).RunAsync();
