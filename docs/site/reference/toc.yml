@@ -86,6 +86,8 @@
     href: ../docs/diagnostics/CATGA019.md
   - name: CATGA020
     href: ../docs/diagnostics/CATGA020.md
+  - name: CATGA021
+    href: ../docs/diagnostics/CATGA021.md
   - name: CATGA101
     href: ../docs/diagnostics/CATGA101.md
   - name: CATGA102
