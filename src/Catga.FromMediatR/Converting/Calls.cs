@@ -49,17 +49,55 @@ internal static class Calls
         move.Renamed.Add(name);
         if (!Mocks.TryConvert(move, call, response, isEvent) && method.ReturnType.Name == "Task")
             KeepTask(move, call, response, isEvent);
-        if (method.Name == "CreateStream" && call.Parent is not CommonForEachStatementSyntax && call.NextCall() is null)
-        {
-            move.Leave(name, "StreamAsync creates and calls the handler immediately. MediatR did that at each "
-                + "enumeration. Check that this stream is enumerated once, right away.");
-        }
-
         if (method.Name == "Publish" && !method.IsGenericMethod)
             CastEvent(move, arguments[0].Expression);
         if (kind is HandlerKind.Behavior or HandlerKind.StreamBehavior)
             ConvertNext(move, call, method);
     }
+
+    /// <summary>Flags the calls that compile after the conversion, but can behave differently.</summary>
+    internal static void Check(FileMove move, InvocationExpressionSyntax call, IMethodSymbol method)
+    {
+        if (method is { Name: "GetMethod" or "InvokeMember", ContainingType.Name: "Type" }
+            && move.Model.GetConstantValue(call.ArgumentList.Arguments[0].Expression).Value
+                is "Handle" or "Send" or "Publish")
+        {
+            move.Leave(call, "If this method belongs to a handler or the mediator, its name and return type change.");
+        }
+
+        if (method.Is("CreateStream") && method.IsGenericMethod && call.Parent is not CommonForEachStatementSyntax
+            && Mocks.FindSetup(move, call) is null)
+        {
+            move.Leave(call, "StreamAsync calls the handler immediately, with this token. MediatR called it at each "
+                + "enumeration, with the enumerator's token too. Check how this stream is enumerated.");
+        }
+
+        if (method.Is("Send") && !IsAwaited(call)
+            && call.Parent is not (ReturnStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax)
+            && call.ArgumentList.Arguments is [var request, ..] && Mocks.FindSetup(move, call) is null
+            && move.Model.GetTypeInfo(request.Expression).Type is { } type
+            && move.Project.Solution.HandlersOf(type).Any(handler => BecomesAsync(move, handler, type)))
+        {
+            move.Leave(call, "The converted handler is async, so an exception that this call threw immediately now "
+                + "faults the task instead. Check that the task is awaited.");
+        }
+    }
+
+    private static bool IsAwaited(InvocationExpressionSyntax call) =>
+        (call.NextCall()?.NameOf()?.ToString() == "ConfigureAwait" ? call.NextCall()! : call).Parent
+            is AwaitExpressionSyntax;
+
+    private static bool BecomesAsync(FileMove move, INamedTypeSymbol handler, ITypeSymbol request) => (
+        from contract in MediatRSymbols.ContractsOf(handler)
+        where MediatRSymbols.KindOf(contract) == HandlerKind.Request && contract.TypeArguments[0].Name == request.Name
+        let handle = handler.FindImplementationForInterfaceMember(contract.GetMembers("Handle")[0]) as IMethodSymbol
+        where handle is { IsAsync: false }
+        from source in handle.DeclaringSyntaxReferences
+        let declaration = source.GetSyntax() as MethodDeclarationSyntax
+        let model = move.Project.Solution.FindOperation(declaration)?.SemanticModel
+        where model is not null
+        select new Returns(new(model, move.Project), declaration, handle, HandlerKind.Request, next: null))
+        .Any(returns => !returns.StaysSynchronous);
 
     private static bool IsInExpressionTree(FileMove move, SyntaxNode call) => call.Ancestors().Any(each =>
         each is LambdaExpressionSyntax or QueryExpressionSyntax
@@ -68,11 +106,8 @@ internal static class Calls
 
     private static void KeepTask(FileMove move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
-        bool isAwaited =
-            (call.NextCall()?.NameOf()?.ToString() == "ConfigureAwait" ? call.NextCall()! : call).Parent
-                is AwaitExpressionSyntax;
         move.Edits.After(call.Span.End, isEvent
-            ? isAwaited ? "" : ".AsTask()"
+            ? IsAwaited(call) ? "" : ".AsTask()"
             : move.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
     }
 

@@ -18,8 +18,7 @@ internal static class Lifetimes
         }
 
         SyntaxTree[] candidates = [.. files.Where(file => !ProjectFacts.IsOfBuild(file))];
-        return Array.Find(candidates, file => file.GetCompilationUnitRoot().AttributeLists.Count > 0)
-            ?? Array.Find(candidates, file => file.GetRoot().DescendantTokens().Any(each => each.Text == "AddMediatR"))
+        return Array.Find(candidates, file => file.GetRoot().DescendantTokens().Any(each => each.Text == "AddMediatR"))
             ?? Array.Find(candidates, file => types.Any(type => type.Locations[0].SourceTree == file));
     }
 

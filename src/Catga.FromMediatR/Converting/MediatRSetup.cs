@@ -133,9 +133,12 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
             return lifetime is null;
         }
 
-        // With a service type, MediatR uses only that one of the interfaces of the class.
-        if (!setting.EndsWith("Behavior", StringComparison.Ordinal)
-            || (named.Length > 1 && MediatRSymbols.ContractsOf(type).Count(MediatRSymbols.IsBehavior) != 1))
+        // Catga uses all behavior interfaces of the class, and MediatR only those that the call selects.
+        HandlerKind kind = setting.Contains("Stream") ? HandlerKind.StreamBehavior : HandlerKind.Behavior;
+        HandlerKind[] kinds =
+            [.. MediatRSymbols.ContractsOf(type).Where(MediatRSymbols.IsBehavior).Select(MediatRSymbols.KindOf)];
+        if (!setting.EndsWith("Behavior", StringComparison.Ordinal) || kinds.Any(each => each != kind)
+            || (named.Length > 1 && kinds.Length != 1))
         {
             return false;
         }
@@ -147,8 +150,7 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
 
     private void CheckProcessors()
     {
-        if (_processors.Count > 0 && move.Project.Solution.RegistrationsBeside(call, move.Model.Compilation)
-            .Where(other => other.TargetMethod.Is("AddMediatR"))
+        if (_processors.Count > 0 && move.Project.Solution.CallsBeside(call, "AddMediatR")
             .Any(other => other.Syntax.ToString().Contains("Processor")))
         {
             move.Leave(Name, "Another AddMediatR call also has processors, and MediatR ran them together. Catga runs "

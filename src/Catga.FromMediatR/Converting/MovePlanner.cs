@@ -21,6 +21,7 @@ internal static class MovePlanner
                     break;
                 case InvocationExpressionSyntax call when move.SymbolOf(call) is IMethodSymbol method:
                     Registrations.Convert(move, call, method);
+                    Calls.Check(move, call, method);
                     Calls.Convert(move, call, method);
                     break;
                 case BranchingDirectiveTriviaSyntax { BranchTaken: false } branch:

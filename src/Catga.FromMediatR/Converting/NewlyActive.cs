@@ -25,8 +25,8 @@ internal static class NewlyActive
     internal static void CheckConstraint(FileMove move, TypeDeclarationSyntax declaration, INamedTypeSymbol behavior)
     {
         IEnumerable<INamedTypeSymbol> reached =
-            from contract in MediatRSymbols.ContractsOf(behavior)
-            where MediatRSymbols.KindOf(contract) == HandlerKind.Behavior
+            from contract in behavior.AllInterfaces
+            where !behavior.IsAbstract && (contract.Is("IPipelineBehavior") || contract.Is(Processors.After))
             let constraints = (contract.TypeArguments[0] as ITypeParameterSymbol)?.ConstraintTypes ?? []
             where constraints.Any(HasResponse)
             from request in move.Project.Solution.Types
@@ -36,7 +36,7 @@ internal static class NewlyActive
             select request;
         if (reached.FirstOrDefault() is { } example)
         {
-            move.Leave(declaration, "Catga also runs this behavior for requests without a response, such as "
+            move.Leave(declaration, "Catga also runs this class for requests without a response, such as "
                 + $"{example.Name}. MediatR did not. To skip them, call next directly if the request is IRequest.");
         }
     }
@@ -76,7 +76,11 @@ internal static class NewlyActive
         type is INamedTypeSymbol { IsGenericType: true } && type.Is("IRequest");
 
     private static bool IsConditional(SyntaxNode call) => call.Ancestors().Any(each =>
-        each is IfStatementSyntax or ConditionalExpressionSyntax or SwitchSectionSyntax or SwitchExpressionArmSyntax);
+        each is IfStatementSyntax or ConditionalExpressionSyntax or SwitchSectionSyntax or SwitchExpressionArmSyntax
+        || (each is BlockSyntax block && block.Statements.OfType<IfStatementSyntax>().Any(
+            guard => guard.SpanStart < call.SpanStart && guard.DescendantNodes().Any(IsReturn))));
+
+    private static bool IsReturn(SyntaxNode node) => node is ReturnStatementSyntax or ContinueStatementSyntax;
 
     private static bool IsForRegistrations(IParameterSymbol parameter) =>
         parameter.Type.Name is "IServiceCollection" or "IHostApplicationBuilder" or "WebApplicationBuilder";

@@ -89,13 +89,15 @@ internal static class Registrations
 
     private static void CheckRepetition(FileMove move, InvocationExpressionSyntax call, INamedTypeSymbol behavior)
     {
-        if (move.Project.Solution.RegistrationsBeside(call, move.Model.Compilation)
+        SolutionFacts solution = move.Project.Solution;
+        if (solution.CanRunTwice(call) || solution
+            .CallsBeside(call, "AddTransient", "AddScoped", "AddSingleton", "AddBehavior", "AddOpenBehavior")
             .SelectMany(other => other.TargetMethod.TypeArguments.Concat(other.Arguments
                 .Select(argument => argument.Value).OfType<ITypeOfOperation>().Select(type => type.TypeOperand)))
             .Any(type => type.ToDisplayString() == behavior.ToDisplayString()))
         {
-            move.Leave(call.NameOf()!, $"Another call also registers {behavior.Name}. If both calls ran, MediatR "
-                + "may have run it twice per request. Catga runs it once.");
+            move.Leave(call.NameOf()!, $"{behavior.Name} may be registered more than once, so MediatR may have run "
+                + "it twice per request. Catga runs it once.");
         }
     }
 

@@ -15,23 +15,26 @@ internal sealed class Returns(
 
     private string Nothing => $"{move.Unit(declaration)}.Value";
 
+    private ExpressionSyntax[] Returned =>
+    [
+        .. _statements.Select(statement => statement.Expression).Append(declaration.ExpressionBody?.Expression)
+            .OfType<ExpressionSyntax>(),
+    ];
+
+    internal bool StaysSynchronous => !method.IsAsync && kind switch
+    {
+        HandlerKind.Notification => true,
+
+        // MediatR puts the exception of such a handler into the task of its caller.
+        HandlerKind.VoidRequest =>
+            declaration.Body?.Statements.Count is null or 1 && Returned is [var one] && Values.IsCompleted(move, one),
+        _ => Returned.SelectMany(ChoicesOf).All(IsReady),
+    };
+
     internal void Convert()
     {
-        ExpressionSyntax[] values =
-        [
-            .. _statements.Select(statement => statement.Expression).Append(declaration.ExpressionBody?.Expression)
-                .OfType<ExpressionSyntax>(),
-        ];
-        bool staysSynchronous = !method.IsAsync && kind switch
-        {
-            HandlerKind.Notification => true,
-
-            // MediatR puts the exception of such a handler into the task of its caller.
-            HandlerKind.VoidRequest =>
-                declaration.Body?.Statements.Count is null or 1 && values is [var one] && Values.IsCompleted(move, one),
-            _ => values.SelectMany(ChoicesOf).All(IsReady),
-        };
-        if (staysSynchronous)
+        ExpressionSyntax[] values = Returned;
+        if (StaysSynchronous)
         {
             foreach (ExpressionSyntax task in values.SelectMany(ChoicesOf))
                 ConvertTask(task);

@@ -25,8 +25,9 @@ internal sealed class ScannedAssemblies(SolutionFacts solution)
         string?[] own = Of(setup);
         string?[] others =
         [
-            .. solution.RegistrationsBeside(setup.Syntax, project)
-                .Where(other => other.TargetMethod.Is("AddMediatR")).SelectMany(Of),
+            .. solution.CallsBeside(setup.Syntax, "AddMediatR")
+                .Where(other => other.TargetMethod.Is("AddMediatR") && solution.IsReachable(other.Syntax, project))
+                .SelectMany(Of),
         ];
         if (own.Contains(null, StringComparer.Ordinal))
         {
@@ -35,10 +36,11 @@ internal sealed class ScannedAssemblies(SolutionFacts solution)
         }
 
         foreach (string name in AssembliesWith(kind => kind == HandlerKind.Notification)
-            .Where(name => own.Contains(name, StringComparer.Ordinal) && others.Contains(name, StringComparer.Ordinal)))
+            .Where(name => own.Contains(name, StringComparer.Ordinal) && solution.IsReachable(setup.Syntax, project))
+            .Where(name => others.Contains(name, StringComparer.Ordinal) || solution.CanRunTwice(setup.Syntax)))
         {
-            yield return $"Another AddMediatR call also scans {name}. If both calls ran, MediatR called each "
-                + "notification handler twice. Catga calls it once.";
+            yield return $"AddMediatR may scan {name} more than once. If it did, MediatR called each notification "
+                + "handler twice. Catga calls it once.";
         }
 
         if (!solution.IsComplete)
@@ -73,12 +75,13 @@ internal sealed class ScannedAssemblies(SolutionFacts solution)
         ITypeOfOperation { TypeOperand: INamedTypeSymbol type } => [type.ContainingAssembly?.Name],
         IPropertyReferenceOperation { Property.Name: "Assembly", Instance: { Type.Name: "Type" or "TypeInfo" } type } =>
             Read(type),
-        IInvocationOperation { TargetMethod: { ContainingNamespace.Name: "Reflection" } method } call => method.Name switch
-        {
-            "GetTypeInfo" or "GetAssembly" => Read(call.Arguments[0].Value),
-            "GetExecutingAssembly" => [call.SemanticModel!.Compilation.Assembly.Name],
-            _ => [null],
-        },
+        IInvocationOperation { TargetMethod.ContainingNamespace.Name: "Reflection" } call =>
+            call.TargetMethod.Name switch
+            {
+                "GetTypeInfo" or "GetAssembly" => Read(call.Arguments[0].Value),
+                "GetExecutingAssembly" => [call.SemanticModel!.Compilation.Assembly.Name],
+                _ => [null],
+            },
         { Type.Name: "Assembly" or "Type" } => Read(FindOnlyValue(value)),
         _ => [null],
     };
@@ -103,6 +106,6 @@ internal sealed class ScannedAssemblies(SolutionFacts solution)
         return value is null || value.SyntaxTree.GetRoot().DescendantNodes().OfType<AssignmentExpressionSyntax>()
             .Any(assignment => assignment.Left.GetLastToken().ValueText == variable!.Name)
             ? null
-            : solution.FindModel(value.SyntaxTree)?.GetOperation(Values.Unwrap(value));
+            : solution.FindOperation(Values.Unwrap(value));
     }
 }

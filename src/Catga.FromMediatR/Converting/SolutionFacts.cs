@@ -6,14 +6,13 @@ internal sealed class SolutionFacts
     private readonly Compilation[] _projects;
     private readonly Lazy<INamedTypeSymbol[]> _types;
     private readonly Lazy<ILookup<string, INamedTypeSymbol>> _handlers;
-    private readonly Lazy<IInvocationOperation[]> _registrations;
+    private readonly Lazy<ILookup<string?, InvocationExpressionSyntax>> _calls;
 
     internal SolutionFacts(IEnumerable<Compilation> projects, bool isComplete)
     {
         IsComplete = isComplete;
 
-        // A project has one compilation for each of its target frameworks.
-        _projects = [.. projects.GroupBy(each => each.Assembly.Name, StringComparer.Ordinal).Select(Enumerable.First)];
+        _projects = [.. projects];
         _types = new(() =>
         [
             .. _projects.Select(project => project.Assembly)
@@ -29,18 +28,9 @@ internal sealed class SolutionFacts
             where !contract.IsBehavior()
             select (Message: contract.TypeArguments[0].ToDisplayString(), Handler: type))
             .ToLookup(each => each.Message, each => each.Handler, StringComparer.Ordinal));
-        _registrations = new(() =>
-        [
-            .. from project in _projects
-               from file in project.SyntaxTrees
-               let model = project.GetSemanticModel(file)
-               from call in file.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>()
-               where call.NameOf()?.Identifier.Text is "AddMediatR" or "AddBehavior" or "AddOpenBehavior"
-                   or "AddStreamBehavior" or "AddOpenStreamBehavior" or "AddTransient" or "AddScoped" or "AddSingleton"
-               let operation = model.GetOperation(call) as IInvocationOperation
-               where operation is not null
-               select operation,
-        ]);
+        _calls = new(() => _projects.SelectMany(project => project.SyntaxTrees)
+            .SelectMany(file => file.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>())
+            .ToLookup(call => call.NameOf()?.Identifier.Text, StringComparer.Ordinal));
     }
 
     /// <summary>Whether these are all projects of the solution.</summary>
@@ -48,9 +38,6 @@ internal sealed class SolutionFacts
 
     /// <summary>The types that implement an interface of MediatR.</summary>
     internal INamedTypeSymbol[] Types => _types.Value;
-
-    /// <summary>The calls that can register handlers or behaviors.</summary>
-    internal IInvocationOperation[] Registrations => _registrations.Value;
 
     /// <summary>Lists the referenced assemblies that use MediatR.</summary>
     internal static IEnumerable<IAssemblySymbol> LibrariesOf(Compilation project) =>
@@ -66,23 +53,49 @@ internal sealed class SolutionFacts
 
     internal bool HasProject(string name) => _projects.Any(project => project.Assembly.Name == name);
 
-    internal SemanticModel? FindModel(SyntaxTree file) =>
-        _projects.FirstOrDefault(project => project.ContainsSyntaxTree(file))?.GetSemanticModel(file);
+    internal IOperation? FindOperation(SyntaxNode node) =>
+        ProjectOf(node)?.GetSemanticModel(node.SyntaxTree).GetOperation(node);
 
-    /// <summary>Lists the other registrations that can run on the same service collection as a call.</summary>
-    internal IEnumerable<IInvocationOperation> RegistrationsBeside(SyntaxNode call, Compilation project) =>
-        from other in Registrations
-        let otherProject = other.SemanticModel!.Compilation
-        where other.Syntax.Span != call.Span || other.Syntax.SyntaxTree.FilePath != call.SyntaxTree.FilePath
-        where Array.Exists(
-            _projects, host => Sees(host, project.Assembly.Name) && Sees(host, otherProject.Assembly.Name))
-        where OwnerOf(call) is not { } owner || OwnerOf(other.Syntax) is not { } otherOwner || owner == otherOwner
-        select other;
+    /// <summary>Lists the other calls of these methods that can run on the same service collection as a call.</summary>
+    internal IEnumerable<IInvocationOperation> CallsBeside(SyntaxNode call, params string[] names) =>
+        names.SelectMany(name => _calls.Value[name]).Where(other => CanShareServices(call, other))
+            .Select(FindOperation).OfType<IInvocationOperation>();
 
-    // A method that creates a collection, as tests do, does not share it with another such method.
+    /// <summary>Whether a call is in a loop, or in a method that two calls can run on one service collection.</summary>
+    internal bool CanRunTwice(SyntaxNode call) =>
+        (OwnerOf(call) is null && call.Ancestors().Any(each => each is CommonForEachStatementSyntax))
+        || (CallersOf(call) is { } callers && callers.Any(one => callers.Any(other => CanShareServices(one, other))));
+
+    /// <summary>Returns false if a call is in a method that neither a project nor its related projects call.</summary>
+    internal bool IsReachable(SyntaxNode call, Compilation project) => CallersOf(call)?.Select(ProjectOf).Any(caller =>
+        Sees(project, caller!.Assembly.Name) || Sees(caller, project.Assembly.Name)) != false;
+
+    // Returns the method or the top-level statements around a call, if they create their own service collection.
     private static SyntaxNode? OwnerOf(SyntaxNode call) =>
-        call.FirstAncestorOrSelf<BaseMethodDeclarationSyntax>() is { } method
-        && method.DescendantTokens().Any(token => token.Text == "ServiceCollection")
-            ? method
+        call.Ancestors().FirstOrDefault(each => each is BaseMethodDeclarationSyntax or CompilationUnitSyntax) is { } owner
+        && owner.DescendantTokens().Any(token => token.Text
+            is "ServiceCollection" or "CreateBuilder" or "CreateApplicationBuilder" or "CreateDefaultBuilder")
+            ? owner
             : null;
+
+    // Returns null unless the call is in a registration method, such as AddOrdersModule.
+    private InvocationExpressionSyntax[]? CallersOf(SyntaxNode call) =>
+        OwnerOf(call) is null && call.FirstAncestorOrSelf<MethodDeclarationSyntax>() is { } method
+        && method.Modifiers.Any(SyntaxKind.StaticKeyword)
+            ?
+            [
+                .. _calls.Value[method.Identifier.Text].Where(caller =>
+                    (FindOperation(caller) as IInvocationOperation)?.TargetMethod.Locations[0].SourceTree?.FilePath
+                        == method.SyntaxTree.FilePath),
+            ]
+            : null;
+
+    private bool CanShareServices(SyntaxNode call, SyntaxNode other) =>
+        (other.Span != call.Span || other.SyntaxTree.FilePath != call.SyntaxTree.FilePath)
+        && (OwnerOf(call) is not { } owner || OwnerOf(other) is not { } otherOwner || owner == otherOwner)
+        && ProjectOf(call)?.Assembly.Name is { } one && ProjectOf(other)?.Assembly.Name is { } two
+        && Array.Exists(_projects, host => Sees(host, one) && Sees(host, two));
+
+    private Compilation? ProjectOf(SyntaxNode node) =>
+        Array.Find(_projects, project => project.ContainsSyntaxTree(node.SyntaxTree));
 }

@@ -25,6 +25,7 @@ internal static class TypeDeclarations
             return;
 
         Processors.Convert(move, declaration, type);
+        NewlyActive.CheckConstraint(move, declaration, type);
         if (bases.Types.Any(each => move.SymbolOf(each.Type) is { Name: "IMediator" or "ISender" or "IPublisher" }))
             move.Leave(declaration, "Implement Catga's methods in this class, or use a mocking library.");
 
@@ -46,7 +47,6 @@ internal static class TypeDeclarations
         if (!type.IsAbstract)
         {
             NewlyActive.CheckHandler(move, declaration, type);
-            NewlyActive.CheckConstraint(move, declaration, type);
             NotificationOrder.Check(move, declaration, type);
         }
 

@@ -33,6 +33,7 @@ public sealed class FlagTests
     [InlineData("System.Linq.Expressions.Expression<Func<Task>> job = () => sender.Send(new Close(), default);", "expression tree")]
     [InlineData("System.Linq.Expressions.Expression<Action<IPublisher>> job = it => it.Publish(new Joined(), default);", "expression tree")]
     [InlineData("_ = sender.CreateStream((IStreamRequest<int>)null!);", "at each enumeration")]
+    [InlineData("typeof(Closing).GetMethod(\"Handle\");", "name and return type change")]
     [InlineData("_ = new object() is IRequest<object>;", "not covariant")]
     [InlineData("all.AddMediatR(c => c.RegisterServicesFromAssemblyContaining<T>());", "not constant")]
     [InlineData("all.AddMediatR(c => c.RegisterServicesFromAssembly(typeof(T).Assembly));", "not constant")]
@@ -74,6 +75,10 @@ public sealed class FlagTests
     [InlineData("record Tell : IRequest; class Valid<T, R> : Log<T, R> where T : IRequest<R>;", "without a response, such as Tell")]
     [InlineData("class Use { void Go(IServiceCollection all, bool on) { if (on) AddMail(all); } void AddMail(IServiceCollection all) "
         + $"=> all.AddMediatR(c => {Scan}); }}", "regardless of this condition")]
+    [InlineData("static class Use { static void Go(IServiceCollection all) { AddMail(all); AddMail(all); } "
+        + $"static void AddMail(IServiceCollection all) => all.AddMediatR(c => {Scan}); }}", "handler twice")]
+    [InlineData("record Ask : IRequest<int>; class Asking(ISender it) : IRequestHandler<Ask, int> { void Go() { _ = it.Send(new Ask()); } "
+        + "public Task<int> Handle(Ask ask, CancellationToken t) => Task.Run(() => 1); }", "faults the task")]
     [InlineData("class Use(INotificationHandler<Joined> problems);", "under its class")]
     [InlineData("record Done : INotification; class Old : NotificationHandler<Done> { protected override void Handle(Done it) { } }", "no base class")]
     [InlineData("abstract class Base : INotificationHandler<Joined> { public Task Handle(Joined it, CancellationToken t) => HandleAsync(it, t); "
@@ -108,6 +113,7 @@ public sealed class FlagTests
 
     [Theory]
     [InlineData("c.RegisterServicesFromAssemblyContaining<Host>()", "", "handlers in Shop, which MediatR did not scan")]
+    [InlineData("c.RegisterServicesFromAssemblyContaining<Host>()", "class Start { void Go(IServiceCollection all) => Anchor.AddShop(all); }", null)]
     [InlineData($"{Scan}.RegisterServicesFromAssemblyContaining<Host>()", "class Audit : Reacting<Joined>;", "in several projects")]
     [InlineData("c.RegisterServicesFromAssemblies(Anchor.Assembly, System.Reflection.Assembly.GetExecutingAssembly())", "", null)]
     public async Task The_fix_compares_the_projects_of_a_solution(string scan, string handler, string? advice)
@@ -115,7 +121,11 @@ public sealed class FlagTests
         Application before = Application
             .Of(Usings + Shared + """
 
-                static class Anchor { public static readonly System.Reflection.Assembly Assembly = typeof(Anchor).Assembly; }
+                static class Anchor
+                {
+                    public static readonly System.Reflection.Assembly Assembly = typeof(Anchor).Assembly;
+                    public static void AddShop(IServiceCollection all) => all.AddMediatR(c => c.RegisterServicesFromAssembly(Assembly));
+                }
                 """, """[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("Web")]""")
             .ReferencedBy("Web", $"{Usings}class Host {{ void Go(IServiceCollection all) => all.AddMediatR(c => {scan}); }}\n{handler}");
 
