@@ -145,6 +145,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
         services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(ChosenDefaults), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(HandlerCheck), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(InstanceCheck), ServiceLifetime.Singleton));
     }
 
     private void Add(CatgaModule module, PartRegistration parts)

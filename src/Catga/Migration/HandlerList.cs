@@ -29,12 +29,14 @@ public static class HandlerList
     {
         ArgumentNullException.ThrowIfNull(services);
         StringBuilder list = new();
+        Type[] types = [.. FindAssemblies().SelectMany(LoadTypes)];
         AsyncServiceScope scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            foreach (Type message in FindMessages().OrderBy(type => type.ToString(), StringComparer.Ordinal))
+            MediatRPipeline mediatR = new(scope.ServiceProvider, types);
+            foreach (Type message in FindMessages(types).OrderBy(type => type.ToString(), StringComparer.Ordinal))
             {
-                if (Describe(message, scope.ServiceProvider) is [_, ..] steps)
+                if (Describe(message, scope.ServiceProvider, mediatR) is [_, ..] steps)
                     list.Append(message).Append("\n  ").AppendJoin("\n  ", steps).Append('\n');
             }
         }
@@ -44,13 +46,13 @@ public static class HandlerList
 
     [RequiresDynamicCode(NeedsReflection)]
     [RequiresUnreferencedCode(NeedsReflection)]
-    private static string[] Describe(Type message, IServiceProvider services)
+    private static string[] Describe(Type message, IServiceProvider services, MediatRPipeline mediatR)
     {
         try
         {
             return
             [
-                .. ResolveSteps(message, services).Concat(MediatRPipeline.Resolve(message, services))
+                .. ResolveSteps(message, services).Concat(mediatR.Resolve(message))
                     .Select(step => NameOf(step.GetType())),
             ];
         }
@@ -88,9 +90,8 @@ public static class HandlerList
 
     // A closed generic message is found through the interface of its handler.
     [RequiresUnreferencedCode(NeedsReflection)]
-    private static IEnumerable<Type> FindMessages() =>
-        FindAssemblies().SelectMany(LoadTypes)
-            .SelectMany(type => type.GetInterfaces().SelectMany(each => each.GenericTypeArguments).Append(type))
+    private static IEnumerable<Type> FindMessages(Type[] types) =>
+        types.SelectMany(type => type.GetInterfaces().SelectMany(each => each.GenericTypeArguments).Append(type))
             .Where(type => type is { IsAbstract: false, ContainsGenericParameters: false })
             .Distinct()
             .Where(type => Array.Exists(type.GetInterfaces(), each => each is

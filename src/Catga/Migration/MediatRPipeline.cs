@@ -6,9 +6,17 @@ namespace Catga.Migration;
 /// <summary>Resolves the services that MediatR would resolve for a message, without a reference to MediatR.</summary>
 [RequiresDynamicCode(HandlerList.NeedsReflection)]
 [RequiresUnreferencedCode(HandlerList.NeedsReflection)]
-internal static class MediatRPipeline
+internal sealed class MediatRPipeline(IServiceProvider services, Type[] loadedTypes)
 {
-    internal static IEnumerable<object> Resolve(Type message, IServiceProvider services)
+    private readonly Type[] _contracts =
+        Array.FindAll(loadedTypes, type => type.Namespace is "MediatR" or "MediatR.Pipeline");
+
+    // Older versions always register the behaviors that call these classes.
+    private readonly bool _handlesExceptions = loadedTypes
+        .Where(type => type.Namespace != "MediatR.Pipeline").SelectMany(type => type.GetInterfaces())
+        .Any(each => each.Name is "IRequestExceptionHandler`3" or "IRequestExceptionAction`2");
+
+    internal IEnumerable<object> Resolve(Type message)
     {
         // Before version 12, a request without a response also implements IRequest<Unit>, which then takes precedence.
         Type? contract = message.GetInterfaces()
@@ -17,38 +25,35 @@ internal static class MediatRPipeline
         Type[] types = [message, .. contract?.GenericTypeArguments ?? []];
         return contract?.Name switch
         {
-            "INotification" => ResolveAll(services, "INotificationHandler", message),
-            "IRequest`1" => ResolveRequest(services, "IRequestHandler", types, "IPipelineBehavior", types),
-            "IRequest" => ResolveRequest(
-                services, "IRequestHandler", types, "IPipelineBehavior", [message, Find("Unit")!]),
-            "IStreamRequest`1" =>
-                ResolveRequest(services, "IStreamRequestHandler", types, "IStreamPipelineBehavior", types),
+            "INotification" => ResolveAll("INotificationHandler", message),
+            "IRequest`1" => ResolveRequest("IRequestHandler", types, "IPipelineBehavior", types),
+            "IRequest" => ResolveRequest("IRequestHandler", types, "IPipelineBehavior", [message, Find("Unit")!]),
+            "IStreamRequest`1" => ResolveRequest("IStreamRequestHandler", types, "IStreamPipelineBehavior", types),
             _ => [],
         };
     }
 
-    private static IEnumerable<object> ResolveRequest(
-        IServiceProvider services, string handler, Type[] handlerTypes, string behavior, Type[] behaviorTypes)
+    private IEnumerable<object> ResolveRequest(string handler, Type[] handlerTypes, string behavior, Type[] behaviorTypes)
     {
         if (Close(handler, handlerTypes) is not { } service || services.GetService(service) is not { } instance)
             return [];
 
         // Processors appear as the nested behaviors that they become: the last post-processor is the outermost one.
-        return ResolveAll(services, behavior, behaviorTypes).SelectMany(step => step.GetType().Name switch
+        return ResolveAll(behavior, behaviorTypes).SelectMany(step => step.GetType().Name switch
         {
-            "RequestPreProcessorBehavior`2" => ResolveAll(services, "Pipeline.IRequestPreProcessor", handlerTypes[0]),
-            "RequestPostProcessorBehavior`2" =>
-                ResolveAll(services, "Pipeline.IRequestPostProcessor", behaviorTypes).Reverse(),
+            "RequestPreProcessorBehavior`2" => ResolveAll("Pipeline.IRequestPreProcessor", handlerTypes[0]),
+            "RequestPostProcessorBehavior`2" => ResolveAll("Pipeline.IRequestPostProcessor", behaviorTypes).Reverse(),
+            "RequestExceptionProcessorBehavior`2" or "RequestExceptionActionProcessorBehavior`2" =>
+                _handlesExceptions ? [step] : [],
             _ => [step],
         }).Append(instance);
     }
 
-    private static IEnumerable<object> ResolveAll(IServiceProvider services, string name, params Type[] arguments) =>
+    private IEnumerable<object> ResolveAll(string name, params Type[] arguments) =>
         Close(name, arguments) is { } service ? services.GetServices(service).OfType<object>() : [];
 
-    private static Type? Close(string name, Type[] arguments) =>
+    private Type? Close(string name, Type[] arguments) =>
         Find($"{name}`{arguments.Length}")?.MakeGenericType(arguments);
 
-    private static Type? Find(string name) =>
-        Type.GetType($"MediatR.{name}, MediatR") ?? Type.GetType($"MediatR.{name}, MediatR.Contracts");
+    private Type? Find(string name) => Array.Find(_contracts, type => type.FullName == $"MediatR.{name}");
 }

@@ -74,6 +74,15 @@ internal enum WarningCode
     /// <summary>A message handler returned normally after it was canceled.</summary>
     ReturnedAfterCancellation = 7113,
 
+    /// <summary>A hosted service is also a handler, with a separate instance.</summary>
+    HostedHandler = 7801,
+
+    /// <summary>A scoped handler keeps its transient context for a whole Blazor circuit.</summary>
+    ContextKeptByCircuit = 7802,
+
+    /// <summary>A service with transactions resolves handlers from the root provider.</summary>
+    SharedRootScope = 7803,
+
     // Events and the outbox
 
     /// <summary>A handler injects IOutbox, but has no outbox behavior.</summary>
