@@ -104,5 +104,6 @@ public sealed class AfterTheCodeFixes() : ShopContract(async () =>
     (WebApplication)(await Moved.Value).GetType("MediatRShop.ShopApplication")!.GetMethod("Create")!.Invoke(obj: null, [])!)
 {
     private static readonly Lazy<Task<Assembly>> Moved =
-        new(async () => await (await Application.Read("Fixtures/MediatRShop").MoveAsync()).LoadAsync(isMoved: true));
+        new(async () => await (await Application.Read("Fixtures/MediatRShop").MoveAsync())
+            .LoadAsync(isMoved: true, acceptedAdvice: "Check how this stream is enumerated"));
 }

@@ -69,9 +69,8 @@ internal static class RazorFile
                where !source.ToString().Contains(warning.Advice)
                select FileMove.Warning($"Line {line}: {warning.Advice}") + newLine,
         ];
-        return lines.Length == 0
-            ? converted
-            : converted.Replace(converted.Length, 0, $"{newLine}@functions {{{newLine}{string.Concat(lines)}}}{newLine}");
+        string block = $"{newLine}@functions {{{newLine}{string.Concat(lines)}}}{newLine}";
+        return lines.Length == 0 ? converted : converted.Replace(converted.Length, 0, block);
     }
 
     // Returns null for a token that the Razor compiler added, or that comes from another file such as _Imports.razor.

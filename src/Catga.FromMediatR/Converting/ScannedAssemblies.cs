@@ -3,7 +3,7 @@ namespace Catga.FromMediatR.Converting;
 /// <summary>Compares the assemblies that <c>AddMediatR</c> scans with those that <c>AddCatga</c> registers.</summary>
 internal sealed class ScannedAssemblies(SolutionFacts solution)
 {
-    /// <summary>Returns the names of the assemblies that a call scans, with null for one that is not constant.</summary>
+    /// <summary>Returns the names of the scanned assemblies, with null for one that is not constant.</summary>
     internal string?[] Of(IInvocationOperation setup) =>
     [
         .. setup.DescendantsAndSelf().OfType<IInvocationOperation>()

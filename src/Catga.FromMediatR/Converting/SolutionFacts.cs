@@ -72,7 +72,8 @@ internal sealed class SolutionFacts
 
     // Returns the method or the top-level statements around a call, if they create their own service collection.
     private static SyntaxNode? OwnerOf(SyntaxNode call) =>
-        call.Ancestors().FirstOrDefault(each => each is BaseMethodDeclarationSyntax or CompilationUnitSyntax) is { } owner
+        call.Ancestors().FirstOrDefault(each => each is BaseMethodDeclarationSyntax or CompilationUnitSyntax)
+            is { } owner
         && owner.DescendantTokens().Any(token => token.Text
             is "ServiceCollection" or "CreateBuilder" or "CreateApplicationBuilder" or "CreateDefaultBuilder")
             ? owner

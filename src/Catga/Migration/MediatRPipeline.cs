@@ -33,7 +33,8 @@ internal sealed class MediatRPipeline(IServiceProvider services, Type[] loadedTy
         };
     }
 
-    private IEnumerable<object> ResolveRequest(string handler, Type[] handlerTypes, string behavior, Type[] behaviorTypes)
+    private IEnumerable<object> ResolveRequest(
+        string handler, Type[] handlerTypes, string behavior, Type[] behaviorTypes)
     {
         if (Close(handler, handlerTypes) is not { } service || services.GetService(service) is not { } instance)
             return [];

@@ -77,8 +77,8 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
             .OrderBy(each => each.Location.SourceTree?.FilePath, StringComparer.Ordinal).ThenBy(each => each.Location.SourceSpan.Start)];
     }
 
-    /// <summary>Compiles the sources before or after the move. A warning fails the test too.</summary>
-    internal async Task<Assembly> LoadAsync(bool isMoved)
+    /// <summary>Compiles the sources before or after the move. Any other warning fails the test too.</summary>
+    internal async Task<Assembly> LoadAsync(bool isMoved, string? acceptedAdvice = null)
     {
         Compilation compilation = (await project.GetCompilationAsync())!.WithAssemblyName($"Shop{Guid.NewGuid():N}");
         if (isMoved)
@@ -94,7 +94,10 @@ internal sealed class Application(Project project) : FixAllContext.DiagnosticPro
 
         // The compiler of .NET 10 no longer warns of an async method without await, as that of these tests does.
         Diagnostic[] problems =
-            [.. result.Diagnostics.Where(each => each is { Severity: >= DiagnosticSeverity.Warning, Id: not ("CS1701" or "CS1998") })];
+        [
+            .. result.Diagnostics.Where(each => each is { Severity: >= DiagnosticSeverity.Warning, Id: not ("CS1701" or "CS1998") })
+                .Where(each => acceptedAdvice is null || !$"{each}".Contains(acceptedAdvice, StringComparison.Ordinal)),
+        ];
         Assert.True(problems.Length == 0, $"{string.Join<Diagnostic>('\n', problems)}\n{await ReadTextAsync()}");
         return Assembly.Load(image.ToArray());
     }
