@@ -39,7 +39,7 @@ internal static class Calls
             // The call stays as it is, so that the build fails until the user has changed it.
             move.Renamed.Add(name);
             move.Leave(name, "This call is in an expression tree, which a library such as Hangfire reads instead of "
-                + $"running it. Call {NewNameOf(method)} in a method of your own, and call that method here.");
+                + $"running it. Call {NewNameOf(method)} in your own method, and call that method here.");
             return;
         }
 

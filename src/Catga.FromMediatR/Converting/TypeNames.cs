@@ -144,7 +144,7 @@ internal static class TypeNames
     {
         "IRequestExceptionHandler" or "IRequestExceptionAction" or "RequestExceptionHandlerState" =>
             "Catga does not call this class. Write a behavior that catches the exception.",
-        "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or an interface of your own.",
+        "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or your own interface.",
         "INotificationPublisher" or "NotificationHandlerExecutor" =>
             "Implement Catga's INotificationPublisher, and register it with AddNotificationPublisher.",
         "AsyncRequestHandler" or "RequestHandler" or "NotificationHandler" =>

@@ -93,4 +93,19 @@ public sealed class ChangedFieldTests
                 }
             }
             """);
+
+    [Fact]
+    public Task A_handler_in_an_assembly_with_a_lifetime_is_not_reported() =>
+        AnalyzerTest<ChangedFieldAnalyzer>.ExpectAsync("""
+            [assembly: Lifetime(ServiceLifetime.Transient)]
+
+            public sealed record Count : IQuery<int>;
+
+            public sealed class CountHandler : IRequestHandler<Count, int>
+            {
+                private int _calls;
+
+                public ValueTask<CatgaResult<int>> HandleAsync(Count request, CancellationToken token) => new(++_calls);
+            }
+            """);
 }
