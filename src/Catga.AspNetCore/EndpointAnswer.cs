@@ -10,7 +10,7 @@ namespace Catga.AspNetCore;
 /// <param name="SendAsync">Sends a request, and converts the result.</param>
 /// <param name="Description">Describes a success for the OpenAPI document.</param>
 internal sealed record EndpointAnswer<TRequest>(
-    Func<ISender, TRequest, CancellationToken, ValueTask<IResult>> SendAsync, object Description);
+    Func<TRequest, HttpContext, ValueTask<IResult>> SendAsync, object Description);
 
 /// <summary>Creates the answers for requests and for stream requests.</summary>
 internal static class EndpointAnswer
@@ -32,26 +32,28 @@ internal static class EndpointAnswer
             .CreateDelegate<Func<IServiceProvider, EndpointAnswer<TRequest>>>()(services);
     }
 
+    private static ISender SenderOf(HttpContext context) => context.RequestServices.GetRequiredService<ISender>();
+
     private static EndpointAnswer<TRequest> OfRequest<TRequest, TResponse>(IServiceProvider services)
         where TRequest : IRequest<TResponse>
     {
         ResponseRules<TResponse> rules = new(typeof(TRequest)) { Pitfalls = services.GetService<Pitfalls>() };
         rules.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
         return new(
-            async (sender, request, cancellationToken) => rules.Convert(
-                await sender.SendAsync<TRequest, TResponse>(request, cancellationToken).ConfigureAwait(false)),
+            async (request, context) => rules.Convert(await SenderOf(context)
+                .SendAsync<TRequest, TResponse>(request, context.RequestAborted).ConfigureAwait(false)),
             EndpointDescription.OfResponse(rules.BodyType));
     }
 
     private static EndpointAnswer<TRequest> OfItems<TRequest, TItem>(IServiceProvider _)
         where TRequest : IStreamRequest<TItem> => new(
-        static (sender, request, cancellationToken) =>
-            new(TypedResults.ServerSentEvents(sender.StreamAsync(request, cancellationToken))),
+        static (request, context) =>
+            new(TypedResults.ServerSentEvents(SenderOf(context).StreamAsync(request, context.RequestAborted))),
         EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
 
     private static EndpointAnswer<TRequest> OfEvents<TRequest, TItem>(IServiceProvider _)
         where TRequest : IStreamRequest<SseItem<TItem>> => new(
-        static (sender, request, cancellationToken) =>
-            new(TypedResults.ServerSentEvents(sender.StreamAsync(request, cancellationToken))),
+        static (request, context) =>
+            new(TypedResults.ServerSentEvents(SenderOf(context).StreamAsync(request, context.RequestAborted))),
         EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
 }

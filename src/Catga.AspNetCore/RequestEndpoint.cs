@@ -143,8 +143,7 @@ internal sealed class RequestEndpoint<TRequest>
         if (_identity is not null)
             prepared = (TRequest)_identity.Complete(prepared, bound, context);
 
-        ISender sender = context.RequestServices.GetRequiredService<ISender>();
-        return await Answer.SendAsync(sender, prepared, context.RequestAborted).ConfigureAwait(false);
+        return await Answer.SendAsync(prepared, context).ConfigureAwait(false);
     }
 
     private TOptions OptionsOf<TOptions>()

@@ -77,11 +77,13 @@ public static class RequestEndpointExtensions
         this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern)
         where TRequest : notnull => endpoints.Map<TRequest>(pattern, HttpMethods.Delete, prepare: null);
 
-    private static IEndpointConventionBuilder Map<TRequest>(
+    /// <summary>Maps a request. With an own answer, the endpoint does something else than to send it.</summary>
+    internal static IEndpointConventionBuilder Map<TRequest>(
         this IEndpointRouteBuilder endpoints,
         string pattern,
         string method,
-        Func<TRequest, HttpContext, TRequest>? prepare)
+        Func<TRequest, HttpContext, TRequest>? prepare,
+        Func<HandlerRoute, EndpointAnswer<TRequest>>? ownAnswer = null)
         where TRequest : notnull
     {
         ArgumentNullException.ThrowIfNull(endpoints);
@@ -95,8 +97,10 @@ public static class RequestEndpointExtensions
 
         RequestEndpoint<TRequest> endpoint = new(endpoints, method, RoutePatternFactory.Parse(pattern), prepare)
         {
-            Answer = EndpointAnswer.For<TRequest>(route.HandlerService, endpoints.ServiceProvider),
+            Answer = ownAnswer?.Invoke(route)
+                ?? EndpointAnswer.For<TRequest>(route.HandlerService, endpoints.ServiceProvider),
             TakesKey = route.IsCommand && method != HttpMethods.Get
+                && (ownAnswer is null || typeof(TRequest).IsAssignableTo(typeof(IIdentified)))
                 && endpoints.ServiceProvider.GetService<CoreDefaults>() is { ReadsIdempotencyKey: true },
             Attributes = new(
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),

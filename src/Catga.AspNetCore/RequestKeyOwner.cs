@@ -51,7 +51,7 @@ internal sealed class RequestKeyOwner : KeyOwner
         _name = new(() => (Describe(later?.User ?? now) ?? anonymous) is { } user ? NameOf(id, user) : null);
     }
 
-    private static string? Describe(ClaimsPrincipal user)
+    internal static string? Describe(ClaimsPrincipal user)
     {
         Claim[] all = [.. UserSource.ClaimsOf(user)];
         Claim? id = UserSource.IdOf(user) ?? Array.Find(all, claim => OtherIds.Contains(claim.Type));

@@ -48,4 +48,11 @@ public sealed class BackgroundAttribute : Attribute, IRunsInBackground
     /// </summary>
     /// <value>Default: false.</value>
     public bool SkipsDuplicates { get; set; }
+
+    /// <summary>
+    /// Whether the response or final error of a command is stored, so that <see cref="IJobScheduler.GetResultAsync"/>
+    /// can read it. A response can have up to 64 KiB of JSON, and is kept for <see cref="JobOptions.IdWindow"/>.
+    /// </summary>
+    /// <value>Default: false.</value>
+    public bool KeepsResult { get; set; }
 }

@@ -12,6 +12,9 @@ public sealed class CurrentRun
 {
     private const int LongestText = 200;
 
+    private static readonly TimeSpan ShortestHold = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestHold = TimeSpan.FromDays(1);
+
     private readonly CommandScope _commands;
 
     /// <summary>Creates an instance without a run, for handler tests.</summary>
@@ -20,12 +23,15 @@ public sealed class CurrentRun
     internal CurrentRun(CommandScope commands) => _commands = commands;
 
     /// <summary>The run ID. It is the same for every attempt, so other services can detect duplicates.</summary>
-    /// <value>Null if the command was sent directly.</value>
-    public Guid? Id => Active?.Run.Id;
+    /// <value>Null if the command was sent directly. For a timer, the value depends on its time and command.</value>
+    public Guid? Id => Run is { } run ? RunIds.OfWork(run) : null;
 
     /// <summary>The attempt number. Attempts interrupted by a graceful shutdown do not count.</summary>
     /// <value>1 for the first attempt, and if the command was sent directly.</value>
     public int Attempt => Active?.Run.Starts ?? 1;
+
+    /// <summary>The run, as it was stored when the attempt began; null if the command was sent directly.</summary>
+    internal JobRun? Run => Active?.Run;
 
     private ActiveRun? Active => (ActiveRun?)_commands.Context.Run;
 
@@ -34,4 +40,19 @@ public sealed class CurrentRun
     /// <param name="text">What the handler is currently doing. Truncated to 200 characters.</param>
     public void Report(int percent, string? text = null) =>
         Active?.Progress = new(int.Clamp(percent, 0, 100), text is null ? null : Texts.Cut(text, LongestText));
+
+    /// <summary>
+    /// Pauses the run's queue on all replicas for some time after this attempt, for example after HTTP status 429. If
+    /// the attempt fails, it does not count, and the run keeps its place in the queue.
+    /// </summary>
+    /// <remarks>If the command was sent directly or has no queue, this method only returns the error.</remarks>
+    /// <param name="time">How long to pause. Values are clamped to the range from 1 second to 1 day.</param>
+    /// <returns>A <see cref="CatgaErrorCodes.Unavailable"/> error for the handler to return.</returns>
+    public CatgaError HoldQueue(TimeSpan time)
+    {
+        time = new(long.Clamp(time.Ticks, ShortestHold.Ticks, LongestHold.Ticks));
+        if (Active is { Run.Queue: not null } active && !(active.Hold > time))
+            active.Hold = time;
+        return CatgaError.Unavailable($"The command cannot run now. Try again in {time:c}.");
+    }
 }

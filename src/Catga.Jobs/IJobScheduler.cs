@@ -12,7 +12,7 @@ public interface IJobScheduler
     /// In a transaction, the command runs only after the commit. It carries the caller's headers and trace context.
     /// <see cref="BackgroundAttribute"/> sets the queue and the number of attempts.
     /// </remarks>
-    /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
+    /// <typeparam name="TResponse">The response type. See <see cref="BackgroundAttribute.KeepsResult"/>.</typeparam>
     /// <param name="command">The command. It is stored as JSON.</param>
     /// <param name="id">
     /// The run ID. If you call this method again with the same ID and command within <see cref="JobOptions.IdWindow"/>,
@@ -30,13 +30,13 @@ public interface IJobScheduler
 
     /// <summary>Enqueues several commands atomically: either all or none.</summary>
     /// <remarks>The rules and limits of <see cref="EnqueueAsync"/> apply to each command.</remarks>
-    /// <typeparam name="TResponse">The response type. The responses are discarded.</typeparam>
+    /// <typeparam name="TResponse">The response type. See <see cref="BackgroundAttribute.KeepsResult"/>.</typeparam>
     /// <param name="commands">The commands, in order. They can have different types and queues.</param>
     /// <param name="ids">One ID for each command. Default: new IDs.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// The run IDs, in command order; or an error from <see cref="EnqueueAsync"/>. The replicated store returns
-    /// <c>catga.too_large</c> if the commands do not fit in one transaction.
+    /// The run IDs, in command order; an error from <see cref="EnqueueAsync"/>; or <c>catga.too_large</c> if the
+    /// commands do not fit in the memory of the process, or in one transaction of the replicated store.
     /// </returns>
     /// <exception cref="ArgumentException">The number of IDs differs from the number of commands.</exception>
     /// <exception cref="InvalidOperationException">A command has no handler, or the store has no queues.</exception>
@@ -74,6 +74,56 @@ public interface IJobScheduler
     /// <see cref="CatgaErrorCodes.NotFound"/>.
     /// </returns>
     ValueTask<CatgaResult<Unit>> CancelAsync(Guid id, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads the result of a run whose handler has <see cref="BackgroundAttribute.KeepsResult"/>.</summary>
+    /// <typeparam name="TResponse">The response type of the command.</typeparam>
+    /// <param name="id">The run ID.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The response; the error of the last attempt; or one of the <see cref="RunErrorCodes"/>.</returns>
+    /// <exception cref="System.Text.Json.JsonException">The stored response has another type.</exception>
+    ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
+        Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Waits until a run has ended, including all its retries, and then reads its result.</summary>
+    /// <typeparam name="TResponse">The response type of the command.</typeparam>
+    /// <param name="id">The run ID.</param>
+    /// <param name="cancellationToken">Ends the wait. The run continues.</param>
+    /// <returns>The same as <see cref="GetResultAsync"/>, but never <see cref="RunErrorCodes.Pending"/>.</returns>
+    /// <exception cref="InvalidOperationException">The caller is in a transaction.</exception>
+    ValueTask<CatgaResult<TResponse>> WaitForResultAsync<TResponse>(
+        Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Sets a named timer, which sends a command at the specified time. An existing timer is moved.</summary>
+    /// <remarks>
+    /// The call joins the caller's transaction. If the timer's handler has a transaction, a timer that was moved or
+    /// canceled never takes effect, even if that handler has already started.
+    /// </remarks>
+    /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
+    /// <param name="owner">Identifies what the timer belongs to, such as <c>checkout/42</c>.</param>
+    /// <param name="name">Distinguishes the timers of one owner, such as <c>payment</c>.</param>
+    /// <param name="command">The command. It replaces the command of an existing timer.</param>
+    /// <param name="time">When to send it. A time in the past means now.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>Success, or <c>catga.too_large</c>.</returns>
+    /// <exception cref="InvalidOperationException">The command has no handler, or the store has no queues.</exception>
+    ValueTask<CatgaResult<Unit>> SetTimerAsync<TResponse>(
+        string owner,
+        string name,
+        IRequest<TResponse> command,
+        DateTimeOffset time,
+        CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Cancels a timer that <see cref="SetTimerAsync"/> has set.</summary>
+    /// <param name="owner">Identifies what the timer belongs to.</param>
+    /// <param name="name">The timer name.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>Success, even if the timer does not exist or has already taken effect.</returns>
+    ValueTask<CatgaResult<Unit>> CancelTimerAsync(
+        string owner, string name, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
 
     /// <summary>Creates or updates a job at run time.</summary>
     /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>

@@ -121,6 +121,29 @@ internal static partial class JobLog
     [LoggerMessage(EventId = 4542, Level = LogLevel.Information, Message = "{Caller} resumed the queue {Queue}")]
     internal static partial void QueueResumed(ILogger logger, string caller, string queue);
 
+    [LoggerMessage(EventId = 4543, Level = LogLevel.Warning,
+        Message = "The call that paused or resumed the queue {Queue} was rolled back with its transaction. To pause a "
+            + "queue from a handler that fails, use CurrentRun.HoldQueue")]
+    internal static partial void PauseRolledBack(ILogger logger, string queue);
+
+    [LoggerMessage(EventId = 4544, Level = LogLevel.Warning,
+        Message = "The handler of {Message} holds the queue {Queue} for {Time}")]
+    internal static partial void QueueHeld(ILogger logger, string message, string queue, TimeSpan time);
+
+    [LoggerMessage(EventId = 4545, Level = LogLevel.Warning,
+        Message = "Failed to hold the queue {Queue} for the handler of {Message}. Other runs continue")]
+    internal static partial void QueueNotHeld(ILogger logger, Exception exception, string queue, string message);
+
+    [LoggerMessage(EventId = 4546, Level = LogLevel.Warning,
+        Message = "The run {RunId} of {Message} succeeded, but its result cannot be stored. {Reason}")]
+    internal static partial void ResultNotKept(ILogger logger, Guid runId, string message, string reason);
+
+    [LoggerMessage(EventId = 4547, Level = LogLevel.Warning,
+        Message = "The job {Job} was not due again until {Former:u}, probably because the clock of a replica was "
+            + "ahead. It now continues at {NextRun:u}. Check the clocks of all replicas")]
+    internal static partial void ClockWasAhead(
+        ILogger logger, string job, DateTimeOffset former, DateTimeOffset nextRun);
+
     [LoggerMessage(EventId = 4530, Level = LogLevel.Warning,
         Message = "This process failed to record its event handlers, so other processes may not keep events for them. "
             + "Retrying in {Pause}")]

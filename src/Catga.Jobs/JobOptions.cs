@@ -31,11 +31,16 @@ public sealed class JobOptions
     public IDictionary<string, int> TotalQueueLimits { get; } =
         new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>How many runs of each queue can start per minute across all replicas, by queue name.</summary>
+    /// <value>1 to 60,000, and the same on all replicas. Default: no limit.</value>
+    public IDictionary<string, int> QueueRatesPerMinute { get; } =
+        new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>The maximum JSON size of an enqueued command, in bytes.</summary>
     /// <value>At least 1. Default: 262,144 (256 KiB).</value>
     public int MaxCommandBytes { get; set; } = 256 * 1024;
 
-    /// <summary>How long a run with a caller-supplied ID is kept after it ends.</summary>
+    /// <summary>How long a run with a caller-supplied ID or a result is kept after it ends.</summary>
     /// <value>Zero to 365 days. Default: 1 day.</value>
     public TimeSpan IdWindow { get; set; } = TimeSpan.FromDays(1);
 
@@ -79,6 +84,18 @@ public sealed class JobOptions
             TotalQueueLimits[name] = limit;
         else
             TotalQueueLimits.Remove(name);
+        return this;
+    }
+
+    /// <summary>Limits how often the runs of a queue start, across all replicas. Starts are evenly spaced.</summary>
+    /// <param name="queue">The queue name.</param>
+    /// <param name="starts">The number of starts, including retries.</param>
+    /// <param name="per">The period. The rate is rounded down, and stored in <see cref="QueueRatesPerMinute"/>.</param>
+    /// <returns>The same options.</returns>
+    public JobOptions LimitRate(string queue, int starts, TimeSpan per)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(per, TimeSpan.Zero);
+        QueueRatesPerMinute[queue] = int.CreateSaturating(starts * TimeSpan.TicksPerMinute / per.Ticks);
         return this;
     }
 }

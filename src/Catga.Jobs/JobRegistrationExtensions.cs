@@ -6,6 +6,7 @@ using Catga.Jobs.Compatibility;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Queues;
+using Catga.Jobs.Results;
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
@@ -66,6 +67,9 @@ public static class JobRegistrationExtensions
             .AddRequest<EnqueueRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRuns, Unit, BulkEnqueueHandler>()
             .AddRequest<PauseQueue, Unit, QueuePauseHandler>()
+            .AddRequest<HoldQueue, Unit, QueuePauseHandler>()
+            .AddRequest<ChangeTimer, Unit, TimerHandler>()
+            .AddRequest<ReadOutcomes, IReadOnlyList<RunOutcome>, RunReader>()
             .AddRequest<ChangeRun, Unit, RunChangeHandler>()
             .AddRequest<ChangeRuns, int, RunChangeHandler>()
             .AddRequest<ReadJobs, IReadOnlyList<JobRecord>, RunReader>()
@@ -139,6 +143,14 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunChangeHandler>()
         .AddSingleton<BulkEnqueueHandler>()
         .AddSingleton<QueuePauseHandler>()
+        .AddSingleton<QueueHolds>()
+        .AddSingleton<QueueRates>()
+        .AddSingleton<KeySuccessors>()
+        .AddSingleton<TimerHandler>()
+        .AddSingleton<StoredResults>()
+        .AddSingleton<AwaitedRuns>()
+        .AddSingleton<ResultReader>()
+        .AddSingleton<ClockSkewRepair>()
         .AddSingleton<RunReader>();
 
     private static void AddOptions(IServiceCollection services)
@@ -160,6 +172,9 @@ public static class JobRegistrationExtensions
             .Validate(
                 static options => options.TotalQueueLimits.Values.All(limit => limit >= 1),
                 "Each value in JobOptions.TotalQueueLimits must be at least 1.")
+            .Validate(
+                static options => options.QueueRatesPerMinute.Values.All(rate => rate is >= 1 and <= 60_000),
+                "Each value in JobOptions.QueueRatesPerMinute, which LimitRate sets, must be between 1 and 60,000.")
             .Validate(
                 static options => options.MaxConcurrency is null or >= 1,
                 "JobOptions.MaxConcurrency must be at least 1.")

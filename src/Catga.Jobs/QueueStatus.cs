@@ -33,6 +33,12 @@ public sealed record QueueStatus
     /// <summary>When the queue was paused; null if it is not paused.</summary>
     public DateTimeOffset? PausedAt { get; init; }
 
+    /// <summary>When a pause from <see cref="CurrentRun.HoldQueue"/> ends; null if there is no such pause.</summary>
+    public DateTimeOffset? HeldUntil { get; init; }
+
+    /// <summary>Whether runs are due, but the queue's rate limit does not allow the next start yet.</summary>
+    public bool IsThrottled { get; init; }
+
     /// <summary>Explains why due work is stuck; null if there is no problem.</summary>
     public string? Problem { get; init; }
 

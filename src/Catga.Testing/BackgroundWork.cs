@@ -17,7 +17,8 @@ public static class BackgroundWork
 
     /// <summary>
     /// Waits until no run or outbox event is due or running, including any that they cause. This method does not
-    /// advance time, so it leaves future work and retry backoffs pending. It does not wait for a broker.
+    /// advance time, so it leaves future work, retry backoffs and throttled or held queues pending. It does not wait
+    /// for a broker.
     /// </summary>
     /// <param name="services">The services of a started application or a <see cref="TestCluster"/> node.</param>
     /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
@@ -34,13 +35,14 @@ public static class BackgroundWork
         if (jobs is null && outbox is null)
             throw new InvalidOperationException("The application has no jobs and no outbox. Call AddJobs().");
 
+        TimeProvider clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
         long start = Stopwatch.GetTimestamp();
         using PeriodicTimer steps = new(RunningClock.Step);
 
         // The outbox, the queues and the scheduler are read one after the other, and work can move between them.
         for (int idle = 0; idle < 3;)
         {
-            List<string> busy = await FindBusyAsync(jobs, outbox).ConfigureAwait(false);
+            List<string> busy = await FindBusyAsync(jobs, outbox, clock.GetUtcNow()).ConfigureAwait(false);
             idle = busy.Count == 0 ? idle + 1 : 0;
             if (busy.Count > 0 && Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
                 throw new TimeoutException($"Some runs did not finish. Was the host started? {string.Join(' ', busy)}");
@@ -68,13 +70,16 @@ public static class BackgroundWork
             ? services.GetService<IOutboxStore>()
             : null;
 
-    private static async Task<List<string>> FindBusyAsync(IJobScheduler? jobs, IOutboxStore? outbox)
+    private static async Task<List<string>> FindBusyAsync(IJobScheduler? jobs, IOutboxStore? outbox, DateTimeOffset now)
     {
         IReadOnlyList<OutboxMessage> due = outbox is null ? [] : await outbox.GetPendingAsync(1).ConfigureAwait(false);
         IReadOnlyList<QueueStatus> queues =
             jobs is null ? [] : (await jobs.ReadQueuesAsync().ConfigureAwait(false)).GetValueOrThrow();
         return
-            [.. due.Select(each => $"Event {each.Name} is due."), .. queues.Where(IsBusy).Select(each => $"{each}")];
+        [
+            .. due.Select(each => $"Event {each.Name} is due."),
+            .. queues.Where(each => IsBusy(each, now)).Select(each => $"{each}"),
+        ];
     }
 
     private static async Task<IReadOnlyList<JobRun>> FindAsync(IJobScheduler? jobs, RunSearch search) => jobs is null
@@ -99,6 +104,6 @@ public static class BackgroundWork
             });
 
     // Unless a run keeps its key during a pause, a blocked one is about to get it.
-    private static bool IsBusy(QueueStatus queue) =>
-        queue.Due + queue.Running > 0 || queue is { Blocked: > 0, Retried: 0 };
+    private static bool IsBusy(QueueStatus queue, DateTimeOffset now) => queue.Running > 0
+        || (!queue.IsThrottled && !(queue.HeldUntil > now) && queue is { Due: > 0 } or { Blocked: > 0, Retried: 0 });
 }

@@ -19,7 +19,17 @@ internal interface IBatches
     /// <param name="findPause"><see cref="FindPause"/>, with the names of its table.</param>
     string Claim(string findPause);
 
-    /// <summary>Answers with a row if there is a mark whose name is the last value of <see cref="Claim"/>.</summary>
+    /// <summary>Ends a run and makes a <see cref="Catga.Jobs.KeyHandover"/>. Fails if the run has changed.</summary>
+    /// <remarks>
+    /// The values are the ID, version and worker of the run, its queue, its key, the accepted commands, its stage
+    /// without the key, the name of the queue's pause, the node, the time, and then one value for each of the columns.
+    /// The statement returns one row with all columns of the successor, which are null if there is none.
+    /// </remarks>
+    /// <param name="findPause"><see cref="FindPause"/>, with the names of its table.</param>
+    /// <param name="columns">The columns to set in the run that ends, apart from its stage.</param>
+    string HandOver(string findPause, string[] columns);
+
+    /// <summary>Answers with a row if there is a mark whose name is the eighth value.</summary>
     string FindPause { get; }
 
     /// <summary>Answers when a queue next needs a worker, apart from the runs that a claim can take now.</summary>

@@ -29,6 +29,30 @@ internal sealed class PostgresDialect : Dialect, INamedLocks, IBatches, INotific
         RETURNING [*]
         """;
 
+    // If another transaction has locked the first blocked run, the second one must not overtake it.
+    public string HandOver(string findPause, string[] columns) => $"""
+        WITH successor AS (
+            UPDATE [] SET [Stage] = {RunStage.Running:D}, [State] = {JobRunState.Running:D}, [Retried] = 0,
+                [HoldsKey] = true, [Starts] = [Starts] + 1, [Version] = [Version] + 1, [Worker] = $3, [Node] = $9,
+                [BeganAt] = $10
+            WHERE [Id] = (
+                SELECT [Id] FROM [] first
+                WHERE [Id] = (SELECT [Id] FROM [] WHERE [Key] = $5 AND [Stage] = {RunStage.Blocked:D}
+                        ORDER BY [StartAt] LIMIT 1)
+                    AND [Stage] + 0 = {RunStage.Blocked:D} AND [Message] = ANY ($6) AND NOT EXISTS ({findPause})
+                    AND NOT EXISTS (SELECT 1 FROM [] WHERE [Stage] IN ({RunStage.Ready:D}, {RunStage.AsksForKey:D})
+                        AND [Queue] = $4 AND [StartAt] < first.[StartAt] OFFSET 0)
+                FOR UPDATE SKIP LOCKED)
+            RETURNING [*]),
+        changed AS (
+            UPDATE [] SET [Stage] = COALESCE((SELECT $7 FROM successor), {RunStage.ReturnsKey:D}),
+                [HoldsKey] = NOT EXISTS (TABLE successor),
+                {string.Join(", ", columns.Select((column, index) => $"[{column}] = ${index + 11}"))}
+            WHERE [Id] = $1 AND [Version] = $2 AND [Worker] = $3
+            RETURNING '1'::text)
+        SELECT successor.*, COALESCE((TABLE changed), '{MissedRow}')::int FROM (SELECT) one LEFT JOIN successor ON true
+        """;
+
     public string FindPause => "SELECT 1 FROM [] WHERE [Name] = $8";
 
     public string FindNext { get; } = $"""

@@ -13,6 +13,9 @@ internal sealed class BulkInsertion(
     // The database ends a transaction of Catga whose process computes for as long as a lease.
     private const int MostInOneSave = 1_000;
 
+    // The rows and arrays of a statement need several times the memory of its runs.
+    private const int MostInStatement = 10_000;
+
     // A statement of PostgreSQL can have 1 GB.
     private const long MostCharactersInStatement = 100_000_000;
 
@@ -38,10 +41,12 @@ internal sealed class BulkInsertion(
         // New ids meet no other rows, unless a retry repeats the statement.
         if (changes.Runs.All(run => !run.HasOwnId)
             && changes.Runs.Sum(run => (long)run.Content.Length) <= MostCharactersInStatement
-            && BatchTable.Find(context, typeof(WorkRow))?.InsertAll([.. changes.Runs.Select(JobRows.RowOf)]) is { } all)
+            && BatchTable.Find(context, typeof(WorkRow))?.InsertAll([]) is not null)
         {
-            await Statement.SendAsync(context, [all], read: null, cancellationToken).ConfigureAwait(false);
-            return true;
+            return await (changes.Runs.Count > MostInStatement && current.Transaction is null
+                && Transaction.Current is null
+                    ? database.RunInTransactionAsync(InsertAsync, cancellationToken)
+                    : InsertAsync(context, cancellationToken)).ConfigureAwait(false);
         }
 
         try
@@ -59,6 +64,22 @@ internal sealed class BulkInsertion(
             }
 
             throw;
+        }
+
+        async Task<bool> InsertAsync(DbContext own, CancellationToken cancellationToken)
+        {
+            BatchTable table = BatchTable.Find(own, typeof(WorkRow))!;
+            foreach (JobRun[] some in changes.Runs.Chunk(MostInStatement))
+            {
+                Statement insert = table.InsertAll([.. some.Select(JobRows.RowOf)])!;
+                await Statement.SendAsync(own, [insert], read: null, cancellationToken).ConfigureAwait(false);
+
+                // After a cancellation between two statements, the caller could commit a part of the runs.
+                if (current.Transaction is not null || Transaction.Current is not null)
+                    cancellationToken = CancellationToken.None;
+            }
+
+            return true;
         }
 
         // With one order, two calls with the same ids cannot wait for each other.

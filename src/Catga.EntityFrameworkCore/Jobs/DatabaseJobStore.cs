@@ -157,12 +157,14 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             ],
             cancellationToken).ConfigureAwait(false);
 
-    public void Announce(string queue)
+    public void Announce(string queue) => AfterTransaction(() => _notifications.WakeWorkers(queue));
+
+    public void AfterTransaction(Action action)
     {
         if (_current.Transaction is { } transaction)
-            transaction.OnEnded(_ => _notifications.WakeWorkers(queue));
+            transaction.OnEnded(_ => action());
         else
-            _notifications.WakeWorkers(queue);
+            action();
     }
 
     public ValueTask<T> RunForCallerAsync<T>(

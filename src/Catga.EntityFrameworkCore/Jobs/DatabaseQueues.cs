@@ -54,20 +54,8 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
     public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
         new(Bulk.TryAddAsync(changes, cancellationToken));
 
-    public async ValueTask<bool> TryEndAsync(JobRun ended)
-    {
-        UnitOfWork transaction = current.Transaction!;
-        (Type table, (string, object?)[] values, (string, object?)[] where) =
-            ended.Queue is null ? EndScheduled(ended) : EndQueued(ended);
-        if (transaction.Batch is null)
-        {
-            return await new TableStatements(transaction.Context, table).Update(values, where)
-                .RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
-        }
-
-        transaction.Batch.Condition = BatchTable.Find(transaction.Context, table)!.Update(values, where);
-        return true;
-    }
+    public ValueTask<bool> TryEndAsync(JobRun ended, KeyHandover? handover = null) =>
+        RunEnding.TryEndAsync(current.Transaction!, ended, handover);
 
     public async ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) =>
         await database.RunAsync(RunQueries.ReadClaimsAsync, cancellationToken).ConfigureAwait(false);
@@ -106,34 +94,6 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
             rows.Select(run => (DateTime?)run.StartAt).FirstOrDefaultAsync(cancellationToken);
     }
 
-    private static RunEnd EndScheduled(JobRun ended) => new(
-        typeof(JobRunRow),
-        [
-            (nameof(JobRunRow.State), ended.State),
-            (nameof(JobRunRow.EndedAt), ended.EndedAt?.UtcDateTime),
-            (nameof(JobRunRow.Error), null),
-            (nameof(JobRunRow.Version), ended.Version + 1),
-        ],
-        [(nameof(JobRunRow.Id), ended.Id), (nameof(JobRunRow.Version), ended.Version)]);
-
-    private static RunEnd EndQueued(JobRun ended) => new(
-        typeof(WorkRow),
-        [
-            (nameof(WorkRow.State), (int)ended.State),
-            (nameof(WorkRow.Stage), (int)ended.Stage),
-            (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
-            (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
-            (nameof(WorkRow.Version), ended.Version + 1),
-            .. ended.Starts > 1 || ended.Failures > 0
-                ? [(nameof(WorkRow.Error), null), (nameof(WorkRow.StackTrace), null)]
-                : ((string, object?)[])[],
-        ],
-        [
-            (nameof(WorkRow.Id), ended.Id),
-            (nameof(WorkRow.Version), ended.Version),
-            (nameof(WorkRow.Worker), ended.Worker),
-        ]);
-
     private static IQueryable<WorkRow> Rows(DbContext context, RunLine line, bool isPoll = false)
     {
         // A later poll finds a run that is locked now. Decisions about keys need all runs.
@@ -169,6 +129,4 @@ internal sealed class DatabaseQueues(ApplicationDatabase database, CurrentTransa
         Func<DbContext, IQueryable> query, Func<DbDataReader, T> read, CancellationToken cancellationToken) =>
         await database.RunAsync((context, token) => context.ReadQuietlyAsync(query, read, token), cancellationToken)
             .ConfigureAwait(false);
-
-    private sealed record RunEnd(Type Table, (string, object?)[] Values, (string, object?)[] Where);
 }

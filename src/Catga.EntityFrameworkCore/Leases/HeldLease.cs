@@ -43,12 +43,13 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
         });
     }
 
-    internal void NoteFailure(Exception failure)
+    internal void NoteFailure(Exception failure, bool waitsForPooler)
     {
         WorkLeaseLog.RenewalFailed(logger, failure, Resource);
 
         // The clocks of two processes can run at different speeds, so this one ends before another one takes over.
-        if (lease.EndsInSilence && clock.GetElapsedTime(_confirmed) > lease.Length * 0.75)
+        // But in a full pooler, the other processes wait too, and the repeated work would fill the pooler again.
+        if (lease.EndsInSilence && !waitsForPooler && clock.GetElapsedTime(_confirmed) > lease.Length * 0.75)
             Lose();
     }
 

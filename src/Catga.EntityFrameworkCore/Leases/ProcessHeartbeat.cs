@@ -191,7 +191,7 @@ internal sealed class ProcessHeartbeat(
 
                 if (_watches && (_failures >= BeatsPerLease || (attempt > 1 && failure is TimeoutException)))
                     processes.NoteFailure(failure);
-                Array.ForEach(Held, held => held.NoteFailure(failure));
+                Array.ForEach(Held, held => held.NoteFailure(failure, WaitsForPooler));
                 return failure;
             }
         }

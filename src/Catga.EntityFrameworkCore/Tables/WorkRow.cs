@@ -101,9 +101,7 @@ public class WorkRow : TableRow
         Job = run.Job.Length > 0 ? run.Job : null,
         Message = run.Message,
         Content = run.Content,
-        Headers = run.Headers is null
-            ? null
-            : JsonSerializer.Serialize(run.Headers.ToDictionary(), TableJson.Default.DictionaryStringString),
+        Headers = WriteHeaders(run),
         Caller = run.Caller is null ? null : StorableText.Clean(run.Caller),
         TraceParent = run.TraceParent,
         Key = run.Key,
@@ -121,6 +119,10 @@ public class WorkRow : TableRow
         StackTrace = run.StackTrace is null ? null : StorableText.Clean(run.StackTrace),
         Version = run.Version + 1,
     };
+
+    internal static string? WriteHeaders(JobRun run) => run.Headers is null
+        ? null
+        : JsonSerializer.Serialize(run.Headers.ToDictionary(), TableJson.Default.DictionaryStringString);
 
     internal static WorkRow Read(BatchTable table, DbDataReader row) => new()
     {

@@ -16,8 +16,11 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </remarks>
 internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
 {
-    /// <summary>A further statement of the batch, which must change exactly one row.</summary>
+    /// <summary>The last statement before the commit. It fails like <see cref="IBatches.RequireOneRow"/>.</summary>
     internal Statement? Condition { get; set; }
+
+    /// <summary>Reads the row that the condition returns; null if it does not matter.</summary>
+    internal Action<DbDataReader>? ReadCondition { get; set; }
 
     /// <summary>Whether the condition has found no row, so that the transaction was undone instead.</summary>
     internal bool IsRefused { get; private set; }
@@ -57,7 +60,9 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
         using DbBatch batch = Statement.CreateBatch(context, ListStatements());
         try
         {
-            await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+            await (ReadCondition is null
+                ? batch.ExecuteNonQueryAsync(cancellationToken)
+                : (Task)Statement.RunAsync(batch, ReadAsync, cancellationToken)).ConfigureAwait(false);
             return InterceptionResult.Suppress();
         }
         catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
@@ -77,6 +82,13 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
         {
             // Applications expect this type for a refused row, and that of the provider for a refused commit.
             throw new DbUpdateException($"A message or a response cannot be saved: {refusal.Message}", refusal);
+        }
+
+        // The statements before the condition return no rows, so the driver skips them.
+        async Task ReadAsync(DbDataReader result)
+        {
+            if (await result.ReadAsync(cancellationToken).ConfigureAwait(false))
+                ReadCondition(result);
         }
     }
 
@@ -104,7 +116,7 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
         }
 
         if (Condition is { } condition)
-            statements.Add(condition with { Text = dialect.RequireOneRow(condition.Text) });
+            statements.Add(condition);
         if (statements.Count == 0 && own.Context.Dialect().CheckTransaction is { } check)
             statements.Add(new(check));
         statements.Add(new(dialect.Commit));

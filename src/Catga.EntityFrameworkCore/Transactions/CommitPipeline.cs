@@ -27,17 +27,19 @@ internal sealed class CommitPipeline(
     private readonly DbContext _context = work.Context;
     private readonly long _start = Stopwatch.GetTimestamp();
     private bool _isBatched;
+    private object? _response;
 
     /// <summary>The row that shows whether the commit has succeeded; null while it certainly has not.</summary>
     internal ReplyRow? Marker { get; set; }
 
     /// <summary>Ends the run, unless its row is in another database, or the application commits.</summary>
-    internal Func<ValueTask<bool>>? EndRun { get; } =
+    internal Func<object?, ValueTask<bool>>? EndRun { get; } =
         work.UsesOtherDatabase || work.IsEnlisted ? null : command?.EndRun;
 
     /// <summary>Returns null if the transaction is committed.</summary>
     internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
+        _response = EndRun is null ? null : response;
         work.BeginEnd();
         work.NoteSuccess(work.Request, cancellationToken);
         using FinishedWork finished = parts.Finish(work.MayBeIncomplete, cancellationToken);
@@ -152,7 +154,7 @@ internal sealed class CommitPipeline(
             : null;
 
     private async ValueTask<CatgaError?> EndRunAsync() =>
-        EndRun is null || await EndRun().ConfigureAwait(false) ? null : command!.Withdraw();
+        EndRun is null || await EndRun(_response).ConfigureAwait(false) ? null : command!.Withdraw();
 
     private async Task<CatgaError?> CommitAsync()
     {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
+using Catga.Jobs.Results;
 
 namespace Catga.Jobs.Operating;
 
@@ -27,6 +28,11 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(IReadOnlyList<RunClaim>))]
 [JsonSerializable(typeof(ExchangeHandlers))]
 [JsonSerializable(typeof(IReadOnlyList<string>))]
+[JsonSerializable(typeof(HoldQueue))]
+[JsonSerializable(typeof(ChangeTimer))]
+[JsonSerializable(typeof(ReadOutcomes))]
+[JsonSerializable(typeof(IReadOnlyList<RunOutcome>))]
+[JsonSerializable(typeof(CatgaError))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 
@@ -79,6 +85,19 @@ internal sealed record EnqueueRuns(IReadOnlyList<JobRun> Runs) : IRequest;
 /// <param name="Caller">Who asks, for the log; null if that is not known.</param>
 [MessageName("catga.jobs.pause_queue")]
 internal sealed record PauseQueue(string Queue, bool IsPaused, string? Caller) : IRequest;
+
+/// <summary>Pauses a queue for at least some time.</summary>
+[MessageName("catga.jobs.hold_queue")]
+internal sealed record HoldQueue(string Queue, TimeSpan Time) : IRequest;
+
+/// <summary>Sets or cancels a timer.</summary>
+/// <param name="Ids">The run IDs of the timer.</param>
+/// <param name="Run">The new run, which gets one of these IDs; null to cancel the timer.</param>
+/// <param name="CallerId">The ID of the run that makes the call; null if there is none.</param>
+/// <param name="CallerVersion">The version of that run when its attempt began.</param>
+[MessageName("catga.jobs.change_timer")]
+internal sealed record ChangeTimer(IReadOnlyList<Guid> Ids, JobRun? Run, Guid? CallerId, long? CallerVersion)
+    : IRequest;
 
 /// <summary>Changes all runs that a search finds, and returns their number.</summary>
 [MessageName("catga.jobs.change_runs")]

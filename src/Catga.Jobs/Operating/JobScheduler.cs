@@ -1,7 +1,9 @@
+using System.Transactions;
 using Catga.Cluster;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
+using Catga.Jobs.Results;
 using Catga.Jobs.Running;
 using Catga.Starting;
 using Microsoft.Extensions.Logging;
@@ -19,7 +21,10 @@ internal sealed class JobScheduler(
     RunChangeHandler runs,
     BulkEnqueueHandler bulk,
     QueuePauseHandler pauses,
+    TimerHandler timers,
     RunReader reader,
+    ResultReader results,
+    CurrentRun current,
     EarlyJobs early,
     HandlerDirectory handlers,
     RunningProcesses processes,
@@ -50,14 +55,9 @@ internal sealed class JobScheduler(
         if (chosen is not null && chosen.Length != all.Length)
             throw new ArgumentException($"There are {chosen.Length} IDs for {all.Length} commands.", nameof(ids));
 
-        var created = new JobRun[all.Length];
-        foreach ((int index, object command) in all.Index())
-        {
-            CatgaResult<JobRun> run = newRuns.Create(command, time: null, chosen?[index], services);
-            if (!run.IsSuccess)
-                return Report(command, run.Error);
-            created[index] = run.Value;
-        }
+        (CatgaResult<JobRun[]> result, object? refused) = newRuns.CreateMany(all, chosen, services);
+        if (!result.TryGetValue(out JobRun[]? created, out CatgaError? refusal))
+            return Report(refused!, refusal);
 
         CatgaError? error = created.Length == 0
             ? null
@@ -71,6 +71,40 @@ internal sealed class JobScheduler(
         Guid? id = null,
         CancellationToken cancellationToken = default) =>
         AddAsync(command, time, id, cancellationToken);
+
+    public async ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
+        Guid id, CancellationToken cancellationToken = default) =>
+        results.Read<TResponse>(await ReadOutcomeAsync(id, cancellationToken).ConfigureAwait(false));
+
+    public ValueTask<CatgaResult<TResponse>> WaitForResultAsync<TResponse>(
+        Guid id, CancellationToken cancellationToken = default) =>
+        results.WaitAsync<TResponse>(
+            id,
+            async () => await IsInTransactionAsync(cancellationToken).ConfigureAwait(false)
+                ? throw new InvalidOperationException(
+                    "WaitForResultAsync cannot be called in a transaction, because a run starts only after the commit "
+                    + "that enqueues it. Wait after the commit, or add [NotTransactional] to the handler.")
+                : await ReadOutcomeAsync(id, cancellationToken).ConfigureAwait(false),
+            cancellationToken);
+
+    public async ValueTask<CatgaResult<Unit>> SetTimerAsync<TResponse>(
+        string owner,
+        string name,
+        IRequest<TResponse> command,
+        DateTimeOffset time,
+        CancellationToken cancellationToken = default)
+    {
+        ChangeTimer change = DescribeTimer(owner, name);
+        CatgaResult<JobRun> run = newRuns.CreateTimer(command, time, change.Ids[0], services);
+        CatgaResult<Unit> result = run.IsSuccess
+            ? await SendAsync(timers, change with { Run = run.Value }, cancellationToken).ConfigureAwait(false)
+            : run.Error;
+        return result.IsSuccess ? result : Report(command, result.Error);
+    }
+
+    public ValueTask<CatgaResult<Unit>> CancelTimerAsync(
+        string owner, string name, CancellationToken cancellationToken = default) =>
+        SendAsync(timers, DescribeTimer(owner, name), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
         string name,
@@ -169,10 +203,10 @@ internal sealed class JobScheduler(
         SendAsync<ReadQueues, IReadOnlyList<QueueStatus>>(reader, new(), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> PauseQueueAsync(string queue, CancellationToken cancellationToken = default) =>
-        SendAsync(pauses, new PauseQueue(queue, IsPaused: true, caller.Name), cancellationToken);
+        SendAsync<PauseQueue, Unit>(pauses, new(queue, IsPaused: true, caller.Name), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> ResumeQueueAsync(string queue, CancellationToken cancellationToken = default) =>
-        SendAsync(pauses, new PauseQueue(queue, IsPaused: false, caller.Name), cancellationToken);
+        SendAsync<PauseQueue, Unit>(pauses, new(queue, IsPaused: false, caller.Name), cancellationToken);
 
     public async ValueTask<CatgaResult<int>> RetireHandlerAsync(
         string name, CancellationToken cancellationToken = default)
@@ -204,6 +238,24 @@ internal sealed class JobScheduler(
             Text = string.IsNullOrEmpty(search.Text) ? null : search.Text.Replace('\0', '\uFFFD'),
         };
     }
+
+    private ChangeTimer DescribeTimer(string owner, string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(owner);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return new(RunIds.OfTimer(owner, name), Run: null, current.Run?.Id, current.Run?.Version);
+    }
+
+    private ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> ReadOutcomeAsync(
+        Guid id, CancellationToken cancellationToken) =>
+        SendAsync<ReadOutcomes, IReadOnlyList<RunOutcome>>(reader, new([id], WithResults: true), cancellationToken);
+
+    // An enqueued command also joins a transaction that the application has begun.
+    private ValueTask<bool> IsInTransactionAsync(CancellationToken cancellationToken) => store.RunForCallerAsync(
+        newRuns.ScopeOf(services),
+        SchedulerCall.Add,
+        () => new ValueTask<bool>(store.IsInTransaction || Transaction.Current is not null),
+        cancellationToken);
 
     private async ValueTask<CatgaResult<Guid>> AddAsync(
         object command, DateTimeOffset? time, Guid? id, CancellationToken cancellationToken)
@@ -244,7 +296,7 @@ internal sealed class JobScheduler(
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
                 handler is RunReader ? SchedulerCall.Read
-                    : request is AddRun or EnqueueRun or EnqueueRuns ? SchedulerCall.Add
+                    : request is AddRun or EnqueueRun or EnqueueRuns or ChangeTimer ? SchedulerCall.Add
                     : SchedulerCall.Change,
                 () =>
                 {

@@ -28,6 +28,9 @@ internal sealed class NewRuns(
     TimeProvider clock,
     ILogger<NewRuns> logger)
 {
+    // What a run needs on its way to the store, without its content.
+    private const long BytesPerRun = 800;
+
     // The clock of another replica can be behind, and it would then not take the run when it is woken.
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortestStep = TimeSpan.FromMicroseconds(1);
@@ -100,6 +103,37 @@ internal sealed class NewRuns(
         if (id == Guid.Empty)
             return CatgaError.Invalid("The run ID must not be empty. Pass null to generate one.");
         return rule.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
+    }
+
+    /// <summary>Creates the run of a timer. It has no key, so that it can be overwritten in any state.</summary>
+    internal CatgaResult<JobRun> CreateTimer(object command, DateTimeOffset time, Guid id, IServiceProvider services) =>
+        Create(command, time: null, id, services).TryGetValue(out JobRun? run, out CatgaError? error)
+            ? run with { DueAt = time.ToUniversalTime(), StartAt = time.ToUniversalTime(), Key = null }
+            : error;
+
+    /// <summary>Creates the runs of many commands, unless they cannot fit in the memory of this process.</summary>
+    /// <returns>The runs, or an error and the command that has caused it.</returns>
+    internal (CatgaResult<JobRun[]> Runs, object? Refused) CreateMany(
+        object[] commands, Guid[]? ids, IServiceProvider services)
+    {
+        long limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        long needed = commands.Length * BytesPerRun;
+        var runs = new JobRun[needed > limit ? 0 : commands.Length];
+        for (int index = 0; index < runs.Length && needed <= limit; index++)
+        {
+            CatgaResult<JobRun> run = Create(commands[index], time: null, ids?[index], services);
+            if (!run.IsSuccess)
+                return (run.Error, commands[index]);
+
+            runs[index] = run.Value;
+            needed += run.Value.Content.Length * (long)sizeof(char);
+        }
+
+        return needed <= limit ? (runs, null) : (new CatgaError(
+            ClusterErrorCodes.TooLarge,
+            $"{commands.Length} commands need more than the {limit >> 20} MiB of memory that this process can use: "
+            + $"{BytesPerRun} bytes each, plus twice their JSON. Nothing was enqueued. Split them into several calls."),
+            commands[0]);
     }
 
     /// <summary>Warns if a run is stored by itself, before the changes that it probably needs.</summary>

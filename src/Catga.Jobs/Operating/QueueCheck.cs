@@ -1,5 +1,6 @@
 using Catga.Delivering;
 using Catga.Jobs.Running;
+using Catga.Messaging;
 using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -17,6 +18,14 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         {
             if (RunRules.FindMistake(rule.Settings) is { } mistake)
                 report.Refuse($"[Background] on {rule.Target.HandlerType.Name} is invalid: {mistake}.");
+            if (rule is { Settings.KeepsResult: true, Target: { IsEvent: false, ResponseType: var response } }
+                && !services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value.Json
+                    .TryGetTypeInfo(response, out _))
+            {
+                report.Refuse(
+                    $"{rule.Target.HandlerType.Name} has KeepsResult, but the JSON options do not contain {response}. "
+                    + "Add it to a JsonSerializerContext in MessageSerializerOptions.Json.TypeInfoResolverChain.");
+            }
         }
 
         if (marked.Length > 0 && services.GetRequiredService<IRunStore>().WhyNoQueues is { } reason)
@@ -25,7 +34,7 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         CheckEvents(report, rules);
         JobOptions options = services.GetRequiredService<IOptions<JobOptions>>().Value;
         foreach (string unused in options.QueueLimits.Keys.Concat(options.TotalQueueLimits.Keys)
-            .Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
+            .Concat(options.QueueRatesPerMinute.Keys).Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
         {
             report.Warn(
                 WarningCode.UnusedQueueLimit,

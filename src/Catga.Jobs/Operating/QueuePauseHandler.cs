@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
@@ -6,15 +7,18 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Pauses and resumes queues, in a process that can use the store.</summary>
+/// <summary>Pauses, holds and resumes queues, in a process that can use the store.</summary>
 /// <remarks>A pause is a mark. Each claim looks for it in its own statement, so it costs no round trip.</remarks>
 internal sealed class QueuePauseHandler(
     IRunStore store, RunRules rules, HandlerDirectory handlers, TimeProvider clock, ILogger<QueuePauseHandler> logger)
-    : IRequestHandler<PauseQueue, Unit>
+    : IRequestHandler<PauseQueue, Unit>, IRequestHandler<HoldQueue, Unit>
 {
+    // When the holds end that this process knows of. A worker that asks for runs after that time removes the mark.
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _holds = new(StringComparer.Ordinal);
+
     public async ValueTask<CatgaResult<Unit>> HandleAsync(PauseQueue request, CancellationToken cancellationToken)
     {
-        (string queue, bool pauses, string? caller) = request;
+        (string queue, bool pauses, _) = request;
         if (store.WhyNoQueues is { } reason)
             return CatgaError.NotFound($"There is no queue {queue}. {reason}");
         if (!RunRules.IsQueueName(queue))
@@ -22,29 +26,102 @@ internal sealed class QueuePauseHandler(
 
         for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
         {
-            WorkMark mark =
-                await store.Queues.FindMarkAsync(WorkMark.PauseOf(queue), cancellationToken).ConfigureAwait(false);
-            bool isPaused = mark.Version > 0;
-            if (!isPaused && !await ExistsAsync(queue, cancellationToken).ConfigureAwait(false))
+            WorkMark mark = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
+            if (mark.Version == 0 && !await ExistsAsync(queue, cancellationToken).ConfigureAwait(false))
                 return Unknown(queue);
-            if (isPaused == pauses)
+            if (IsDone(request, mark))
                 return Unit.Value;
 
-            JobChanges change =
-                pauses ? new() { Mark = mark.PausedAt(clock.GetUtcNow()) } : new() { RemovedMark = mark };
+            JobChanges change = pauses
+                ? new() { Mark = mark.With(new(clock.GetUtcNow(), Until: null)) }
+                : new() { RemovedMark = mark };
             if (!await store.SaveAsync(change, cancellationToken).ConfigureAwait(false))
                 continue;
 
             store.Announce(queue);
-            caller = caller?.ReplaceLineEndings(" ") ?? "The application";
-            if (pauses)
-                JobLog.QueuePaused(logger, caller, queue);
+            if (store.IsInTransaction)
+                store.AfterTransaction(() => LogOutcome(request));
             else
-                JobLog.QueueResumed(logger, caller, queue);
+                Log(request, isStored: true);
             return Unit.Value;
         }
 
         return JobChangeHandler.KeepsChanging;
+    }
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(HoldQueue request, CancellationToken cancellationToken)
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
+        {
+            // A hold never shortens a pause.
+            WorkMark mark = await FindAsync(request.Queue, cancellationToken).ConfigureAwait(false);
+            QueuePause? stored = mark.ReadPause();
+            if (stored is not null && !(stored.Until < now + request.Time))
+                return Unit.Value;
+
+            QueuePause hold = new(stored?.Since ?? now, now + request.Time);
+            NoteHold(request.Queue, hold.Until);
+            if (await store.SaveAsync(new() { Mark = mark.With(hold) }, cancellationToken).ConfigureAwait(false))
+                return Unit.Value;
+        }
+
+        return JobChangeHandler.KeepsChanging;
+    }
+
+    /// <summary>Remembers when the hold of a queue ends, if it has one.</summary>
+    internal void NoteHold(string queue, DateTimeOffset? until)
+    {
+        if (until is { } time)
+            _holds[queue] = time;
+    }
+
+    /// <summary>Resumes a queue if its hold is over. This needs no round trip unless a known hold is due.</summary>
+    internal async ValueTask EndDueHoldAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (!_holds.TryGetValue(queue, out DateTimeOffset known) || known > now)
+            return;
+
+        WorkMark mark = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
+        DateTimeOffset? until = mark.ReadPause()?.Until;
+        if (until > now)
+        {
+            NoteHold(queue, until);
+        }
+        else if (until is null
+            || await store.SaveAsync(new() { RemovedMark = mark }, cancellationToken).ConfigureAwait(false))
+        {
+            _holds.TryRemove(new(queue, known));
+            store.Announce(queue);
+        }
+    }
+
+    private static bool IsDone(PauseQueue request, WorkMark mark) =>
+        request.IsPaused ? mark.ReadPause() is { Until: null } : mark.Version == 0;
+
+    private Task<WorkMark> FindAsync(string queue, CancellationToken cancellationToken) =>
+        store.Queues.FindMarkAsync(WorkMark.PauseOf(queue), cancellationToken);
+
+    // The application or a savepoint can decide the outcome, so only the store knows it. The read must not join the
+    // transaction that has just ended.
+    private void LogOutcome(PauseQueue request)
+    {
+        using (ExecutionContext.SuppressFlow())
+            _ = Task.Run(ReadAsync);
+
+        async Task ReadAsync() =>
+            Log(request, IsDone(request, await FindAsync(request.Queue, CancellationToken.None).ConfigureAwait(false)));
+    }
+
+    private void Log(PauseQueue request, bool isStored)
+    {
+        string caller = request.Caller?.ReplaceLineEndings(" ") ?? "The application";
+        if (!isStored)
+            JobLog.PauseRolledBack(logger, request.Queue);
+        else if (request.IsPaused)
+            JobLog.QueuePaused(logger, caller, request.Queue);
+        else
+            JobLog.QueueResumed(logger, caller, request.Queue);
     }
 
     private CatgaError Unknown(string queue) =>

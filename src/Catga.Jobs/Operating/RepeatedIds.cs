@@ -94,7 +94,7 @@ internal sealed class RepeatedIds(
     {
         _ when IsAboutToBeFree(stored) =>
             (WarningCode.IdOfStoppingRun, "a run that is being stopped. Wait until it ends, or use another ID."),
-        _ when stored.Id == current.Id =>
+        _ when stored.Id == current.Run?.Id =>
             (WarningCode.IdOfCurrentRun, "the run of the caller itself. Give each follow-up run a new ID."),
         { Queue: not null } when run.Queue is not null && RunKeys.ContextOf(stored) != RunKeys.ContextOf(run) =>
             (WarningCode.IdWithOtherHeaders,

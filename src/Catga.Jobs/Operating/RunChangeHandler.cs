@@ -164,12 +164,18 @@ internal sealed class RunChangeHandler(
             (RunAction.Stop, _) when run.IsStopping => new JobChanges(),
 
             // The stop would refuse the commit that contains it, on every attempt.
-            (RunAction.Stop, _) when store.IsInTransaction && run.Id == current.Id => new JobChanges(),
+            (RunAction.Stop, _) when store.IsInTransaction && run.Id == current.Run?.Id => new JobChanges(),
             (RunAction.Stop, JobRunState.Running) => To(run with { Error = JobRun.StopRequested, StackTrace = null }),
             (RunAction.Stop, _) => CatgaError.Conflict($"The run has already ended: its state is {run.State}."),
             (RunAction.Discard, JobRunState.Failed) => new JobChanges { RemovedRuns = [run] },
             (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) =>
-                To(run with { State = JobRunState.Waiting, StartAt = now, EndedAt = null, Starts = run.Failures }),
+                To(run.WithResult(null) with
+                {
+                    State = JobRunState.Waiting,
+                    StartAt = now,
+                    EndedAt = null,
+                    Starts = run.Failures,
+                }),
             (RunAction.RetryNow, JobRunState.Waiting) => run.StartAt > now
                 ? To(run with { StartAt = now, DueAt = run.DueAt > now ? now : run.DueAt })
                 : new JobChanges(),

@@ -1,4 +1,5 @@
 using Catga.Jobs.Queues;
+using Catga.Jobs.Results;
 using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Operating;
@@ -6,7 +7,8 @@ namespace Catga.Jobs.Operating;
 /// <summary>Reads jobs, runs and queues, in a process that can use the store.</summary>
 internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns process)
     : IRequestHandler<ReadJobs, IReadOnlyList<JobRecord>>, IRequestHandler<ReadRuns, IReadOnlyList<JobRun>>,
-        IRequestHandler<SearchRuns, IReadOnlyList<JobRun>>, IRequestHandler<ReadQueues, IReadOnlyList<QueueStatus>>
+        IRequestHandler<SearchRuns, IReadOnlyList<JobRun>>, IRequestHandler<ReadQueues, IReadOnlyList<QueueStatus>>,
+        IRequestHandler<ReadOutcomes, IReadOnlyList<RunOutcome>>
 {
     public async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> HandleAsync(
         ReadJobs request, CancellationToken cancellationToken) =>
@@ -15,10 +17,24 @@ internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns 
 
     public async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> HandleAsync(
         ReadRuns request, CancellationToken cancellationToken) =>
-        CatgaResult.Success(request.Job is { } job
+        CatgaResult.Success(WithoutResults(request.Job is { } job
             ? await store.ReadHistoryAsync(job, request.Max, cancellationToken: cancellationToken)
                 .ConfigureAwait(false)
-            : await store.FindRunsAsync(JobRunState.Failed, request.Max, cancellationToken).ConfigureAwait(false));
+            : await store.FindRunsAsync(JobRunState.Failed, request.Max, cancellationToken).ConfigureAwait(false)));
+
+    public async ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> HandleAsync(
+        ReadOutcomes request, CancellationToken cancellationToken)
+    {
+        ILookup<Guid, JobRun> runs =
+            (await store.FindRunsAsync(request.Ids, cancellationToken).ConfigureAwait(false)).ToLookup(run => run.Id);
+        return CatgaResult.Success<IReadOnlyList<RunOutcome>>(
+        [
+            .. from id in request.Ids
+               let run = runs[id].FirstOrDefault()
+               let shown = request.WithResults ? run : null
+               select new RunOutcome(id, run?.State, run?.Queue, shown?.Error, shown?.Result),
+        ]);
+    }
 
     public async ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> HandleAsync(
         ReadQueues request, CancellationToken cancellationToken) =>
@@ -27,7 +43,8 @@ internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns 
     public async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> HandleAsync(
         SearchRuns request, CancellationToken cancellationToken)
     {
-        IReadOnlyList<JobRun> runs = await FindAsync(store, request.Search, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<JobRun> runs =
+            WithoutResults(await FindAsync(store, request.Search, cancellationToken).ConfigureAwait(false));
         if (runs.All(run => run.State != JobRunState.Running))
             return CatgaResult.Success(runs);
 
@@ -60,6 +77,9 @@ internal sealed class RunReader(IRunStore store, QueueSurvey survey, ActiveRuns 
         // A run may have changed its state between two reads.
         return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Identity));
     }
+
+    private static IReadOnlyList<JobRun> WithoutResults(IReadOnlyList<JobRun> runs) =>
+        [.. runs.Select(run => run.WithResult(null))];
 
     private async Task<Dictionary<Guid, RunProgress>> ReadProgressAsync(CancellationToken cancellationToken)
     {

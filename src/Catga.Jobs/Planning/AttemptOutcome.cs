@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Catga.Background;
 
 namespace Catga.Jobs.Planning;
@@ -12,4 +13,12 @@ internal sealed record AttemptOutcome(JobRun Run, AttemptEnd End, string? Error 
 
     /// <summary>The activity of the attempt; null if it had none.</summary>
     public string? TraceParent { get; init; }
+
+    /// <summary>The value for <see cref="JobRun.Result"/> if the run ends; null if its handler keeps none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Result { get; init; }
+
+    /// <summary>The next run with the same key, which the commit has claimed for this worker.</summary>
+    [JsonIgnore]
+    public JobRun? Successor { get; init; }
 }

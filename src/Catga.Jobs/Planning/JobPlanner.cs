@@ -46,10 +46,6 @@ internal static class JobPlanner
     internal static DateTimeOffset Round(DateTimeOffset time) =>
         DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
 
-    /// <summary>Gives a run of a queue to a worker.</summary>
-    internal static JobRun Claim(JobRun run, string worker, string node, DateTimeOffset now) =>
-        run with { State = JobRunState.Running, Starts = run.Starts + 1, Worker = worker, Node = node, BeganAt = now };
-
     /// <summary>Applies the decision of a policy to a run.</summary>
     /// <param name="outcome">How the attempt has ended, with the run as it is stored.</param>
     /// <param name="job">The job, whose next run takes the place of a later retry; null for other runs.</param>
@@ -70,7 +66,7 @@ internal static class JobPlanner
         };
         return step switch
         {
-            NextStep.Done => Succeed(run, now),
+            NextStep.Done => Succeed(run, now, outcome.Result),
             _ when run.IsStopping => Cancel(run, now),
             NextStep.GiveBack => run with
             {
@@ -80,16 +76,17 @@ internal static class JobPlanner
             },
             NextStep.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
                 counted with { State = JobRunState.Waiting, StartAt = now + delay },
-            _ => counted with { State = JobRunState.Failed, EndedAt = now },
+            _ => counted.WithResult(outcome.Result) with { State = JobRunState.Failed, EndedAt = now },
         };
     }
 
     /// <summary>
     /// Ends a run. In a queue, its time is its place in the history, so a long run does not leave first.
     /// </summary>
-    internal static JobRun Succeed(JobRun run, DateTimeOffset now) => run with
+    internal static JobRun Succeed(JobRun run, DateTimeOffset now, string? result = null) => run.WithResult(result) with
     {
         State = JobRunState.Succeeded,
+        HasOwnId = run.HasOwnId || result is not null,
         StartAt = run.Queue is null ? run.StartAt : now,
         EndedAt = now,
         Error = null,

@@ -80,6 +80,11 @@ internal sealed class JobTiming
             ? _expression.GetNextOccurrence(moment, _zone)?.ToUniversalTime()
             : Newest(moment, due) + _interval;
 
+    /// <summary>Returns the first time after a moment. Intervals are counted back from a later due time.</summary>
+    internal DateTimeOffset? NextBefore(DateTimeOffset moment, DateTimeOffset later) => _expression is not null
+        ? Next(moment, moment)
+        : later.AddTicks(-((later - moment).Ticks - 1) / _interval.Ticks * _interval.Ticks);
+
     /// <summary>Returns the last time that is not after <paramref name="moment"/>, but at least the due time.</summary>
     internal DateTimeOffset Newest(DateTimeOffset moment, DateTimeOffset due)
     {

@@ -10,11 +10,26 @@ internal static class RunIds
     // The table of the scheduler has no column that tells which ids the caller has chosen, so the ids show it.
     private static ReadOnlySpan<byte> Generated => [0xCA, 0x76, 0xA0];
 
+    private static ReadOnlySpan<byte> OfTimers => [0xCA, 0x76, 0xA0, 0x71, 0x3E];
+
     /// <summary>Creates the id of a delayed command that is in no queue.</summary>
     internal static Guid Generate(DateTimeOffset now) =>
         new([.. Guid.CreateVersion7(now).ToByteArray().AsSpan(..^Generated.Length), .. Generated]);
 
     internal static bool IsGenerated(Guid id) => id.ToByteArray().AsSpan().EndsWith(Generated);
+
+    /// <summary>Returns the IDs of a timer. It needs two, because its handler can set it again while it runs.</summary>
+    internal static Guid[] OfTimer(string owner, string name) =>
+    [
+        .. Enumerable.Range(0, 2)
+            .Select(slot => Digest(string.Create(CultureInfo.InvariantCulture, $"{slot} {name.Length} {name} {owner}")))
+            .Select(id => new Guid([.. id.ToByteArray().AsSpan(..^OfTimers.Length), .. OfTimers])),
+    ];
+
+    /// <summary>Returns the ID that detects duplicate work. A timer reuses its run IDs for new work.</summary>
+    internal static Guid OfWork(JobRun run) => run.Id.ToByteArray().AsSpan().EndsWith(OfTimers)
+        ? Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Id} {run.DueAt.UtcTicks} {run.Content}"))
+        : run.Id;
 
     /// <summary>Returns the id of the run that is due at this time.</summary>
     internal static Guid Of(string job, DateTimeOffset due) =>
@@ -25,8 +40,9 @@ internal static class RunIds
     /// same id, so that it takes effect once. After a failure, a new attempt needs another id, because the failure is
     /// recorded as the answer to the first one.
     /// </summary>
-    internal static Guid OfCommand(JobRun run) =>
-        run.Failures == 0 ? run.Id : Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Failures} {run.Id}"));
+    internal static Guid OfCommand(JobRun run) => run.Failures == 0
+        ? OfWork(run)
+        : Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Failures} {OfWork(run)}"));
 
     /// <summary>Returns the id by which the inbox tells one run of a job from the others.</summary>
     internal static Guid OfMessage(JobRun run) => Digest($"message {run.Id}");

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Queues;
@@ -22,6 +23,10 @@ internal sealed record ExchangeRuns(string Worker, string Node, string Queue, IR
 
     /// <summary>All runs that the worker has; null if it does not say. Others of it stem from a lost answer.</summary>
     public IReadOnlyList<Guid>? Known { get; init; }
+
+    /// <summary>The keys of the known runs. Their commits can claim further runs while this request is open.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? KnownKeys { get; init; }
 }
 
 /// <summary>What a worker gets.</summary>

@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Jobs.Operating;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Microsoft.Extensions.Options;
@@ -11,6 +12,8 @@ internal sealed class QueueCoordinator(
     RunEnds ends,
     JobWriter writer,
     QueueKeys keys,
+    QueueRates rates,
+    QueuePauseHandler pauses,
     JobOverlap overlap,
     IOptions<JobOptions> options,
     TimeProvider clock)
@@ -47,6 +50,7 @@ internal sealed class QueueCoordinator(
             return new([], Pause: null);
 
         DateTimeOffset now = clock.GetUtcNow();
+        await pauses.EndDueHoldAsync(request.Queue, now, cancellationToken).ConfigureAwait(false);
         bool hasKeys = false;
         if (!request.IsSure)
         {
@@ -67,11 +71,13 @@ internal sealed class QueueCoordinator(
                 await keys.AnswerAsync(request.Queue, now, cancellationToken).ConfigureAwait(false);
         }
 
-        (IReadOnlyList<JobRun> runs, bool isOvertaken) =
+        (IReadOnlyList<JobRun> runs, TimeSpan? retryAfter) =
             await TakeAsync(request, now, cancellationToken).ConfigureAwait(false);
-        bool mayHaveMore = isOvertaken || runs.Count > 0;
+        bool mayHaveMore = runs.Count > 0;
         var last = runs as LastDueRuns;
         runs = await overlap.KeepAsync(runs, cancellationToken).ConfigureAwait(false);
+        if (retryAfter is not null)
+            return new(runs, retryAfter, hasKeys);
         if (last?.Count == runs.Count && !hasKeys && !(last.Next <= now))
             return new(runs, last.Next - now);
 
@@ -90,7 +96,8 @@ internal sealed class QueueCoordinator(
         return await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<(IReadOnlyList<JobRun> Runs, bool IsOvertaken)> TakeAsync(
+    /// <returns>The runs, and when to ask again if a rate limit or another process has held some back.</returns>
+    private async Task<(IReadOnlyList<JobRun> Runs, TimeSpan? RetryAfter)> TakeAsync(
         ExchangeRuns request, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (store.Queues.Heartbeats is { } heartbeats)
@@ -102,29 +109,45 @@ internal sealed class QueueCoordinator(
             Except = request.Except ?? [],
             IsForWorker = true,
         };
-        WorkMark? turn = null;
-        if (options.Value.TotalQueueLimits.TryGetValue(request.Queue, out int total))
+        bool hasTotal = options.Value.TotalQueueLimits.TryGetValue(request.Queue, out int total);
+        RateWatch? rate = rates.Find(request.Queue);
+        if (!hasTotal && rate is null && await store.Queues
+            .TryClaimAsync(line, request.Worker, request.Node, cancellationToken).ConfigureAwait(false) is { } claimed)
         {
-            // Only a change that includes the turn raises the number of running runs. So the number cannot be too low.
-            turn = await store.Queues.FindTurnAsync(request.Queue, cancellationToken).ConfigureAwait(false);
+            return (claimed, null);
+        }
+
+        // Only a change that includes the turn starts runs of a limited queue. So no count can be too low.
+        WorkMark? turn = hasTotal || rate is not null
+            ? await store.Queues.FindTurnAsync(request.Queue, cancellationToken).ConfigureAwait(false)
+            : null;
+        if (rate is not null)
+        {
+            line = line with { Max = int.Min(line.Max, rate.CountPermits(turn!)) };
+            if (line.Max == 0)
+                return ([], rate.TimeToNextLook);
+        }
+
+        if (hasTotal)
+        {
             IReadOnlyList<RunClaim> claims =
                 await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
             line = line with { Max = int.Min(line.Max, total - claims.Count(claim => claim.Queue == request.Queue)) };
             if (line.Max <= 0)
-                return ([], false);
-        }
-        else if (await store.Queues.TryClaimAsync(line, request.Worker, request.Node, cancellationToken)
-            .ConfigureAwait(false) is { } claimed)
-        {
-            return (claimed, false);
+                return ([], null);
         }
 
         IReadOnlyList<JobRun> ready = await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false);
+        (long sent, turn) = (clock.GetTimestamp(), rate is null ? turn : turn!.WithNewStamp());
         IReadOnlyList<JobRun> saved = await writer.SaveFirstAsync(
-            [.. ready.Select(run => (JobRun[])[JobPlanner.Claim(run, request.Worker, request.Node, now)])],
+            [.. ready.Select(run => (JobRun[])[run.Claim(request.Worker, request.Node, now)])],
             turn,
             cancellationToken).ConfigureAwait(false);
-        return (saved, saved.Count < ready.Count);
+        if (rate is null || saved.Count == 0)
+            return (saved, saved.Count < ready.Count ? TimeSpan.Zero : null);
+
+        rate.NoteClaim(turn!, saved.Count, sent);
+        return (saved, rate.TimeToNextLook);
     }
 
     // The worker sends one request after the other for a queue, so no answer to it is on its way.
@@ -143,6 +166,7 @@ internal sealed class QueueCoordinator(
         AttemptOutcome[] returned =
         [
             .. runs.Where(run => run.State == JobRunState.Running && run.Worker == request.Worker)
+                .Where(run => run.Key is null || request.KnownKeys?.Contains(run.Key) != true)
                 .Select(run => new AttemptOutcome(run, AttemptEnd.Interrupted)),
         ];
         await ends.SaveAsync(returned, mustRead: false, cancellationToken).ConfigureAwait(false);

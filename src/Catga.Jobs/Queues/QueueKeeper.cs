@@ -16,6 +16,7 @@ internal sealed class QueueKeeper : IDisposable
     private readonly Meter _meter = new(CatgaTelemetry.MeterName);
     private readonly QueueSurvey _survey;
     private readonly DeclaredJobWatch _jobs;
+    private readonly ClockSkewRepair _skew;
     private readonly QueueKeys _keys;
     private readonly JobHistory _history;
     private readonly WorkProgress _progress;
@@ -27,12 +28,13 @@ internal sealed class QueueKeeper : IDisposable
     public QueueKeeper(
         QueueSurvey survey,
         DeclaredJobWatch jobs,
+        ClockSkewRepair skew,
         QueueKeys keys,
         JobHistory history,
         WorkMonitor monitor,
         ILogger<QueueKeeper> logger)
     {
-        _jobs = jobs;
+        (_jobs, _skew) = (jobs, skew);
         (_survey, _keys, _history, _progress, _logger) = (survey, keys, history, monitor.Watch("queues"), logger);
         _meter.CreateObservableGauge(
             CatgaTelemetry.QueueLength, () => _queues.SelectMany(MeasureLength), "{run}", "The runs in a queue.");
@@ -70,8 +72,13 @@ internal sealed class QueueKeeper : IDisposable
             beforeJump?.Any(old => (old.Name, old.OldestDue) == (queue.Name, queue.OldestDue)) != false;
 
         (_queues, _surveyedAt) = (await _survey.ReadAsync(cancellationToken).ConfigureAwait(false), now);
-        string? ofJobs = await _jobs.LookAsync(now, cancellationToken).ConfigureAwait(false);
-        Report(string.Join(' ', _queues.Where(IsCertain).Select(each => each.Problem).Append(ofJobs).OfType<string>()));
+        string?[] problems =
+        [
+            .. _queues.Where(IsCertain).Select(each => each.Problem),
+            await _jobs.LookAsync(now, cancellationToken).ConfigureAwait(false),
+            await _skew.LookAsync(now, cancellationToken).ConfigureAwait(false),
+        ];
+        Report(string.Join(' ', problems.OfType<string>()));
         await _history.RemoveOrphansAsync(cancellationToken).ConfigureAwait(false);
 
         // Ids expire, and a history can have grown in many small steps.

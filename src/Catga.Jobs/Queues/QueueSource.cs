@@ -61,7 +61,8 @@ internal sealed class QueueSource(
     public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
     {
         int most = access.IsHere ? MostTakenAtOnce : MostEndsInRequest;
-        foreach (AttemptOutcome[] some in ended.Where(RunEnds.IsUnsaved).Chunk(most))
+        ILookup<bool, AttemptOutcome> isLarge = ended.Where(RunEnds.IsUnsaved).ToLookup(end => end.Result is not null);
+        foreach (AttemptOutcome[] some in isLarge[false].Chunk(most).Concat(isLarge[true].Chunk(1)))
             await SendAsync(new(process.Worker, access.Node, queue, some), cancellationToken).ConfigureAwait(false);
     }
 
@@ -70,6 +71,10 @@ internal sealed class QueueSource(
     {
         await EndAsync(ended, cancellationToken).ConfigureAwait(false);
         DateTimeOffset now = clock.GetUtcNow();
+
+        // The answer to a commit that has claimed the next run can get lost too.
+        if (ended.Any(each => each.Run.HoldsKey))
+            _doubtsUntil = now + TimeOfDoubt;
         string[] except = access.Leadership is null ? _ofLeader : [];
         int free = CountFree(running.Count, ended.Count);
         _isDrained &= free > 0
@@ -90,6 +95,8 @@ internal sealed class QueueSource(
                 ? [.. running.Select(run => run.Id)]
                 : null,
         };
+        if (request.Known is not null && running.Any(run => run.HoldsKey))
+            request = request with { KnownKeys = [.. running.Select(run => run.Key).OfType<string>()] };
         _nextPoll = request.IsSure ? _nextPoll : now + PollingInterval;
         _nextComparison = request.Known is null ? _nextComparison : now + ComparingInterval;
 

@@ -1,9 +1,11 @@
+using Catga.Jobs.Operating;
 using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Queues;
 
 /// <summary>Finds out how the work in all queues stands, and why it does not move.</summary>
-internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider clock)
+internal sealed class QueueSurvey(
+    IRunStore store, RunRules rules, QueueRates rates, QueuePauseHandler holds, TimeProvider clock)
 {
     private const int MostUnknown = 10;
 
@@ -22,9 +24,13 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
         DateTimeOffset now = clock.GetUtcNow();
         ILookup<string, RunCount> counts = (await store.CountAsync(now, cancellationToken).ConfigureAwait(false))
             .ToLookup(count => count.Queue, StringComparer.Ordinal);
-        Dictionary<string, DateTimeOffset> pauses = store.WhyNoQueues is null
-            ? await store.Queues.ReadPausesAsync(cancellationToken).ConfigureAwait(false)
+        Dictionary<string, QueuePause> pauses = store.WhyNoQueues is null
+            ? (await store.Queues.ReadMarksAsync(cancellationToken).ConfigureAwait(false)).ReadPauses()
             : [];
+
+        // The process that has held a queue may be gone.
+        foreach ((string name, QueuePause pause) in pauses)
+            holds.NoteHold(name, pause.Until);
         List<QueueStatus> all = [];
         foreach (string name in counts.Select(queue => queue.Key).Append("").Concat(pauses.Keys)
             .Union(store.WhyNoQueues is null ? rules.Queues : [], StringComparer.Ordinal).Order(StringComparer.Ordinal))
@@ -41,7 +47,8 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
                 Failed = Sum(JobRunState.Failed),
                 Due = Sum(JobRunState.Waiting, each => each.IsDue && !each.IsBlocked),
                 Blocked = Sum(JobRunState.Waiting, each => each.IsBlocked),
-                PausedAt = pauses.TryGetValue(name, out DateTimeOffset pausedAt) ? pausedAt : null,
+                PausedAt = pauses.GetValueOrDefault(name)?.Since,
+                HeldUntil = pauses.GetValueOrDefault(name)?.Until,
             };
             all.Add(queue.IsPaused ? await WatchPauseAsync(queue, now, cancellationToken).ConfigureAwait(false)
                 : queue.Due > 0 ? await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false)
@@ -100,6 +107,13 @@ internal sealed class QueueSurvey(IRunStore store, RunRules rules, TimeProvider 
         }
 
         TimeSpan longest = queue.Running == 0 ? Patience : PatienceWithHandlers;
+        if (rates.Find(queue.Name) is { } rate)
+        {
+            WorkMark turn = await store.Queues.FindTurnAsync(queue.Name, cancellationToken).ConfigureAwait(false);
+            queue = queue with { IsThrottled = rate.CountPermits(turn) == 0 };
+            longest += queue.Running == 0 ? rate.Interval * 2 : TimeSpan.Zero;
+        }
+
         if (next is not null && await StandsAsync(name: null, longest).ConfigureAwait(false))
         {
             problems.Add(queue.Running == 0

@@ -25,21 +25,30 @@ internal static class WorkMarks
         this IQueueStore store, string queue, CancellationToken cancellationToken) =>
         store.FindMarkAsync(TurnPrefix + queue, cancellationToken);
 
-    // Earlier releases read every mark as the progress of some runs, and no run has the empty id.
-    internal static WorkMark PausedAt(this WorkMark pause, DateTimeOffset now) => pause with
+    // Earlier releases read every mark as the progress of some runs, so these values have IDs that no run has.
+    internal static WorkMark WithNewStamp(this WorkMark turn) => turn with
     {
-        Progress = Write(new() { [Guid.Empty] = new(0, now.ToString("O", CultureInfo.InvariantCulture)) }),
+        Progress = Write(new() { [Guid.Empty] = new(0, (turn.Version + 1).ToString(CultureInfo.InvariantCulture)) }),
     };
 
-    /// <summary>Reads which queues are paused, and since when.</summary>
-    internal static async Task<Dictionary<string, DateTimeOffset>> ReadPausesAsync(
-        this IQueueStore store, CancellationToken cancellationToken) =>
-        (await store.ReadMarksAsync(cancellationToken).ConfigureAwait(false))
-            .Where(mark => mark.Name.StartsWith(WorkMark.PausePrefix, StringComparison.Ordinal))
-            .ToDictionary(
-                mark => mark.Name[WorkMark.PausePrefix.Length..],
-                mark => DateTimeOffset.Parse(mark.ReadProgress()[Guid.Empty].Text!, CultureInfo.InvariantCulture),
-                StringComparer.Ordinal);
+    internal static WorkMark With(this WorkMark mark, QueuePause pause)
+    {
+        Dictionary<Guid, RunProgress> times = new() { [Guid.Empty] = WriteTime(pause.Since) };
+        if (pause.Until is { } until)
+            times[Guid.AllBitsSet] = WriteTime(until);
+        return mark with { Progress = Write(times) };
+    }
+
+    /// <summary>Reads the mark of a pause; null if it is not stored.</summary>
+    internal static QueuePause? ReadPause(this WorkMark mark) => mark.ReadProgress() is { Count: > 0 } times
+        ? new(ReadTime(times[Guid.Empty]), times.TryGetValue(Guid.AllBitsSet, out var until) ? ReadTime(until) : null)
+        : null;
+
+    /// <summary>Reads the pauses, by queue name.</summary>
+    internal static Dictionary<string, QueuePause> ReadPauses(this IEnumerable<WorkMark> marks) => marks
+        .Where(mark => mark.Name.StartsWith(WorkMark.PausePrefix, StringComparison.Ordinal))
+        .ToDictionary(
+            mark => mark.Name[WorkMark.PausePrefix.Length..], mark => mark.ReadPause()!, StringComparer.Ordinal);
 
     internal static string? Write(Dictionary<Guid, RunProgress> progress) =>
         progress.Count == 0 ? null : JsonSerializer.Serialize(progress, ProgressJson.Default.DictionaryGuidRunProgress);
@@ -47,7 +56,18 @@ internal static class WorkMarks
     internal static Dictionary<Guid, RunProgress> ReadProgress(this WorkMark mark) => mark.Progress is null
         ? []
         : JsonSerializer.Deserialize(mark.Progress, ProgressJson.Default.DictionaryGuidRunProgress)!;
+
+    private static RunProgress WriteTime(DateTimeOffset time) =>
+        new(0, time.ToString("O", CultureInfo.InvariantCulture));
+
+    private static DateTimeOffset ReadTime(RunProgress time) =>
+        DateTimeOffset.Parse(time.Text!, CultureInfo.InvariantCulture);
 }
+
+/// <summary>The pause of a queue.</summary>
+/// <param name="Since">When it began.</param>
+/// <param name="Until">When it ends, if a handler holds the queue; null if it lasts until the queue is resumed.</param>
+internal sealed record QueuePause(DateTimeOffset Since, DateTimeOffset? Until);
 
 [JsonSerializable(typeof(Dictionary<Guid, RunProgress>))]
 internal sealed partial class ProgressJson : JsonSerializerContext;

@@ -113,6 +113,12 @@ internal sealed class ActiveRun(JobRun run)
 
     internal RunProgress? Progress { get; set; }
 
+    /// <summary>How long the handler wants its queue to pause; null if it has not asked for a pause.</summary>
+    internal TimeSpan? Hold { get; set; }
+
+    /// <summary>What the last commit has asked of the store; null if it has not offered the key.</summary>
+    internal KeyHandover? Handover { get; set; }
+
     /// <summary>
     /// Whether the transaction of the handler has changed the run, so that it looks lost to a heartbeat.
     /// </summary>

@@ -5,6 +5,8 @@ using Catga.Cluster;
 using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs.Planning;
+using Catga.Jobs.Queues;
+using Catga.Jobs.Results;
 using Catga.Messaging;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -22,6 +24,10 @@ internal sealed class JobAttempt(
     StoredCommands commands,
     CommandExecutor executor,
     IRunStore store,
+    StoredResults results,
+    QueueRates rates,
+    QueueHolds holds,
+    KeySuccessors successors,
     ActiveRuns process,
     HungHandlers hung,
     JobDefaults defaults,
@@ -67,6 +73,7 @@ internal sealed class JobAttempt(
             using IDisposable? connection = rule.Target.IsTransactional && connections is not null
                 ? await connections.EnterAsync(origin, active.Cancelled).ConfigureAwait(false)
                 : null;
+            await rates.SpaceStartAsync(run.Queue, active.Cancelled).ConfigureAwait(false);
             return process.IsStopping
                 ? new(run, AttemptEnd.Interrupted)
                 : await MeasureAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
@@ -104,6 +111,14 @@ internal sealed class JobAttempt(
 
         if (rule.BeginsOnce && outcome.End == AttemptEnd.Interrupted && active.OfHandler is not null)
             outcome = new(run, AttemptEnd.Refused, NotRepeated);
+        if (active.Hold is { } hold)
+        {
+            // Without the pause, the run would start again immediately.
+            bool isHeld = await holds.TryHoldAsync(run, hold).ConfigureAwait(false);
+            if (outcome.End is AttemptEnd.Failed or AttemptEnd.Refused)
+                outcome = new(run, isHeld ? AttemptEnd.Interrupted : AttemptEnd.Postponed);
+        }
+
         RunMetrics.NoteEnd(outcome, clock.GetElapsedTime(start));
         if (outcome.Error is not { } error)
             return outcome;
@@ -116,7 +131,7 @@ internal sealed class JobAttempt(
     {
         (JobRun run, CommandTarget target) = (active.Run, rule.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
-        bool hasSucceeded = false;
+        CatgaResult<object?>? answer = null;
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, commands.Describe(run, rule, content), content)
             {
@@ -124,7 +139,9 @@ internal sealed class JobAttempt(
                 RecordedSince = run.IsDelivery ? long.MaxValue : run.CommitIndex,
                 MayHaveRun = !run.IsDelivery && run.Starts - run.Failures > 1,
                 Run = active,
-                EndRun = run.Queue is not null || store.CanEndInTransaction(run) ? () => EndAsync(active, rule) : null,
+                EndRun = run.Queue is not null || store.CanEndInTransaction(run)
+                    ? response => EndAsync(active, rule, response)
+                    : null,
                 KeepsReply = run.Queue is null || run.IsDelivery,
             },
             async (services, token) =>
@@ -133,7 +150,7 @@ internal sealed class JobAttempt(
                 using IDisposable watch = hung.Watch(target.HandlerType, run.Id, active.ShowHang, token);
                 CatgaResult<object?> result =
                     await target.SendAsync(services, commands.Read(run, target, content), token).ConfigureAwait(false);
-                hasSucceeded = result.IsSuccess;
+                answer = result;
                 if (!active.IsCommitting && (run.Queue is not null || !target.IsTransactional))
                     RequireFinished(rule, token);
                 return result;
@@ -143,8 +160,12 @@ internal sealed class JobAttempt(
             JobLog.Failed(logger, failure, run.Message, run.Id);
 
         // What goes wrong after the commit, such as the disposal of a service, must not cause another attempt.
-        if (outcome.Result.Error is not { } error || (hasSucceeded && outcome.IsCertain))
-            return new(run, active.IsCommitting && outcome.IsCertain ? AttemptEnd.Committed : AttemptEnd.Succeeded);
+        if (outcome.Result.Error is not { } error || (answer is { IsSuccess: true } && outcome.IsCertain))
+        {
+            return active.IsCommitting && outcome.IsCertain
+                ? new(run, AttemptEnd.Committed) { Successor = active.Handover?.Successor }
+                : new(run, AttemptEnd.Succeeded) { Result = results.Write(run, rule, answer ?? outcome.Result) };
+        }
 
         bool isWithdrawn = outcome.End == CommandEnd.NothingDone
             && (run.Queue is not null || active.IsCommitting || leadership?.Ending.IsCancellationRequested == true);
@@ -152,7 +173,7 @@ internal sealed class JobAttempt(
         return isWithdrawn || active.Cancelled.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptEnd.Interrupted)
-            : Describe(run, outcome, error);
+            : Describe(run, outcome, error) with { Result = results.Write(run, rule, error) };
     }
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.
@@ -191,14 +212,15 @@ internal sealed class JobAttempt(
         return new(run, end, error.ToString());
     }
 
-    private ValueTask<bool> EndAsync(ActiveRun active, RunRule rule)
+    private ValueTask<bool> EndAsync(ActiveRun active, RunRule rule, object? response)
     {
         // An older handler can use its time limit as a budget, and commit what it has done until then.
         RequireFinished(rule, active.Cancelled);
         if (defaults.RefusesLateSuccesses)
             RequireFinished(rule, active.OfHandler!.Value);
-        active.IsCommitting = true;
-        return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow()));
+        string? result = results.Write(active.Run, rule, CatgaResult<object?>.Success(response));
+        (active.IsCommitting, active.Handover) = (true, successors.Offer(active, rule));
+        return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow(), result), active.Handover);
     }
 
     // A run of the scheduler is stored as running shortly before its time, and a timer can fire a little too early.

@@ -109,13 +109,15 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
                 : [];
     }
 
-    private static JobRun RemoveContent(JobRun run) => run.EndedAt is not null ? run with { Content = "" } : run with
-    {
-        State = JobRunState.Failed,
-        EndedAt = run.StartAt,
-        Content = "",
-        Error = "The command is too large for a single store transaction.",
-    };
+    private static JobRun RemoveContent(JobRun run) => run.EndedAt is not null
+        ? run.WithResult(null) with { Content = "" }
+        : run with
+        {
+            State = JobRunState.Failed,
+            EndedAt = run.StartAt,
+            Content = "",
+            Error = "The command is too large for a single store transaction.",
+        };
 
     // The answer to an earlier attempt of the same change may have been lost; the store then has exactly these runs.
     // Or a run exists already, for example because the job was removed and added again: it does not run twice, and the

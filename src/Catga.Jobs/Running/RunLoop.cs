@@ -67,7 +67,8 @@ internal sealed class RunLoop(
         source.Progress.Begin();
         await _refused.SaveDueAsync(handlers.Token).ConfigureAwait(false);
         Task change = source.Signal.Changed.Next;
-        AttemptOutcome[] ended = TakeEnded();
+        CancellationToken ofHandlers = handlers.Token;
+        AttemptOutcome[] ended = TakeEnded(successor => Start(successor, ofHandlers));
         JobRun[] others = [.. _running.Select(each => each.Run), .. _refused.Runs];
         TakenRuns taken = new([], clock.GetUtcNow() + LongestPause);
         if (process.IsStopping)
@@ -75,13 +76,8 @@ internal sealed class RunLoop(
         else
             taken = await source.ExchangeAsync(ended, others, handlers.Token).ConfigureAwait(false);
 
-        CancellationToken ofHandlers = handlers.Token;
-        foreach (ActiveRun active in taken.Runs.Select(run => new ActiveRun(run)))
-        {
-            process.Add(active);
-            _running.Add(active);
-            active.Attempt = Task.Run(() => AttemptAsync(active, ofHandlers), CancellationToken.None);
-        }
+        foreach (JobRun run in taken.Runs)
+            Start(run, ofHandlers);
 
         ForgetSaved();
         _refused.Report();
@@ -109,12 +105,23 @@ internal sealed class RunLoop(
         for (Task? limit = null; limit?.IsCompleted != true;)
         {
             Task change = source.Signal.Changed.Next;
-            if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _running.Count)
+            if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _running.Count
+                || _justEnded.Any(static each => each.Outcome.Successor is not null))
+            {
                 return;
+            }
 
             limit ??= Task.Delay(TimeToGather, clock.Real());
             await Task.WhenAny(change, limit).ConfigureAwait(false);
         }
+    }
+
+    private void Start(JobRun run, CancellationToken cancellationToken)
+    {
+        ActiveRun active = new(run);
+        process.Add(active);
+        _running.Add(active);
+        active.Attempt = Task.Run(() => AttemptAsync(active, cancellationToken), CancellationToken.None);
     }
 
     private async Task AttemptAsync(ActiveRun active, CancellationToken cancellationToken)
@@ -126,15 +133,23 @@ internal sealed class RunLoop(
 
     private static bool IsUnsaved((ActiveRun Active, AttemptOutcome Outcome) each) => RunEnds.IsUnsaved(each.Outcome);
 
-    private AttemptOutcome[] TakeEnded()
+    private AttemptOutcome[] TakeEnded(Action<JobRun> start)
     {
         while (_justEnded.TryDequeue(out (ActiveRun Active, AttemptOutcome Outcome) ended))
         {
             _running.Remove(ended.Active);
-            _unsaved.Add(ended);
             process.NoteEnd(ended.Outcome);
             if (ended.Outcome.End == AttemptEnd.Committed)
                 history.Note(ended.Active.Run);
+            if (ended.Outcome.Successor is not { } successor)
+            {
+                _unsaved.Add(ended);
+                continue;
+            }
+
+            // The successor takes the place of this run, so the source has nothing to do.
+            start(successor);
+            process.Remove(ended.Active);
         }
 
         return [.. _unsaved.Select(each => each.Outcome)];
@@ -165,7 +180,9 @@ internal sealed class RunLoop(
         Exception? lost = null;
         try
         {
-            await source.EndAsync(TakeEnded(), limit.Token).ConfigureAwait(false);
+            AttemptOutcome[] ended =
+                TakeEnded(successor => _unsaved.Add((new(successor), new(successor, AttemptEnd.Interrupted))));
+            await source.EndAsync(ended, limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -47,8 +47,8 @@ internal sealed class StoredCommands(
             Envelope = envelope,
             Attempt = run.Failures + 1,
             Headers = envelope is not null ? headers.Choose(envelope)
-                : run.Headers is null ? null
-                : ContextHeaders.Join(run.Headers),
+                : run.WithResult(null).Headers is { } own ? ContextHeaders.Join(own)
+                : null,
         };
     }
 

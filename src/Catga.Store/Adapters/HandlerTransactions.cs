@@ -123,7 +123,9 @@ internal sealed class HandlerTransactions(
                 return result;
 
             command.CheckSuccess?.Invoke();
-            return command.EndRun is not { } end || await end().ConfigureAwait(false) ? result : command.Withdraw();
+            return command.EndRun is not { } end || await end(result.Value).ConfigureAwait(false)
+                ? result
+                : command.Withdraw();
         }
 
         if (RecordingOf(command) is not { } recording)

@@ -30,22 +30,27 @@ internal sealed class StoreJobs(IReplicatedStore store, StoreOfHandler current, 
         };
     }
 
-    public override void Announce(string queue)
+    public override void Announce(string queue) => AfterTransaction(() => signals?.Wake(queue));
+
+    public override void AfterTransaction(Action action)
     {
         if (current.Transaction is { } transaction)
-            transaction.WhenEnded(() => signals?.Wake(queue));
+            transaction.WhenEnded(action);
         else
-            signals?.Wake(queue);
+            action();
     }
 
     public override CatgaError? FindRefusal(Exception failure) => (failure as StoreException)?.Error;
 
     internal override async ValueTask<IReadOnlyList<T>> ReadAsync<T>(
+        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        current.Transaction is { } transaction
+            ? [.. query(new Entries(transaction))]
+            : await ReadCommittedAsync(query, cancellationToken).ConfigureAwait(false);
+
+    internal override async ValueTask<IReadOnlyList<T>> ReadCommittedAsync<T>(
         Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken)
     {
-        if (current.Transaction is { } transaction)
-            return [.. query(new Entries(transaction))];
-
         CatgaResult<IStoreReader> read =
             await store.ReadAsync(ReadConsistency.Lease, cancellationToken).ConfigureAwait(false);
         return read.TryGetValue(out IStoreReader? reader, out CatgaError? error)

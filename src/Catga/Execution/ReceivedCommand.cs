@@ -33,7 +33,7 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
     internal object? Run { get; init; }
 
     /// <inheritdoc cref="RunningCommand.EndRun"/>
-    internal Func<ValueTask<bool>>? EndRun { get; init; }
+    internal Func<object?, ValueTask<bool>>? EndRun { get; init; }
 
     /// <inheritdoc cref="RunningCommand.KeepsReply"/>
     internal bool KeepsReply { get; init; }

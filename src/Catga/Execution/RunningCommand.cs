@@ -30,10 +30,10 @@ internal sealed class RunningCommand(
     public CommandRecording? Recording => recording;
 
     /// <summary>
-    /// Ends the command's run in the transaction of its handler, which then needs no record of the answer. It returns
-    /// false if the run was stopped or given to another process. Null if the command has no such run.
+    /// Ends the command's run in the transaction of its handler, which then needs no record of the answer. It takes the
+    /// response, and returns false if the run was stopped or given to another process. Null without such a run.
     /// </summary>
-    public Func<ValueTask<bool>>? EndRun { get; init; }
+    public Func<object?, ValueTask<bool>>? EndRun { get; init; }
 
     /// <summary>Throws if the success of the handler must not be committed; null if each success counts.</summary>
     public Action? CheckSuccess { get; set; }

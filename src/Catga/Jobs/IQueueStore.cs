@@ -37,7 +37,9 @@ internal interface IQueueStore
     /// Stores a success in the transaction of its handler, unless the run was changed after its claim.
     /// </summary>
     /// <remarks>A store can also return true, and then refuse the commit.</remarks>
-    ValueTask<bool> TryEndAsync(JobRun ended);
+    /// <param name="ended">The run in its final state.</param>
+    /// <param name="handover">Asks to claim the next run with its key in the same commit. A store can decline.</param>
+    ValueTask<bool> TryEndAsync(JobRun ended, KeyHandover? handover = null);
 
     /// <summary>Reads who has the runs that are running.</summary>
     ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken);

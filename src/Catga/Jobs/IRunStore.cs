@@ -43,6 +43,9 @@ internal interface IRunStore : IJobStore
     /// <param name="queue">The name of the queue; empty for the scheduler.</param>
     void Announce(string queue);
 
+    /// <summary>Calls an action when the caller's transaction has ended, whether it was committed or not.</summary>
+    void AfterTransaction(Action action) => action();
+
     /// <summary>Returns why the store has refused a call, such as its size; null for other exceptions.</summary>
     CatgaError? FindRefusal(Exception failure) => null;
 

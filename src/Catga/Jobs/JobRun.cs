@@ -15,6 +15,9 @@ public sealed record JobRun
     /// <summary>The header that has the id of the message which a run delivers.</summary>
     internal const string MessageIdHeader = "catga-run-message-id";
 
+    /// <summary>The header that stores the result of a run. Applications never see it.</summary>
+    internal const string ResultHeader = "catga-run-result";
+
     /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }
 
@@ -88,7 +91,7 @@ public sealed record JobRun
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsBlocked { get; init; }
 
-    /// <summary>Whether the caller chose the ID. A queue retains such a run for a while after it ends.</summary>
+    /// <summary>Whether the caller chose the ID, or the run has a result. Such a run is retained for longer.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOwnId { get; init; }
 
@@ -148,6 +151,27 @@ public sealed record JobRun
         _ when State == JobRunState.Failed || Job.Length > 0 => RunStage.Kept,
         _ => HasOwnId ? RunStage.Remembered : RunStage.History,
     };
+
+    /// <summary>The stored response or error; null if the run has none.</summary>
+    internal string? Result => Headers?.GetValueOrDefault(ResultHeader);
+
+    /// <summary>Gives a run of a queue to a worker.</summary>
+    internal JobRun Claim(string worker, string node, DateTimeOffset now) =>
+        this with { State = JobRunState.Running, Starts = Starts + 1, Worker = worker, Node = node, BeganAt = now };
+
+    /// <summary>Replaces the result, or removes it if the argument is null.</summary>
+    internal JobRun WithResult(string? result)
+    {
+        if (result == Result)
+            return this;
+
+        Dictionary<string, string> headers = Headers?.ToDictionary() ?? [];
+        if (result is null)
+            headers.Remove(ResultHeader);
+        else
+            headers[ResultHeader] = result;
+        return this with { Headers = headers.Count == 0 ? null : headers };
+    }
 }
 
 /// <summary>The progress of a handler.</summary>

@@ -282,6 +282,12 @@ internal enum WarningCode
     /// <summary>A new run has the ID of a run that is due at another time.</summary>
     IdWithOtherTime = 7607,
 
+    /// <summary>A timer is moved or canceled while its handler runs without a transaction.</summary>
+    TimerAlreadyRunning = 7608,
+
+    /// <summary>A run waits for the result of another run in its own queue.</summary>
+    WaitsInOwnQueue = 7609,
+
     // The cluster and the replicated store
 
     /// <summary>The cluster has an even number of members.</summary>

@@ -25,7 +25,11 @@ public sealed class WorkersBehindAPooler(TestServers servers)
     public Task Forty_runs_of_fifteen_seconds_finish_with_the_default_pools(int workers) =>
         CheckAsync(sessions: 20, workers, runs: 40, seconds: 15, mostBeginnings: 60);
 
-    private async Task CheckAsync(int sessions, int workers, int runs, int seconds, int mostBeginnings)
+    [Fact(Explicit = true)]
+    public Task Forty_event_handlers_of_fifteen_seconds_begin_once() =>
+        CheckAsync(sessions: 20, workers: 1, runs: 40, seconds: 15, mostBeginnings: 40, areEvents: true);
+
+    private async Task CheckAsync(int sessions, int workers, int runs, int seconds, int mostBeginnings, bool areEvents = false)
     {
         string direct = $"{servers.Postgres};Database={_name}";
         using IHost client = await WorkerProcess.CreateClientAsync(direct);
@@ -38,7 +42,9 @@ public sealed class WorkersBehindAPooler(TestServers servers)
         await Poll.UntilAsync("the workers have started", () => Task.FromResult(Count("Application started") == workers));
 
         long start = Stopwatch.GetTimestamp();
-        for (int number = 0; number < runs; number++)
+        if (areEvents)
+            await client.Services.GetRequiredService<IOutboxStore>().AddAsync(Enumerable.Range(0, runs).Select(number => ("notice", $"{number}", (string?)null)));
+        for (int number = 0; number < runs && !areEvents; number++)
             (await client.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Book($"{number}"), null, Site.Cancelled)).GetValueOrThrow();
         await Poll.UntilAsync("all runs finish, or too many begin", async () =>
             (await effects.ReadAsync()).Length >= runs || Count("A handler begins") > mostBeginnings);
@@ -56,6 +62,7 @@ public sealed class WorkersBehindAPooler(TestServers servers)
             $"ConnectionStrings:Work={pooler.Connection}",
             $"Duration=00:00:{seconds}",
             "Reads=true",
+            $"HasNotices={areEvents}",
             "Catga:Defaults=2",
             "Logging:LogLevel:Microsoft.Hosting=Information",
             $"Catga:Jobs:QueueLimits:default={runs / workers}");

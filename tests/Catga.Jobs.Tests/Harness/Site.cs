@@ -45,6 +45,9 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
 
     internal TestCluster Cluster => _cluster!;
 
+    /// <summary>The clock of the cluster, or of the first replica.</summary>
+    internal FakeTimeProvider Clock => _cluster?.Clock ?? (FakeTimeProvider)Replicas[0].GetRequiredService<TimeProvider>();
+
     /// <summary>The scheduler of the last replica, which is a follower.</summary>
     internal IJobScheduler Jobs => Replicas[^1].GetRequiredService<IJobScheduler>();
 

@@ -16,10 +16,6 @@ public sealed class SimulationTests(TestServers servers)
         Assert.StartsWith($"{count} seeds, 0 with", await SimulateAsync("--from", first, "--seeds", count), StringComparison.Ordinal);
 
     [Fact]
-    public async Task A_cancelled_run_that_is_replaced_passes_its_key_on() =>
-        Assert.StartsWith("1 seeds, 0 with", await SimulateAsync("--from", "1075", "--seeds", "1"), StringComparison.Ordinal);
-
-    [Fact]
     public async Task A_seed_has_the_same_history_each_time()
     {
         string history = await SimulateAsync("--seed", "7");

@@ -33,3 +33,16 @@ internal sealed class ParcelHandler(WorkContext context, Script script) : INotif
         await context.SaveChangesAsync(cancellationToken);
     }
 }
+
+[MessageName("notice")]
+internal sealed record Notice(string Text) : INotification;
+
+[NotRegistered]
+internal sealed class NoticeHandler(Work work, WorkContext context) : INotificationHandler<Notice>
+{
+    public async ValueTask HandleAsync(Notice notification, CancellationToken cancellationToken)
+    {
+        _ = await work.DoAsync(notification.Text, hasEffect: true, cancellationToken);
+        await context.SaveChangesAsync(cancellationToken);
+    }
+}

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Catga;
+using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,8 +15,19 @@ builder.Services
     .AddWorkshop(builder.Configuration.GetConnectionString("Work")!);
 if (builder.Configuration.GetValue<bool>("HasParcels"))
     builder.Services.AddNotificationHandler<Hopeless, HopelessHandler>().AddNotificationHandler<Parcel, ParcelHandler>();
+if (builder.Configuration.GetValue<bool>("HasNotices"))
+    builder.Services.AddNotificationHandler<Notice, NoticeHandler>();
 
 using IHost host = builder.Build();
+if (builder.Configuration.GetValue<int?>("Enqueues") is { } count)
+{
+    long start = Stopwatch.GetTimestamp();
+    CatgaResult<IReadOnlyList<Guid>> ids = await host.Services.GetRequiredService<IJobScheduler>()
+        .EnqueueManyAsync(Enumerable.Range(0, count).Select(number => new Book($"{number}")));
+    Console.WriteLine($"Ended after {Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s: {ids.Error?.ToString() ?? "stored"}");
+    return;
+}
+
 await host.RunAsync();
 
 // The handlers take some time, so that faults hit them in the middle.
@@ -25,6 +38,9 @@ async Task WorkAsync(Call call)
         Console.WriteLine("A handler begins.");
         await call.Services.GetRequiredService<WorkContext>().Set<Effect>().AnyAsync(call.Cancelled);
     }
+
+    if (builder.Configuration.GetValue<bool>("LogsStarts"))
+        Console.WriteLine($"Start at {Stopwatch.GetTimestamp()}");
 
     using PeriodicTimer work = new(duration);
     await work.WaitForNextTickAsync(call.Cancelled);

@@ -86,3 +86,27 @@ internal sealed class PingHandler(Work work) : IRequestHandler<Ping>
     public ValueTask<CatgaResult<Unit>> HandleAsync(Ping request, CancellationToken cancellationToken) =>
         work.DoAsync("ping", hasEffect: false, cancellationToken);
 }
+
+internal sealed record Quote(string Text, int Length) : IRequest<Offer>;
+
+internal sealed record Offer(string Text, string Replica);
+
+[Background(KeepsResult = true, MaxAttempts = 2, FirstPauseSeconds = 0)]
+[Transactional]
+internal sealed class QuoteHandler(Work work, Script script) : IRequestHandler<Quote, Offer>
+{
+    public async ValueTask<CatgaResult<Offer>> HandleAsync(Quote request, CancellationToken cancellationToken) =>
+        (await work.DoAsync(request.Text, hasEffect: true, cancellationToken)).Error
+        ?? CatgaResult.Success(new Offer(request.Text.PadRight(request.Length), script.Replica));
+}
+
+internal sealed record Estimate(string Text, int Length) : IRequest<Offer>;
+
+[Background(KeepsResult = true, MaxAttempts = 2, FirstPauseSeconds = 0)]
+[NotTransactional]
+internal sealed class EstimateHandler(Work work, Script script) : IRequestHandler<Estimate, Offer>
+{
+    public async ValueTask<CatgaResult<Offer>> HandleAsync(Estimate request, CancellationToken cancellationToken) =>
+        (await work.DoAsync(request.Text, hasEffect: false, cancellationToken)).Error
+        ?? CatgaResult.Success(new Offer(request.Text.PadRight(request.Length), script.Replica));
+}

@@ -86,11 +86,18 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerStore
 
     public abstract void Announce(string queue);
 
+    public virtual void AfterTransaction(Action action) => action();
+
     public virtual CatgaError? FindRefusal(Exception failure) => null;
 
     /// <summary>Reads from one state, or in the transaction of the caller.</summary>
     internal abstract ValueTask<IReadOnlyList<T>> ReadAsync<T>(
         Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken);
+
+    /// <summary>Reads outside the transaction of the caller, so that other writers cause no conflict for it.</summary>
+    internal virtual ValueTask<IReadOnlyList<T>> ReadCommittedAsync<T>(
+        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        ReadAsync(query, cancellationToken);
 
     private static IEnumerable<JobRun> History(IJobEntries entries, string job, DateTimeOffset? until, bool isQueued)
     {

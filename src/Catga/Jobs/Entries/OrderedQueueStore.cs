@@ -19,7 +19,28 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
     public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
         store.SaveAsync(changes, cancellationToken);
 
-    public ValueTask<bool> TryEndAsync(JobRun ended) => store.SaveAsync(new() { Runs = [ended] });
+    public async ValueTask<bool> TryEndAsync(JobRun ended, KeyHandover? handover = null)
+    {
+        if (handover is not null
+            && await store.ReadCommittedAsync(entries => FindSuccessor(entries, ended), CancellationToken.None)
+                .ConfigureAwait(false) is [var next]
+            && handover.Messages.Contains(next.Message) && store.CanEndInTransaction(next)
+            && !await IsPausedByCallerAsync(ended.Queue!).ConfigureAwait(false))
+        {
+            next = next.Claim(ended.Worker!, ended.Node!, ended.EndedAt!.Value) with
+            {
+                HoldsKey = true,
+                IsBlocked = false,
+            };
+            if (await store.SaveAsync(new() { Runs = [ended with { HoldsKey = false }, next] }).ConfigureAwait(false))
+            {
+                handover.Successor = next with { Version = next.Version + 1 };
+                return true;
+            }
+        }
+
+        return await store.SaveAsync(new() { Runs = [ended] }).ConfigureAwait(false);
+    }
 
     public ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) => store.ReadAsync(
         entries => entries.Scan<string>(JobKeys.OfStage(RunStage.Running))
@@ -45,9 +66,25 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         }
     }
 
+    // The handler can have paused the queue in its own transaction.
+    private async ValueTask<bool> IsPausedByCallerAsync(string queue) =>
+        await store.ReadAsync<bool>(entries => [IsPaused(entries, queue)], CancellationToken.None).ConfigureAwait(false)
+            is [true];
+
+    private static bool IsPaused(IJobEntries entries, string queue) =>
+        entries.Get<string>(JobKeys.Marks + WorkMark.PauseOf(queue)) is not null;
+
+    private static IEnumerable<JobRun> FindSuccessor(IJobEntries entries, JobRun ended) =>
+        from key in KeysOf(entries, new(ended.Queue!, RunStage.Blocked, 1) { Keys = [ended.Key!], IsForWorker = true })
+            .Take(1)
+        let before = JobKeys.TimeIn(key).AddTicks(-1)
+        where !((RunStage[])[RunStage.Ready, RunStage.AsksForKey])
+            .Any(stage => KeysOf(entries, new(ended.Queue!, stage, 1) { Until = before }).Any())
+        select entries.RunOf(key, isQueued: true);
+
     private static IEnumerable<string> KeysOf(IJobEntries entries, RunLine line)
     {
-        if (line.IsForWorker && entries.Get<string>(JobKeys.Marks + WorkMark.PauseOf(line.Queue)) is not null)
+        if (line.IsForWorker && IsPaused(entries, line.Queue))
             return [];
 
         HashSet<string> except = new(line.Except, StringComparer.Ordinal);

@@ -5,14 +5,14 @@ namespace Catga.Jobs.Tests.Simulation.Applications;
 /// <summary>The handlers of the event in each release.</summary>
 internal static class Listeners
 {
-    /// <summary>The update adds Index, renames Invoice, and removes Legacy. Only the worker has Export and Report.</summary>
+    /// <summary>The update adds Index, renames Invoice, and removes Legacy. Only the worker has Archive and Report.</summary>
     internal static string[] Of(Release release) =>
-        ["Invoice", release.IsUpdated ? "Index" : "Legacy", .. release.IsWorker ? ["Export", "Report"] : (string[])[]];
+        ["Invoice", release.IsUpdated ? "Index" : "Legacy", .. release.IsWorker ? ["Archive", "Report"] : (string[])[]];
 
     internal static IServiceCollection AddListeners(this IServiceCollection services, Release release)
     {
         if (release.IsWorker)
-            services.AddNotificationHandler<Noted, Export>().AddNotificationHandler<Noted, Report>();
+            services.AddNotificationHandler<Noted, Archive>().AddNotificationHandler<Noted, Report>();
         return release.IsUpdated
             ? services.AddNotificationHandler<Noted, Index>().AddNotificationHandler<Noted, Bill>()
             : services.AddNotificationHandler<Noted, Legacy>().AddNotificationHandler<Noted, Invoice>();
@@ -31,8 +31,8 @@ internal static class Listeners
     [HandlerName("Index")]
     private sealed class Index(Script script) : Listener(script, "Index");
 
-    [HandlerName("Export")]
-    private sealed class Export(Script script) : Listener(script, "Export");
+    [HandlerName("Archive")]
+    private sealed class Archive(Script script) : Listener(script, "Archive");
 
     [HandlerName("Report")]
     [Background(Queue = "reports", FirstPauseSeconds = 1)]

@@ -17,6 +17,10 @@ internal sealed record Pages(int Number) : ICommand;
 
 internal sealed record Mail(int Number) : ICommand;
 
+internal sealed record Export(int Number) : ICommand<long>;
+
+internal sealed record Expire(int Number) : ICommand;
+
 /// <summary>Adds a command or an event in a transaction.</summary>
 internal sealed record Order(int Number, DateTimeOffset? Time, bool RollsBack) : ICommand;
 
@@ -44,10 +48,33 @@ internal sealed class KeyedHandler(Script script) : IRequestHandler<Keyed>
 }
 
 [Background(Queue = Workshop.Queue, MaxAttempts = Workshop.Attempts, FirstPauseSeconds = 1, TimeLimitSeconds = 8)]
-internal sealed class LimitedHandler(Script script) : IRequestHandler<Limited>
+internal sealed class LimitedHandler(Script script, Replica replica, CurrentRun run) : IRequestHandler<Limited>
 {
-    public ValueTask<CatgaResult<Unit>> HandleAsync(Limited request, CancellationToken cancellationToken) =>
-        script.RunAsync(nameof(Limited), request.Number, cancellationToken);
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Limited request, CancellationToken cancellationToken)
+    {
+        if (replica.World.Assignments[request.Number] is not { HoldsQueue: true, Attempts.IsEmpty: true })
+            return script.RunAsync(nameof(Limited), request.Number, cancellationToken);
+
+        _ = Script.Begin(replica, nameof(Limited), request.Number);
+        return new(run.HoldQueue(replica.World.UpTo(5)));
+    }
+}
+
+[Background(KeepsResult = true, MaxAttempts = Workshop.Attempts, FirstPauseSeconds = 1)]
+internal sealed class ExportHandler(Script script) : IRequestHandler<Export, long>
+{
+    public async ValueTask<CatgaResult<long>> HandleAsync(Export request, CancellationToken cancellationToken)
+    {
+        _ = await script.RunAsync(nameof(Export), request.Number, cancellationToken);
+        return script.Began;
+    }
+}
+
+[Background(FirstPauseSeconds = 1)]
+internal sealed class ExpireHandler(Script script) : IRequestHandler<Expire>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Expire request, CancellationToken cancellationToken) =>
+        script.RunAsync(nameof(Expire), request.Number, cancellationToken);
 }
 
 /// <summary>Leaves its loop when it is cancelled, and returns a success all the same.</summary>

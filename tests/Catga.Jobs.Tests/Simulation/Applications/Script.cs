@@ -5,6 +5,9 @@ namespace Catga.Jobs.Tests.Simulation.Applications;
 /// <summary>Does what an assignment says, in the transaction of a handler.</summary>
 internal sealed class Script(Replica replica, IEffects effects)
 {
+    /// <summary>The moment at which the last handler has begun. It identifies the attempt.</summary>
+    internal long Began { get; private set; }
+
     internal static Assignment? Begin(Replica replica, string handler, int number)
     {
         Assignment? work = replica.World.Assignments.GetValueOrDefault(number);
@@ -17,7 +20,7 @@ internal sealed class Script(Replica replica, IEffects effects)
     {
         World world = replica.World;
         (long began, Assignment? work) = (world.Moment(), Begin(replica, handler, number));
-        replica.Handlers[began] = handler;
+        (replica.Handlers[began], Began) = (handler, began);
         try
         {
             world.Require(

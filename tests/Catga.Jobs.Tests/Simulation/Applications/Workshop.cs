@@ -9,10 +9,14 @@ internal static class Workshop
 {
     internal const string Job = "tick";
     internal const string Queue = "few";
+    internal const string Timer = "expiry";
     internal const int Attempts = 3;
     internal const int PerReplica = 2;
     internal const int Total = 3;
     internal const int MaxConcurrency = 4;
+
+    /// <summary>The time between two starts in the queue that has limits. Only the version 2 deployments set it.</summary>
+    internal static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     internal static IServiceCollection AddWorkshop(this IServiceCollection services, Release release)
     {
@@ -25,11 +29,16 @@ internal static class Workshop
         _ = release.IsMarked
             ? services.AddCommand<Plain, MarkedHandler>().AddCommand<Tick, MarkedHandler>()
             : services.AddCommand<Plain, PlainHandler>().AddCommand<Tick, PlainHandler>();
+        if (release.Defaults == 2)
+            services.AddJobs(options => options.LimitRate(Queue, 1, Interval));
         return services
             .UseDefaults(release.Defaults)
             .AddScoped<Script>()
             .AddCommand<Other, PlainHandler>()
             .AddCommand<Limited, LimitedHandler>()
+            .AddCommand<Expire, ExpireHandler>()
+            .AddRequestHandler<Export, long, ExportHandler>()
+            .AddPipelineBehavior<Export, long, TransactionalBehavior<Export, long>>(BehaviorOrder.Transaction)
             .AddCommand<Keyed, KeyedHandler>()
             .AddPipelineBehavior<Keyed, Unit, OneAtATimeBehavior<Keyed, Unit>>(BehaviorOrder.OneAtATime)
             .AddCommand<Order, OrderHandler>()
@@ -45,6 +54,11 @@ internal static class Workshop
 
     internal static async Task<CatgaError?> AddAsync(this IJobScheduler jobs, Assignment work, DateTimeOffset? time)
     {
+        if (work.Kind == Kind.Timer)
+            return (await jobs.SetTimerAsync(work.Key, Timer, new Expire(work.Number), time!.Value)).Error;
+        if (work.Kind == Kind.Export)
+            return (await jobs.EnqueueAsync(new Export(work.Number), work.Id)).Error;
+
         ICommand command = work.Kind switch
         {
             Kind.Keyed => new Keyed(work.Number, work.Key),

@@ -1,4 +1,5 @@
 using Catga.Jobs.Stores;
+using Catga.Jobs.Tests.Simulation.Applications;
 using Catga.Jobs.Tests.Simulation.Worlds;
 using Microsoft.Extensions.Options;
 
@@ -36,6 +37,8 @@ internal sealed class MemoryDatabase(World world)
 
         foreach (JobRun run in changes.Runs)
         {
+            if (run is { State: JobRunState.Running, IsStopping: false, Queue: Workshop.Queue })
+                world.LimitedClaims.Enqueue(world.Time.Now);
             world.Note($"    {replica} stores {run.Message.AsSpan(run.Message.LastIndexOf('.') + 1)} {run.Content} in "
                 + $"{run.Queue ?? "the scheduler"}: {run.State}, {run.Stage}, {run.Starts} starts, {run.Failures} failures. {run.Error}");
         }

@@ -21,6 +21,7 @@ internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, Comma
         World world = replica.World;
         if (Transaction is { } transaction)
         {
+            // The commit compares the versions of all runs again.
             JobRun expected = changes.RemovedRuns is [var removed] ? removed : changes.Runs[0];
             IReadOnlyList<JobRun> stored = await FindRunsAsync([expected.Id], cancellationToken);
             if (expected is { Version: 0, SharesId: false }

@@ -30,7 +30,7 @@ internal sealed class MemoryTransactions(Replica replica, MemoryDatabase databas
             return result;
 
         command?.CheckSuccess?.Invoke();
-        if (command?.EndRun is { } endRun && !await endRun())
+        if (command?.EndRun is { } endRun && !await endRun(result.Value))
             return command.Withdraw();
 
         try
@@ -71,7 +71,7 @@ internal sealed class MemoryTransaction
 
     internal List<EnqueuedMessage> Messages { get; } = [];
 
-    /// <summary>The run that the handler adds or ends. No handler of the simulation does both.</summary>
+    /// <summary>The runs that the handler adds or ends. No handler of the simulation does both.</summary>
     internal JobChanges? Changes { get; set; }
 
     internal Action? Committed { get; set; }

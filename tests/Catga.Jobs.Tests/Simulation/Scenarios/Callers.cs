@@ -14,8 +14,20 @@ internal sealed class Callers(World world, Fleet fleet)
     internal void Act()
     {
         Assignment? old = world.Assignments.GetValueOrDefault(world.Assignments.Count - world.Next(6));
-        switch (old is { Kind: not Kind.Event, KillsProcess: false } ? world.Next(12) : -1)
+        switch (old switch
         {
+            { Kind: Kind.Timer } => world.Choose(-1, -2, -3, -3),
+            { Kind: not Kind.Event, KillsProcess: false } => world.Next(12),
+            _ => -1,
+        })
+        {
+            case -2:
+                Ask(old!, Verb.CancelTimer, "cancel the timer of", async (_, jobs) =>
+                    (await jobs.CancelTimerAsync(old!.Key, Workshop.Timer)).Error);
+                break;
+            case -3:
+                AddNew(Kind.Timer);
+                break;
             case 0 or 1:
                 Add(old!, Verb.Add);
                 break;
@@ -69,17 +81,27 @@ internal sealed class Callers(World world, Fleet fleet)
                 Duration = world.UpTo(kind == Kind.Event ? 0.7 : world.Choose(0.2, 4)),
                 Failures = world.Chance(0.15) ? world.Choose(1, kind is Kind.Limited or Kind.Keyed ? Workshop.Attempts : 1) : 0,
                 KillsProcess = kills,
+                HoldsQueue = kind == Kind.Limited && world.Chance(0.2),
                 DueHandlers = [.. fleet.StartedHandlers.Keys.Order(StringComparer.Ordinal)],
             };
             Add(work, world.Chance(0.1) ? Verb.AddAndRollBack : Verb.Add);
             if (work.Kind == Kind.Plain && world.Chance(0.3))
                 Add(work, Verb.Add);
+            if (work.Kind == Kind.Export && fleet.Serving is [_, ..] serving)
+                _ = Task.Run(() => AwaitResultAsync(work, serving[^1]));
         }
+    }
+
+    private async Task AwaitResultAsync(Assignment work, Replica replica)
+    {
+        await replica.WaitAsync(TimeSpan.FromMilliseconds(500), CancellationToken.None);
+        if (await replica.Services.GetRequiredService<IJobScheduler>().WaitForResultAsync<long>(work.Id) is { IsSuccess: true } result)
+            work.AwaitedResults.Enqueue(result.Value);
     }
 
     private void Add(Assignment work, Verb verb)
     {
-        bool isDelayed = work.Kind is not (Kind.Keyed or Kind.Event) && world.Chance(0.5);
+        bool isDelayed = work.Kind == Kind.Timer || (work.Kind is not (Kind.Keyed or Kind.Event or Kind.Export) && world.Chance(0.5));
         bool rollsBack = verb == Verb.AddAndRollBack;
         bool inHandler = rollsBack || work.Kind == Kind.Event || world.Chance(0.3);
         Ask(work, verb, (isDelayed ? "schedule" : "enqueue") + (inHandler ? " in a handler" : ""), async (scope, jobs) =>
@@ -109,7 +131,7 @@ internal sealed class Callers(World world, Fleet fleet)
                 await using AsyncServiceScope scope = replica.Services.CreateAsyncScope();
                 CatgaError? error = await ask(scope.ServiceProvider, scope.ServiceProvider.GetRequiredService<IJobScheduler>());
                 if (error?.Code != ClusterErrorCodes.OutcomeUnknown)
-                    (call.IsAccepted, call.Ended) = (error is null, world.Time.Now);
+                    (call.IsAccepted, call.Ended, call.EndedMoment) = (error is null, world.Time.Now, world.Moment());
                 world.Note($"{replica} answers {error?.Code ?? "yes"}: {what} {work}");
             }
             catch (Exception failure)

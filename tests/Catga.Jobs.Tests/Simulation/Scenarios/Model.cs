@@ -44,9 +44,20 @@ internal sealed class Model(World world, Fleet fleet)
             world.Require(adds.Length > 0 || work.Attempts.IsEmpty, $"{work} was refused or rolled back, and has run.");
             if (work.Kind == Kind.Event)
                 CheckEvent(work, [.. ofWork[work.Number]], runs);
+            else if (work.Kind == Kind.Timer)
+                CheckTimer(work, [.. ofWork[work.Number]], runs);
             else
                 CheckId(work, adds, [.. ofWork[work.Number]], [.. runs.Where(run => run.Id == work.Id)]);
+            if (work.Kind == Kind.Export)
+                await CheckResultAsync(work, ofWork[work.Number].SingleOrDefault(effect => effect.Handler == nameof(Export)));
         }
+
+        // A claim can take long to reach the store, but the one after the next is sent a whole interval later.
+        TimeSpan[] claims = fleet.HasNewDefaults ? [.. world.LimitedClaims] : [];
+        world.Require(
+            claims.Index().All(first => claims.Index().Skip(first.Index + 2)
+                .All(last => last.Item - first.Item >= Workshop.Interval * (last.Index - first.Index - 1))),
+            "A queue exceeds its rate limit.");
 
         CheckLimit(effects.Where(effect => effect.Handler == nameof(Tick)), 1, "Two runs of the job overlap.");
         CheckLimit(effects.Where(effect => effect.Handler == nameof(Limited)), Workshop.Total, "A queue exceeds its total limit.");
@@ -129,6 +140,35 @@ internal sealed class Model(World world, Fleet fleet)
         world.Require(
             isOther || work.Kind != Kind.Mail || !fleet.HasNewDefaults || work.Attempts.Count <= 1 + startsOfOther,
             $"{work} has one attempt, and has begun twice.");
+    }
+
+    private async Task CheckResultAsync(Assignment work, Effect? effect)
+    {
+        CatgaResult<long> result = await Services.GetRequiredService<IJobScheduler>().GetResultAsync<long>(work.Id);
+        world.Require(
+            effect is null ? !result.IsSuccess : result.IsSuccess && result.Value == effect.Began,
+            $"The result of {work} is {result}, but its effect is {effect}.");
+        world.Require(work.AwaitedResults.All(value => value == effect?.Began), $"A caller has a result of {work} that was not committed.");
+    }
+
+    private void CheckTimer(Assignment work, Effect[] effects, IReadOnlyList<JobRun> runs)
+    {
+        world.Require(effects.Length <= 1, $"{work} has {effects.Length} effects.");
+        if (work.CallsOf(Verb.Add).SingleOrDefault() is not { IsAccepted: true } set)
+            return;
+
+        Call[] changes =
+        [
+            .. world.Assignments.Values.Where(other => other.Kind == Kind.Timer && other.Key == work.Key).SelectMany(other => other.Calls)
+                .Where(call => !ReferenceEquals(call, set) && call is { Verb: Verb.Add or Verb.CancelTimer, IsAccepted: not false }),
+        ];
+        world.Require(
+            !effects.Any(effect => changes.Any(change => set.Ended < change.Began && change.EndedMoment < effect.Ended)),
+            $"{work} has taken effect after it was moved or canceled.");
+        world.Require(
+            effects.Length == 1 || changes.Any(change => change.Ended >= set.Began)
+            || runs.Any(run => run.State == JobRunState.Failed && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal)),
+            $"{work} is lost.");
     }
 
     private void CheckEvent(Assignment work, Effect[] effects, IReadOnlyList<JobRun> runs)

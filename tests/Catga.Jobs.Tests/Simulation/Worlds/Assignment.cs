@@ -18,6 +18,12 @@ internal sealed class Assignment(int number, Kind kind)
     /// <summary>How many of the first attempts throw an exception.</summary>
     internal int Failures { get; init; }
 
+    /// <summary>Whether the first attempt holds its queue.</summary>
+    internal bool HoldsQueue { get; init; }
+
+    /// <summary>What the callers that waited for the result have received.</summary>
+    internal ConcurrentQueue<long> AwaitedResults { get; } = new();
+
     internal bool KillsProcess { get; init; }
 
     /// <summary>The handlers of an event that some process had started with before it was published.</summary>
@@ -44,6 +50,8 @@ internal enum Kind
     Pages,
     Mail,
     Event,
+    Export,
+    Timer,
 }
 
 internal enum Verb
@@ -53,6 +61,7 @@ internal enum Verb
     AddOtherCommand,
     Stop,
     Retry,
+    CancelTimer,
 }
 
 /// <summary>What a caller has asked for.</summary>
@@ -62,6 +71,9 @@ internal sealed record Call(Verb Verb, TimeSpan Began)
     internal bool? IsAccepted { get; set; }
 
     internal TimeSpan Ended { get; set; } = TimeSpan.MaxValue;
+
+    /// <summary>The moment of the answer, which compares with the moments of effects.</summary>
+    internal long EndedMoment { get; set; } = long.MaxValue;
 }
 
 /// <summary>What a transaction has committed, with the moments at which its handler began and ended.</summary>

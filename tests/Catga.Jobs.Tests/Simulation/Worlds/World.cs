@@ -30,6 +30,9 @@ internal sealed class World
     /// <summary>The numbers of the work that was done beside some trouble, in its order.</summary>
     internal ConcurrentQueue<int> Done { get; } = new();
 
+    /// <summary>When the store in memory has accepted each claim in the queue that has limits.</summary>
+    internal ConcurrentQueue<TimeSpan> LimitedClaims { get; } = new();
+
     internal string? Violation { get; private set; }
 
     internal string History => string.Join('\n', _history.Select(line => $"{line.Time.TotalSeconds,9:0.000}  {line.Text}"));

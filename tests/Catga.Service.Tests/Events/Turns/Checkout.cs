@@ -20,13 +20,11 @@ internal sealed record CheckoutDecided(Guid OrderId, string Decision) : INotific
 internal sealed class Checkout
 {
     public required Guid Id { get; init; }
-    public bool IsAccepted { get; set; }
+    public DateTimeOffset? PayBefore { get; set; }
     public bool IsPaid { get; set; }
     public bool IsReserved { get; set; }
     public bool IsLate { get; set; }
-    public bool IsShipped { get; set; }
-    public bool IsCancelled { get; set; }
-    public bool IsRefunded { get; set; }
+    public string? Decision { get; set; }
 }
 
 [OneAtATime(nameof(OrderAccepted.OrderId))]
@@ -34,12 +32,8 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
     : INotificationHandler<OrderAccepted>, INotificationHandler<PaymentReceived>, INotificationHandler<StockReserved>,
         IRequestHandler<EndWaiting>
 {
-    public async ValueTask HandleAsync(OrderAccepted order, CancellationToken cancellationToken)
-    {
-        await ChangeAsync(order.OrderId, checkout => checkout.IsAccepted = true, cancellationToken);
-        _ = (await jobs.SendAtAsync(new EndWaiting(order.OrderId), order.PayBefore, order.OrderId, cancellationToken))
-            .GetValueOrThrow();
-    }
+    public ValueTask HandleAsync(OrderAccepted order, CancellationToken cancellationToken) =>
+        ChangeAsync(order.OrderId, checkout => checkout.PayBefore = order.PayBefore, cancellationToken);
 
     public ValueTask HandleAsync(PaymentReceived payment, CancellationToken cancellationToken) =>
         ChangeAsync(payment.OrderId, checkout => checkout.IsPaid = true, cancellationToken);
@@ -53,29 +47,23 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
         return Unit.Value;
     }
 
-    // Each message can be the first one. It only notes a fact, and the decisions follow from all facts so far.
-    private async ValueTask ChangeAsync(Guid orderId, Action<Checkout> note, CancellationToken cancellationToken)
+    // Any message can come first. It records a fact, and the decision follows from all facts so far.
+    private async ValueTask ChangeAsync(Guid id, Action<Checkout> record, CancellationToken cancellationToken)
     {
-        Checkout checkout = await shop.Checkouts.FindAsync([orderId], cancellationToken)
-            ?? shop.Checkouts.Add(new() { Id = orderId }).Entity;
-        note(checkout);
-        if (checkout is { IsAccepted: true, IsPaid: true, IsReserved: true, IsShipped: false, IsCancelled: false })
-        {
-            checkout.IsShipped = true;
-            outbox.Enqueue(new CheckoutDecided(orderId, "ship"));
-        }
+        Checkout checkout = await shop.Checkouts.FindAsync([id], cancellationToken)
+            ?? shop.Checkouts.Add(new() { Id = id }).Entity;
+        record(checkout);
+        if (checkout is { Decision: null, PayBefore: not null, IsPaid: true, IsReserved: true })
+            outbox.Enqueue(new CheckoutDecided(id, checkout.Decision = "ship"));
+        if (checkout is { Decision: null, IsLate: true })
+            outbox.Enqueue(new CheckoutDecided(id, checkout.Decision = "cancel"));
+        if (checkout is { Decision: "cancel", IsPaid: true })
+            outbox.Enqueue(new CheckoutDecided(id, checkout.Decision = "refund"));
 
-        if (checkout is { IsLate: true, IsShipped: false, IsCancelled: false })
-        {
-            checkout.IsCancelled = true;
-            outbox.Enqueue(new CheckoutDecided(orderId, "cancel"));
-        }
-
-        if (checkout is { IsCancelled: true, IsPaid: true, IsRefunded: false })
-        {
-            checkout.IsRefunded = true;
-            outbox.Enqueue(new CheckoutDecided(orderId, "refund"));
-        }
+        CatgaResult<Unit> timer = checkout is { Decision: null, PayBefore: { } deadline }
+            ? await jobs.SetTimerAsync($"checkout/{id}", "deadline", new EndWaiting(id), deadline, cancellationToken)
+            : await jobs.CancelTimerAsync($"checkout/{id}", "deadline", cancellationToken);
+        _ = timer.GetValueOrThrow();
     }
 }
 

@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Jobs;
 using Catga.Service.Tests.Events.Shop;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;
@@ -40,9 +41,22 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
         });
         await WaitForDecisionsAsync(one, orders[2], isLate: true);
 
+        // A second deadline moves the timer, which then cancels the order. The payment comes too late.
+        Guid moved = Guid.NewGuid();
+        await PublishAsync(one, new OrderAccepted(moved, later), new StockReserved(moved));
+        await one.UntilAsync("the first deadline", () => one.InScopeAsync(scope =>
+            scope.GetRequiredService<CheckoutContext>().Checkouts.AnyAsync(each => each.Id == moved && each.PayBefore != null, App.Cancelled)));
+        await PublishAsync(other, new OrderAccepted(moved, TimeProvider.System.GetUtcNow()));
+        await one.UntilAsync("the cancellation", async () => (await one.ReadNotesAsync()).Contains($"{moved} cancel"));
+        await PublishAsync(one, new PaymentReceived(moved));
+        await WaitForDecisionsAsync(one, [moved], isLate: true);
+
         ILookup<string, string> decisions = (await one.ReadNotesAsync()).ToLookup(note => note[..36], note => note[37..]);
         Assert.All(orders[0].Concat(orders[1]), id => Assert.Equal(["ship"], decisions[$"{id}"]));
         Assert.All(orders[2], id => Assert.Matches("^(ship|cancel refund)$", string.Join(' ', decisions[$"{id}"])));
+        Assert.Equal(["cancel", "refund"], decisions[$"{moved}"]);
+        Assert.Empty((await one.InScopeAsync(scope => scope.GetRequiredService<IJobScheduler>()
+            .FindRunsAsync(new() { State = JobRunState.Waiting }, App.Cancelled).AsTask())).GetValueOrThrow());
         Assert.DoesNotContain("has failed", one.Log + other.Log);
         TestContext.Current.SendDiagnosticMessage(
             "{0} of {1} orders at their timeout were shipped", orders[2].Count(id => decisions[$"{id}"].Contains("ship")), Orders);
@@ -81,8 +95,8 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
         {
             CheckoutContext shop = scope.GetRequiredService<CheckoutContext>();
             Checkout[] all = await shop.Checkouts.ToArrayAsync(App.Cancelled);
-            return all.Count(each => orders.Contains(each.Id) && each is { IsAccepted: true, IsPaid: true, IsReserved: true } && each.IsLate == isLate) == orders.Length
-                && await shop.Set<Note>().CountAsync(App.Cancelled) >= all.Sum(each => each.IsRefunded ? 2 : 1);
+            return all.Count(each => orders.Contains(each.Id) && each is { PayBefore: not null, IsPaid: true, IsReserved: true } && each.IsLate == isLate) == orders.Length
+                && await shop.Set<Note>().CountAsync(App.Cancelled) >= all.Sum(each => each.Decision == "refund" ? 2 : 1);
         }));
 
     private static Task<App> StartCountingAsync(Action<DbContextOptionsBuilder> database) => new App().StartAsync(services => services

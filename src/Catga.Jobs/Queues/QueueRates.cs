@@ -1,0 +1,22 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>The rate limits of the queues, as this process sees them.</summary>
+internal sealed class QueueRates(IOptions<JobOptions> options, TimeProvider clock)
+{
+    private readonly ConcurrentDictionary<string, RateWatch> _watches = new(StringComparer.Ordinal);
+
+    /// <summary>Returns null if the queue has no rate limit.</summary>
+    internal RateWatch? Find(string? queue) =>
+        queue is not null && options.Value.QueueRatesPerMinute.TryGetValue(queue, out int perMinute)
+            ? _watches.GetOrAdd(queue, new RateWatch(TimeSpan.FromMinutes(1) / perMinute, clock))
+            : null;
+
+    /// <summary>Delays a start if claimed runs have piled up, for example while they waited for a connection.</summary>
+    internal Task SpaceStartAsync(string? queue, CancellationToken cancellationToken) =>
+        Find(queue)?.ReserveStart() is { Ticks: > 0 } delay
+            ? Task.Delay(delay, clock, cancellationToken)
+            : Task.CompletedTask;
+}

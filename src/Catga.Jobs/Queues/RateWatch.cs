@@ -1,0 +1,79 @@
+namespace Catga.Jobs.Queues;
+
+/// <summary>Applies the rate limit of one queue without comparing the clocks of replicas.</summary>
+/// <remarks>
+/// Each claim writes a new stamp into the turn of the queue, and fails if the turn has changed. A process may claim n
+/// runs after it has seen the same stamp for n intervals on its own clock. Idle time does not add up to a burst: one
+/// claim takes at most the share of a tenth of a second, or one run.
+/// </remarks>
+/// <param name="interval">The time between two starts.</param>
+/// <param name="clock">The clock of this process.</param>
+internal sealed class RateWatch(TimeSpan interval, TimeProvider clock)
+{
+    private static readonly TimeSpan LargestShare = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(10);
+
+    private readonly int _mostAtOnce = int.Max(1, (int)(LargestShare / interval));
+    private readonly long _created = clock.GetTimestamp();
+    private readonly Lock _lock = new();
+    private string? _stamp;
+    private bool _isOwnStamp;
+    private TimeSpan _since;
+    private TimeSpan _nextStart;
+
+    internal TimeSpan Interval => interval;
+
+    /// <summary>When to read the turn again. While other processes claim runs, this one must keep watching.</summary>
+    internal TimeSpan TimeToNextLook
+    {
+        get
+        {
+            lock (_lock)
+            {
+                long remaining = long.Max((_since + interval - Now).Ticks, 0);
+                long step = long.Max(interval.Ticks / 4, ShortestLook.Ticks);
+                return new(_isOwnStamp ? remaining : long.Min(remaining, step));
+            }
+        }
+    }
+
+    private TimeSpan Now => clock.GetElapsedTime(_created);
+
+    /// <summary>Returns how many runs a claim may take that is based on this turn.</summary>
+    internal int CountPermits(WorkMark turn)
+    {
+        lock (_lock)
+        {
+            if (turn.Progress is null)
+                return 1;
+            if (turn.Progress != _stamp)
+                (_stamp, _isOwnStamp, _since) = (turn.Progress, false, Now);
+            return (int)double.Clamp((Now - _since) / interval, 0, _mostAtOnce);
+        }
+    }
+
+    /// <summary>Starts the next interval at the time when this process sent its successful claim.</summary>
+    internal void NoteClaim(WorkMark turn, int count, long sent)
+    {
+        lock (_lock)
+        {
+            // At a high rate, the fractions of intervals add up.
+            TimeSpan time = clock.GetElapsedTime(_created, sent);
+            TimeSpan paid = _since + (interval * count);
+            bool keepsFraction = _stamp is not null && count < _mostAtOnce && paid <= time && time - paid < interval;
+            (_stamp, _isOwnStamp, _since) = (turn.Progress, true, keepsFraction ? paid : time);
+        }
+    }
+
+    /// <summary>Counts a start in this process, and returns how long it must wait.</summary>
+    internal TimeSpan ReserveStart()
+    {
+        lock (_lock)
+        {
+            TimeSpan now = Now;
+            TimeSpan start = _nextStart > now ? _nextStart : now;
+            _nextStart = start + interval;
+            return start - now - (interval * _mostAtOnce);
+        }
+    }
+}

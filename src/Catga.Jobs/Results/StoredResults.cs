@@ -1,0 +1,72 @@
+using System.Text;
+using System.Text.Json;
+using Catga.Jobs.Operating;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
+using Catga.Messaging;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Results;
+
+/// <summary>Writes and reads <see cref="JobRun.Result"/>: a word for its kind, a space, and its content.</summary>
+internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, ILogger<StoredResults> logger)
+{
+    private const int MaxBytes = 64 * 1024;
+    private const int LongestMessage = 2_000;
+    private const string Value = "value";
+    private const string Error = "error";
+    private const string Lost = "lost";
+
+    /// <summary>Returns null if the handler keeps no results. It never throws: the work counts anyway.</summary>
+    internal string? Write(JobRun run, RunRule rule, CatgaResult<object?> result)
+    {
+        if (!rule.Settings.KeepsResult || rule.Target.IsEvent)
+            return null;
+        if (!result.TryGetValue(out object? response, out CatgaError? error))
+            return $"{Error} {Write(error) ?? Write(new(error.Code, Texts.Cut(error.Message, LongestMessage)))}";
+
+        string reason = $"The response has more than {MaxBytes} bytes of JSON. Store it elsewhere, and return its ID.";
+        try
+        {
+            if (LimitedJson.Write(response!, options.Value.Json.GetTypeInfo(rule.Target.ResponseType), MaxBytes)
+                is { } json)
+            {
+                return $"{Value} {Encoding.UTF8.GetString(json)}";
+            }
+        }
+        catch (Exception failure)
+        {
+            reason = Texts.Cut(failure.Message, LongestMessage);
+        }
+
+        JobLog.ResultNotKept(logger, run.Id, run.Message, reason);
+        return $"{Lost} {reason}";
+    }
+
+    /// <summary>Returns what the caller of <see cref="IJobScheduler.GetResultAsync"/> gets.</summary>
+    internal CatgaResult<TResponse> Read<TResponse>(RunOutcome run) => (run.State, run.Result?.Split(' ', 2)) switch
+    {
+        (null, _) => new CatgaError(
+            RunErrorCodes.NotFound,
+            $"There is no run with the ID {run.Id}. Results are kept for Catga:Jobs:IdWindow."),
+        _ when !run.HasEnded => new CatgaError(RunErrorCodes.Pending, $"The run {run.Id} has not ended yet."),
+        (JobRunState.Succeeded, [Value, var json]) => CatgaResult<TResponse>.Success(
+            (TResponse)JsonSerializer.Deserialize(json, options.Value.Json.GetTypeInfo(typeof(TResponse)))!),
+        (JobRunState.Succeeded, [Lost, var reason]) => NotKept(reason),
+        (JobRunState.Succeeded, _) =>
+            NotKept("Its handler lacks [Background(KeepsResult = true)], or ran on an older Catga release."),
+        (JobRunState.Failed, [Error, var json]) => JsonSerializer.Deserialize(json, JobRequestJson.Default.CatgaError)!,
+        (JobRunState.Failed, _) => new CatgaError(CatgaErrorCodes.HandlerFailed, run.Error ?? "The run failed."),
+        (JobRunState.Cancelled, _) => new CatgaError(RunErrorCodes.Stopped, "The run was canceled or stopped."),
+        _ => new CatgaError(RunErrorCodes.Stopped, $"The run was skipped. {run.Error}"),
+    };
+
+    private static CatgaError NotKept(string reason) =>
+        new(RunErrorCodes.ResultNotKept, $"The run succeeded, but its result was not stored. {reason}");
+
+    private static string? Write(CatgaError error) =>
+        LimitedJson.Write(error, JobRequestJson.Default.CatgaError, MaxBytes) is { } json
+            ? Encoding.UTF8.GetString(json)
+            : null;
+}

@@ -1,0 +1,14 @@
+using Catga.Jobs;
+
+namespace Catga.Service;
+
+/// <summary>The response body of a status endpoint from <c>MapBackground</c>.</summary>
+/// <typeparam name="TResponse">The response type of the command.</typeparam>
+/// <param name="State">
+/// <c>waiting</c>, <c>running</c>, <c>succeeded</c>, <c>failed</c> or <c>canceled</c>. The last three are final.
+/// </param>
+/// <param name="Progress">What the running handler last reported; null if it has not reported anything.</param>
+/// <param name="Result">The response of the handler. It is valid only after a success without an error.</param>
+/// <param name="Error">Why a run that has ended has no result; otherwise null.</param>
+public sealed record BackgroundStatus<TResponse>(
+    string State, RunProgress? Progress, TResponse? Result, CatgaError? Error);

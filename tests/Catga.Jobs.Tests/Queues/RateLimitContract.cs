@@ -1,0 +1,101 @@
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>Rate limits and holds, on every store.</summary>
+public abstract class RateLimitContract(TestServers servers, StoreKind store)
+{
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    [Fact]
+    public async Task A_test_can_step_through_a_limited_queue_and_idle_time_allows_no_burst()
+    {
+        await using Site site = new(servers, store, defaults: 2)
+        {
+            Configure = static (_, jobs) => jobs.LimitRate("mails", 6, per: TimeSpan.FromMinutes(1)),
+        };
+        await site.StartAsync(replicas: 1);
+        for (int number = 0; number < 4; number++)
+            await site.EnqueueAsync(new Mail($"{number}"));
+
+        foreach ((int seconds, int calls) in ((int, int)[])[(0, 1), (9, 1), (1, 2), (45, 3), (10, 4)])
+        {
+            site.Clock.Advance(TimeSpan.FromSeconds(seconds));
+            Assert.Empty(await site.RunUntilIdleAsync());
+            Assert.Equal(calls, site.Calls.Count);
+        }
+    }
+
+    [Fact]
+    public async Task A_handler_holds_its_queue_on_all_replicas_without_using_an_attempt()
+    {
+        await using Site site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await site.StartAsync();
+        site.Act = call =>
+        {
+            if (site.Calls.Count <= 4)
+                call.Error = call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.FromSeconds(site.Calls.Count == 1 ? 30 : 1));
+            return Task.CompletedTask;
+        };
+        Guid first = await site.EnqueueAsync(new Mail("first"));
+        await site.AdvanceUntilAsync("the hold", async () => await site.ReadQueueAsync("mails") is { HeldUntil: not null, Running: 0 });
+        DateTimeOffset until = (await site.ReadQueueAsync("mails")).HeldUntil!.Value;
+
+        Assert.Empty(await site.RunUntilIdleAsync());
+        await site.AdvanceUntilAsync("the second call", () => Task.FromResult(site.Calls.Count > 1), steps: 2);
+        Assert.True(site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow() >= until);
+        await site.WaitForStateAsync(first, JobRunState.Succeeded);
+
+        Assert.True(await site.FindAsync(first) is { Starts: 1, Failures: 0 });
+        Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
+    }
+
+    [Fact]
+    public async Task The_end_of_a_hold_does_not_end_the_pause_of_an_operator()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        site.Act = call => Task.FromResult(call.Error = call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.FromSeconds(5)));
+        await site.EnqueueAsync(new Mail("held"));
+        await site.RunUntilIdleAsync();
+
+        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        site.Act = static _ => Task.CompletedTask;
+        DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(10);
+        Guid other = (await site.Jobs.SendAtAsync(new Export("other"), later, null, Cancelled)).GetValueOrThrow();
+        await site.WaitForStateAsync(other, JobRunState.Succeeded);
+
+        Assert.True(await site.ReadQueueAsync("mails") is { IsPaused: true, HeldUntil: null, Waiting: 1 });
+    }
+
+    [Fact]
+    public async Task The_log_says_whether_the_pause_of_a_handler_was_committed()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        site.Act = async call =>
+        {
+            (await call.Services.GetRequiredService<IJobScheduler>().PauseQueueAsync(call.Text)).GetValueOrThrow();
+            call.Error = call.Text == "mails" ? CatgaError.Unavailable("Too many requests.") : null;
+        };
+
+        Assert.False((await ManyCommandsContract.SendAsync(site, new Book("mails"))).IsSuccess);
+        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("exports"))).IsSuccess);
+
+        await site.UntilAsync("both lines", () => Task.FromResult(Has("mails was rolled back") && Has("paused the queue exports")));
+        Assert.False(Has("paused the queue mails"));
+
+        bool Has(string text) => site.Log.Contains(text, StringComparison.Ordinal);
+    }
+}
+
+[Trait("Suite", "Full")]
+public sealed class RateLimitsOnPostgres(TestServers servers) : RateLimitContract(servers, StoreKind.Postgres);
+
+[Trait("Suite", "Full")]
+public sealed class RateLimitsOnSqlite(TestServers servers) : RateLimitContract(servers, StoreKind.Sqlite);
+
+[Trait("Suite", "Full")]
+public sealed class RateLimitsOnMariaDb(TestServers servers) : RateLimitContract(servers, StoreKind.MariaDb);
+
+public sealed class RateLimitsOnTheReplicatedStore(TestServers servers) : RateLimitContract(servers, StoreKind.Replicated);

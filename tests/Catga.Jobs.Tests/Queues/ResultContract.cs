@@ -1,0 +1,89 @@
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>The results of enqueued commands, on every store.</summary>
+public abstract class ResultContract(TestServers servers, StoreKind store)
+{
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Every_replica_gets_the_response_or_the_reason_why_there_is_none(bool hasTransaction)
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
+        CatgaError invalid = CatgaError.Invalid(new Dictionary<string, IReadOnlyList<string>> { ["Text"] = ["Too \"rude\"."] });
+        site.Act = call =>
+        {
+            call.Error = call.Text == "invalid" ? invalid : null;
+            return call.Text == "throws" ? throw new TimeoutException("The disk is slow.") : site.Gate.Task;
+        };
+        const string Text = "<Müller & \"Söhne\"> 😀\n'; --";
+        Guid good = await EnqueueAsync(Text);
+        Task<CatgaResult<Offer>>[] waits =
+            [.. site.Replicas.Select(each => each.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(good, Cancelled).AsTask())];
+        Assert.Equal(RunErrorCodes.Pending, (await ReadAsync(good)).Error?.Code);
+        (Guid large, Guid longest) = (await EnqueueAsync("large", 70_000), await EnqueueAsync("longest", 65_000));
+        (Guid refused, Guid thrown) = (await EnqueueAsync("invalid"), await EnqueueAsync("throws"));
+        Guid plain = await site.EnqueueAsync(new Book("plain"));
+
+        site.Gate.SetResult();
+        Assert.Equal(2, (await site.RunUntilIdleAsync()).Count);
+        await site.AdvanceUntilAsync("the waits", () => Task.FromResult(waits.All(wait => wait.IsCompleted)));
+
+        Assert.All(await Task.WhenAll(waits), result => Assert.Equal(Text, result.GetValueOrThrow().Text));
+        Assert.Equal(65_000, (await ReadAsync(longest)).GetValueOrThrow().Text.Length);
+        Assert.Equal(RunErrorCodes.ResultNotKept, (await ReadAsync(large)).Error?.Code);
+        Assert.Equal(RunErrorCodes.ResultNotKept, (await ReadAsync(plain)).Error?.Code);
+        Assert.Equal(RunErrorCodes.NotFound, (await ReadAsync(Guid.NewGuid())).Error?.Code);
+        Assert.Equal(["Too \"rude\"."], (await ReadAsync(refused)).Error?.Details?["Text"]);
+        Assert.Contains("The disk is slow.", (await ReadAsync(thrown)).Error?.Message, StringComparison.Ordinal);
+        Assert.Equal(hasTransaction, (await site.ReadEffectsAsync()).Contains("large"));
+        Assert.All(await site.FindAsync(new RunSearch()), run => Assert.Null(run.Result));
+
+        site.Act = static _ => Task.CompletedTask;
+        (await site.Jobs.RetryRunAsync(refused, Cancelled)).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+        Assert.Equal("invalid", (await ReadAsync(refused)).GetValueOrThrow().Text);
+
+        async Task<Guid> EnqueueAsync(string text, int length = 0) => (await site.Jobs.EnqueueAsync<Offer>(
+            hasTransaction ? new Quote(text, length) : new Estimate(text, length), null, Cancelled)).GetValueOrThrow();
+
+        Task<CatgaResult<Offer>> ReadAsync(Guid id) => site.Jobs.GetResultAsync<Offer>(id, Cancelled).AsTask();
+    }
+
+    [Fact]
+    public async Task A_wait_ends_with_its_token_or_a_stop_and_is_refused_in_a_transaction()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddDays(1);
+        Guid id = (await site.Jobs.SendAtAsync(new Quote("later", 0), later, null, Cancelled)).GetValueOrThrow();
+        site.Act = call => Assert.ThrowsAsync<InvalidOperationException>(
+            () => call.Services.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(id).AsTask());
+        using CancellationTokenSource impatient = new();
+        Task left = site.Jobs.WaitForResultAsync<Offer>(id, impatient.Token).AsTask();
+        Task<CatgaResult<Offer>> stays = site.Jobs.WaitForResultAsync<Offer>(id, Cancelled).AsTask();
+
+        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("waits"))).IsSuccess);
+        await impatient.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
+        (await site.Jobs.StopRunAsync(id, Cancelled)).GetValueOrThrow();
+
+        await site.AdvanceUntilAsync("the wait", () => Task.FromResult(stays.IsCompleted));
+        Assert.Equal(RunErrorCodes.Stopped, (await stays).Error?.Code);
+    }
+}
+
+[Trait("Suite", "Full")]
+public sealed class ResultsOnPostgres(TestServers servers) : ResultContract(servers, StoreKind.Postgres);
+
+[Trait("Suite", "Full")]
+public sealed class ResultsOnSqlite(TestServers servers) : ResultContract(servers, StoreKind.Sqlite);
+
+[Trait("Suite", "Full")]
+public sealed class ResultsOnMariaDb(TestServers servers) : ResultContract(servers, StoreKind.MariaDb);
+
+public sealed class ResultsOnTheReplicatedStore(TestServers servers) : ResultContract(servers, StoreKind.Replicated);

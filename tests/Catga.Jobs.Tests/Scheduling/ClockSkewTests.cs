@@ -1,0 +1,62 @@
+using Catga.Jobs.Planning;
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Scheduling;
+
+/// <summary>A replica plans a job while its clock is ahead.</summary>
+public sealed class ClockSkewTests(TestServers servers)
+{
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    [Theory]
+    [InlineData("*/10 * * * * *", JobRunState.Succeeded)]
+    [InlineData("00:00:10", JobRunState.Waiting)]
+    public async Task The_job_continues_and_each_due_time_runs_once(string schedule, JobRunState early)
+    {
+        await using Site site = await StartAsync(schedule);
+        IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
+        JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], Cancelled));
+        DateTimeOffset ahead = site.Clock.GetUtcNow().AddSeconds(125);
+        Assert.True(JobTiming.TryRead(job.Schedule, job.TimeZone, ahead, out JobTiming? timing, out _));
+        JobChanges plan = JobPlanner.Plan(job, timing, ahead, isBusy: false)!;
+        JobRun run = plan.Runs[^1] with { State = early, Queue = "default", EndedAt = early == JobRunState.Waiting ? null : ahead };
+        Assert.True(await store.SaveAsync(plan with { Runs = [plan.Runs[0], run] }, Cancelled));
+
+        await site.AdvanceUntilAsync("the first run", () => Task.FromResult(!site.Calls.IsEmpty), steps: 2);
+        Assert.True(site.Clock.GetUtcNow() < run.DueAt);
+        await site.AdvanceUntilAsync("the end of the gap", async () => (await ReadAsync()).Any(each => each.DueAt > run.DueAt), steps: 4);
+        (await site.Jobs.PauseAsync("sweep", Cancelled)).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+
+        Assert.Contains("The job sweep was not due again until", site.Log, StringComparison.Ordinal);
+        Assert.Equal(
+            (await ReadAsync()).Count(each => each.State == JobRunState.Succeeded) - (early == JobRunState.Succeeded ? 1 : 0),
+            (await site.ReadEffectsAsync()).Length);
+
+        async Task<IReadOnlyList<JobRun>> ReadAsync() => (await site.Jobs.ReadRunsAsync("sweep", 50, Cancelled)).GetValueOrThrow();
+    }
+
+    [Fact]
+    public async Task A_late_next_run_without_a_missed_one_is_only_reported()
+    {
+        await using Site site = await StartAsync("00:00:10");
+        IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
+        JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], Cancelled));
+        Assert.True(await store.SaveAsync(new() { Jobs = [job with { NextRun = job.NextRun!.Value.AddHours(2) }] }, Cancelled));
+
+        await site.AdvanceUntilAsync(
+            "the warning", () => Task.FromResult(site.Log.Contains("is later than their schedule: sweep", StringComparison.Ordinal)), steps: 4);
+
+        Assert.Empty(site.Calls);
+    }
+
+    private async Task<Site> StartAsync(string schedule)
+    {
+        Site site = await new Site(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
+        JobSchedule times = new(schedule);
+        (await site.Jobs.SaveJobAsync("sweep", new Book("sweep"), times, Cancelled)).GetValueOrThrow();
+        return site;
+    }
+}
