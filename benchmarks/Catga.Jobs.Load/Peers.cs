@@ -8,6 +8,8 @@ internal static class Peers
         "catga" => "Catga",
         "no-transaction" => "Catga with `[NotTransactional]`",
         "release" => "Catga, the earlier release",
+        "keyed" => "Catga, 1,000 commands with one key",
+        "releasekeyed" => "The earlier release, 1,000 commands with one key",
         "quartz" => "Quartz.NET",
         "hangfire" => "Hangfire",
         "wolverine" => "Wolverine",

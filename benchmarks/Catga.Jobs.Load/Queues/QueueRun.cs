@@ -11,6 +11,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     private const int MostWaiting = 500;
     private const int IdleCommands = 21;
     private const int ManyTurns = 3;
+    private const int BehindKey = 1_000;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
 
@@ -30,6 +31,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             await DrainAsync(kind == "key", int.Parse(count, provider: null)),
         ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
         ["many", var count] => await CompareManyAsync(int.Parse(count, provider: null)),
+        ["keyed" or "releasekeyed"] => await CompareKeyAsync(),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
         ["long", "transaction"] => await CompareBesideTransactionAsync(),
         _ => await CompareAsync(_library ??= name switch
@@ -56,6 +58,29 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         QueueFigures figures = await MeasureAsync(() => ProduceAsync(library, Turn));
         _tally.IsResting = true;
         return figures with { Delay = _delay.Value };
+    }
+
+    private async Task<QueueFigures> CompareKeyAsync()
+    {
+        _tally.IsResting = false;
+        if (_library is null)
+        {
+            await (_library = new CatgaQueue(connection, _tally)).StartAsync();
+            await RunAllAsync();
+            await RunAllAsync();
+        }
+
+        QueueFigures figures = await MeasureAsync(RunAllAsync);
+        _tally.IsResting = true;
+        return figures;
+
+        async Task RunAllAsync()
+        {
+            int count = _tally.Count + BehindKey;
+            (await ((CatgaQueue)_library).Jobs.EnqueueManyAsync(Enumerable.Repeat(new AddReceiptInTurn(7), BehindKey)))
+                .GetValueOrThrow();
+            await _tally.WaitForAsync(count);
+        }
     }
 
     // Producers and workers share the processors, so the rate contains the cost of both.

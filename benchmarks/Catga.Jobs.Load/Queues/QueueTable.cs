@@ -19,8 +19,9 @@ internal static class QueueTable
         {
             string Median(Func<QueueFigures, double> figure, string format) => Show(rounds.Select(figure), format);
 
-            string ratio = QueueRun.TakesTurns(rounds.Key) && rounds.Key != "catga"
-                ? Alternation.Compare(cases["catga"].Select(each => each.Rate), rounds.Select(each => each.Rate))
+            string own = rounds.Key.EndsWith("keyed", StringComparison.Ordinal) ? "keyed" : "catga";
+            string ratio = QueueRun.TakesTurns(rounds.Key) && rounds.Key != own
+                ? Alternation.Compare(cases[own].Select(each => each.Rate), rounds.Select(each => each.Rate))
                 : "";
             writer.WriteLine(
                 $"| {Peers.NameOf(rounds.Key)} | {Median(each => each.Rate, "N0")} | {ratio} "
