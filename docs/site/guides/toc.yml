@@ -20,6 +20,8 @@
     href: ../docs/guides/events.md
   - name: Queues and background commands
     href: ../docs/guides/background.md
+  - name: Results and rate limits
+    href: ../docs/guides/results-and-limits.md
   - name: Recurring jobs and delayed commands
     href: ../docs/guides/schedules.md
   - name: RabbitMQ

@@ -63,6 +63,9 @@ public sealed class WorkersBehindAPooler(TestServers servers)
             $"Duration=00:00:{seconds}",
             "Reads=true",
             $"HasNotices={areEvents}",
+
+            // The second half of the events waits in the pooler, and that time counts toward this limit.
+            "Catga:Outbox:Timeout=00:01:00",
             "Catga:Defaults=2",
             "Logging:LogLevel:Microsoft.Hosting=Information",
             $"Catga:Jobs:QueueLimits:default={runs / workers}");
