@@ -3,10 +3,6 @@ using Catga.AspNetCore;
 using Catga.Dispatch;
 using Catga.Jobs;
 using Catga.Service.Web;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Service;
 
@@ -43,8 +39,9 @@ public static class BackgroundEndpointExtensions
                     + "Add [Background(KeepsResult = true)] to its handler.");
             }
 
-            Type type = typeof(BackgroundEndpoints<,>).MakeGenericType(route.HandlerService.GenericTypeArguments);
-            return ((IBackgroundEndpoints<TCommand>)Activator.CreateInstance(type)!).Map(group, pattern);
+            return typeof(BackgroundEndpoints<,>).MakeGenericType(route.HandlerService.GenericTypeArguments)
+                .GetMethod(nameof(BackgroundEndpoints<,>.Map))!
+                .CreateDelegate<Func<IEndpointRouteBuilder, string, EndpointAnswer<TCommand>>>()(group, pattern);
         });
         return group;
     }

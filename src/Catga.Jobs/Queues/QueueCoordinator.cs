@@ -96,7 +96,7 @@ internal sealed class QueueCoordinator(
         return await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <returns>The runs, and when to ask again if a rate limit or another process has held some back.</returns>
+    /// <summary>Claims runs, and says when to ask again if a rate limit or another process holds some back.</summary>
     private async Task<(IReadOnlyList<JobRun> Runs, TimeSpan? RetryAfter)> TakeAsync(
         ExchangeRuns request, DateTimeOffset now, CancellationToken cancellationToken)
     {

@@ -3,32 +3,22 @@ using System.Text;
 using Catga.AspNetCore;
 using Catga.Dispatch;
 using Catga.Jobs;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
-using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Service.Web;
-
-/// <summary>The endpoints of a command whose response type is known only at run time.</summary>
-internal interface IBackgroundEndpoints<TCommand>
-{
-    /// <summary>Maps the status endpoint, and returns the answer for the POST endpoint.</summary>
-    EndpointAnswer<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern);
-}
 
 /// <summary>Enqueues a command, and reports the status of its run.</summary>
 /// <remarks>
 /// The first half of a run ID is random, or follows from the idempotency key. The second half is a hash of the first
 /// half, the command name and the user. So the ID itself shows who owns the run.
 /// </remarks>
-internal sealed class BackgroundEndpoints<TCommand, TResponse> : IBackgroundEndpoints<TCommand>
+internal static class BackgroundEndpoints<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
 {
     private const int HalfId = 8;
 
-    public EndpointAnswer<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern)
+    /// <summary>Maps the status endpoint, and returns the answer for the POST endpoint.</summary>
+    public static EndpointAnswer<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern)
     {
         endpoints
             .MapGet($"{pattern.TrimEnd('/')}/{{runId:guid}}", (Guid runId, HttpContext http) => GetAsync(runId, http))
