@@ -65,7 +65,8 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         _tally.IsResting = false;
         if (_library is null)
         {
-            await (_library = new CatgaQueue(connection, _tally)).StartAsync();
+            CatgaQueue library = new(connection, _tally);
+            await (_library = library).StartAsync();
             await RunAllAsync();
             await RunAllAsync();
         }
