@@ -50,7 +50,7 @@ internal static class Calls
         if (!Mocks.TryConvert(move, call, response, isEvent) && method.ReturnType.Name == "Task")
             KeepTask(move, call, response, isEvent);
         if (method.Name == "Publish" && !method.IsGenericMethod)
-            CastEvent(move, arguments[0].Expression);
+            CastEvent(move, call, arguments[0].Expression);
         if (kind is HandlerKind.Behavior or HandlerKind.StreamBehavior)
             ConvertNext(move, call, method);
     }
@@ -76,10 +76,11 @@ internal static class Calls
             && call.Parent is not (ReturnStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax)
             && call.ArgumentList.Arguments is [var request, ..] && Mocks.FindSetup(move, call) is null
             && move.Model.GetTypeInfo(request.Expression).Type is { } type
-            && move.Project.Solution.HandlersOf(type).Any(handler => BecomesAsync(move, handler, type)))
+            && move.Project.Solution.HandlersOf(type).Any(handler => ForwardsTask(move, handler, type)))
         {
-            move.Leave(call, "The converted handler is async, so an exception that this call threw immediately now "
-                + "faults the task instead. Check that the task is awaited.");
+            move.Leave(call, "This is no longer the task that the handler returned. It has only its first exception, "
+                + "and an OperationCanceledException makes it Canceled instead of Faulted. Check code that reads "
+                + "Exception or Status, or catches AggregateException.");
         }
     }
 
@@ -87,7 +88,7 @@ internal static class Calls
         (call.NextCall()?.NameOf()?.ToString() == "ConfigureAwait" ? call.NextCall()! : call).Parent
             is AwaitExpressionSyntax;
 
-    private static bool BecomesAsync(FileMove move, INamedTypeSymbol handler, ITypeSymbol request) => (
+    private static bool ForwardsTask(FileMove move, INamedTypeSymbol handler, ITypeSymbol request) => (
         from contract in MediatRSymbols.ContractsOf(handler)
         where MediatRSymbols.KindOf(contract) == HandlerKind.Request && contract.TypeArguments[0].Name == request.Name
         let handle = handler.FindImplementationForInterfaceMember(contract.GetMembers("Handle")[0]) as IMethodSymbol
@@ -97,7 +98,7 @@ internal static class Calls
         let model = move.Project.Solution.FindOperation(declaration)?.SemanticModel
         where model is not null
         select new Returns(new(model, move.Project), declaration, handle, HandlerKind.Request, next: null))
-        .Any(returns => !returns.StaysSynchronous);
+        .Any(returns => returns.ForwardsTask);
 
     private static bool IsInExpressionTree(FileMove move, SyntaxNode call) => call.Ancestors().Any(each =>
         each is LambdaExpressionSyntax or QueryExpressionSyntax
@@ -111,8 +112,17 @@ internal static class Calls
             : move.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
     }
 
-    private static void CastEvent(FileMove move, ExpressionSyntax notification)
+    private static void CastEvent(FileMove move, InvocationExpressionSyntax call, ExpressionSyntax notification)
     {
+        ITypeSymbol? type = move.Model.GetTypeInfo((notification as CastExpressionSyntax)?.Expression ?? notification)
+            .Type;
+        if (Mocks.FindSetup(move, call) is null && !type.Is("INotification")
+            && type?.AllInterfaces.Any(each => each.Is("INotification")) != true)
+        {
+            move.Leave(call, "If this object is not a notification, the cast throws InvalidCastException. MediatR "
+                + "threw ArgumentException. Check your catch blocks.");
+        }
+
         bool isTight = Values.IsPrimary(notification);
         move.Edits.Wrap(notification, move.OfCatga("(INotification)") + (isTight ? "" : "("), isTight ? "" : ")");
     }

@@ -25,6 +25,9 @@ internal sealed class FileMove(SemanticModel model, ProjectFacts project)
     /// <summary>The names of called methods that have been dealt with. Their type arguments have not.</summary>
     internal HashSet<SyntaxNode> Renamed { get; } = [];
 
+    /// <summary>The classes that have received an <see cref="AsyncBoundary"/>. Null stands for the file.</summary>
+    internal HashSet<SyntaxNode?> BoundaryOwners { get; } = [];
+
     internal bool IsRazor { get; } = RazorFile.SourceOf(model.SyntaxTree) is not null;
 
     internal string NewLine => Text.Lines is [var first, _, ..]
@@ -42,6 +45,12 @@ internal sealed class FileMove(SemanticModel model, ProjectFacts project)
         bool hasTabs = Text.Lines.Any(line => line.Span.Length > 0 && Text[line.Start] == '\t');
         return NewLine + indent + (hasTabs ? new string('\t', levels) : new string(' ', levels * 4));
     }
+
+    /// <summary>Returns lines one level deeper than the line of a position. Each leading tab adds a level.</summary>
+    internal string Indent(int position, IEnumerable<string> lines) => string.Concat(lines.Select(line =>
+        line.Trim().Length == 0
+            ? NewLine
+            : Break(position, 1 + line.Count(letter => letter == '\t')) + line.TrimStart('\t')));
 
     /// <summary>Returns code of Catga, whose namespace the file then imports.</summary>
     internal string OfCatga(string code)

@@ -30,13 +30,40 @@ internal static class HandlerMethods
             move.Edits.Before(contract.Span.End - 1, $", {move.Unit(contract)}");
 
         NextCalls? next = isBehavior ? new(move, declaration, method) : null;
-        if (kind is not (HandlerKind.Stream or HandlerKind.StreamBehavior))
+        if (kind is HandlerKind.Stream or HandlerKind.StreamBehavior)
+        {
+            Streams.Convert(move, declaration, method, next);
+        }
+        else
         {
             new Returns(move, declaration, method, kind, next).Convert();
             ConvertReturnType(move, declaration, kind);
         }
 
         next?.Convert(kind);
+        KeepCallerName(move, declaration);
+    }
+
+    // The compiler would pass the new name to each [CallerMemberName] parameter.
+    private static void KeepCallerName(FileMove move, MethodDeclarationSyntax declaration)
+    {
+        IEnumerable<IGrouping<SyntaxNode, string>> calls =
+            from argument in move.Model.GetOperation(declaration)?.Descendants().OfType<IArgumentOperation>() ?? []
+            where argument.ArgumentKind == ArgumentKind.DefaultValue
+                && argument.Value.DescendantsAndSelf().Any(value => value.ConstantValue.Value is "Handle")
+            group $"{argument.Parameter!.Name}: \"Handle\"" by argument.Parent!.Syntax;
+        foreach (IGrouping<SyntaxNode, string> call in calls)
+        {
+            if (call.Key.ChildNodes().OfType<ArgumentListSyntax>().FirstOrDefault() is { } list)
+            {
+                string comma = list.Arguments.Count > 0 ? ", " : "";
+                move.Edits.Before(list.CloseParenToken.SpanStart, comma + string.Join(", ", call));
+            }
+            else
+            {
+                move.Leave(call.Key, "The caller's name is now HandleAsync. Pass \"Handle\" to keep the old name.");
+            }
+        }
     }
 
     private static void ConvertReturnType(FileMove move, MethodDeclarationSyntax declaration, HandlerKind kind)

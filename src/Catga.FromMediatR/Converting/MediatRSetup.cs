@@ -8,6 +8,8 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
     private readonly List<string> _unknown = [];
     private readonly ScannedAssemblies _assemblies = new(move.Project.Solution);
     private string _publisher = "StopAtFirstFailurePublisher";
+    private bool _hasProcessorStep;
+    private bool _skipsCalls;
 
     private SimpleNameSyntax Name => call.NameOf()!;
 
@@ -34,9 +36,12 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
         if (_unknown.Count > 0)
         {
             move.Leave(Name, "The code in the comments below has no exact equivalent. If you need it, use "
-                + "AddPipelineBehavior for a behavior or processor, and [NotRegistered] to exclude a handler.");
+                + "AddPipelineBehavior for a behavior or processor, and [NotRegistered] to exclude a handler."
+                + (_skipsCalls ? " The calls that its return skipped now always run. Restore the condition." : ""));
         }
 
+        if (_hasProcessorStep)
+            AsyncBoundary.Declare(move, call);
         Registrations.Replace(move, call, Write());
     }
 
@@ -54,6 +59,7 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
             .. comments,
             ".ResolveHandlersLazily().ResolveHandlersInCallerScope()",
             $".AddNotificationPublisher<{_publisher}>()",
+            .. _hasProcessorStep ? [$".AddPipelineBehavior(typeof({AsyncBoundary.Name}<,>))"] : Array.Empty<string>(),
 
             // Behaviors end in the reverse order of their registration.
             .. _processors.Distinct().Where(each => each.Contract == Processors.Before)
@@ -88,6 +94,8 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
                 break;
             default:
                 _unknown.Add(step.ToString());
+                _skipsCalls |= step.DescendantNodesAndSelf(each => each is not AnonymousFunctionExpressionSyntax)
+                    .Any(each => each is ReturnStatementSyntax);
                 break;
         }
     }
@@ -126,8 +134,12 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
             .FirstOrDefault(each => setting.EndsWith(each.Substring(1), StringComparison.Ordinal));
         if (contract is not null)
         {
-            if (type is { IsGenericType: true, IsUnboundGenericType: false })
+            _hasProcessorStep = true;
+            if (type is { IsGenericType: true, IsUnboundGenericType: false }
+                || !Processors.HasBehavior(type.OriginalDefinition))
+            {
                 return false;
+            }
 
             _processors.Add((contract, text));
             return lifetime is null;
@@ -168,12 +180,16 @@ internal sealed class MediatRSetup(FileMove move, InvocationExpressionSyntax cal
         string?[] scanned = _assemblies.Of(setup);
         _processors.AddRange(
             from type in move.Project.Solution.Types
-            where !type.IsAbstract && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)
+            where Processors.HasBehavior(type)
+                && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)
             from contract in type.Interfaces
             where contract.Is(Processors.Before) || contract.Is(Processors.After)
             let name = move.Display(type.IsGenericType ? type.ConstructUnboundGenericType() : type, call)
             select (contract.Name, name));
         if (_processors.Count > 0)
             move.Leave(Name, "MediatR found the processors below by scanning. Check their order among the behaviors.");
+
+        // Before version 12, AddMediatR was in a separate package, and always added the behaviors for processors.
+        _hasProcessorStep = _processors.Count > 0 || setup.TargetMethod.ContainingAssembly.Name != "MediatR";
     }
 }

@@ -24,6 +24,9 @@ internal static class MovePlanner
                     Calls.Check(move, call, method);
                     Calls.Convert(move, call, method);
                     break;
+                case BaseObjectCreationExpressionSyntax creation when move.SymbolOf(creation) is IMethodSymbol method:
+                    Registrations.CheckUnknownService(move, creation, method);
+                    break;
                 case BranchingDirectiveTriviaSyntax { BranchTaken: false } branch:
                     TypeNames.CheckExcludedCode(move, branch);
                     break;

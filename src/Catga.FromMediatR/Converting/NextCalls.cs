@@ -59,10 +59,8 @@ internal sealed class NextCalls(FileMove move, MethodDeclarationSyntax declarati
     // MediatR ignores these variables, but the converted call passes them on.
     private void CheckArguments(IdentifierNameSyntax use, InvocationExpressionSyntax? call)
     {
-        DataFlowAnalysis? flow =
-            move.Model.AnalyzeDataFlow(declaration.Body ?? (SyntaxNode)declaration.ExpressionBody!.Expression);
-        if (new[] { method.Parameters[0], _token }.Any(parameter =>
-            flow?.WrittenInside.Contains(parameter, SymbolEqualityComparer.Default) == true
+        MethodBody body = new(move, declaration);
+        if (new[] { method.Parameters[0], _token }.Any(parameter => body.Assigns(parameter)
             || !move.Model.LookupSymbols(use.SpanStart, name: parameter.Name)
                 .Contains(parameter, SymbolEqualityComparer.Default)))
         {

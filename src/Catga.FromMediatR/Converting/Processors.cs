@@ -10,13 +10,15 @@ internal static class Processors
     internal static string BehaviorOf(string processor, string contract) =>
         contract == After ? $"{processor}.AfterHandler" : $"{processor}.BeforeHandler<>";
 
+    /// <summary>Whether a processor gets a behavior. Any other one is flagged at the name of its interface.</summary>
+    internal static bool HasBehavior(INamedTypeSymbol type) => !type.IsAbstract && type.Interfaces.Any(IsContract)
+        && type.AllInterfaces.Count(IsContract) == 1 && !type.GetMembers("Process").IsEmpty;
+
     internal static void Convert(FileMove move, TypeDeclarationSyntax declaration, INamedTypeSymbol type)
     {
-        // Anything but a plain class with one such interface is reported with the name of the interface.
         SeparatedSyntaxList<BaseTypeSyntax> bases = declaration.BaseList!.Types;
-        if (type.IsAbstract || type.AllInterfaces.Count(IsContract) != 1 || declaration.CloseBraceToken.RawKind == 0
-            || bases.FirstOrDefault(each => IsContract(move.SymbolOf(each.Type))) is not { } listed
-            || type.GetMembers("Process").IsEmpty)
+        if (!HasBehavior(type) || declaration.CloseBraceToken.RawKind == 0
+            || bases.FirstOrDefault(each => IsContract(move.SymbolOf(each.Type))) is not { } listed)
         {
             return;
         }
@@ -37,21 +39,18 @@ internal static class Processors
         string[] arguments = [.. contract.TypeArguments.Select(argument => move.Display(argument, listed))];
         string[] lines = contract.Name == Before
             ? Write(owner, "BeforeHandler<TResult>", arguments[0], "TResult",
-                "await processor.Process(request, cancellationToken);",
-                "return await next.InvokeAsync(request, cancellationToken);")
+                "await processor.Process(request, cancellationToken).ConfigureAwait(false);",
+                "return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);")
             : Write(owner, "AfterHandler", arguments[0], arguments[1],
-                "var result = await next.InvokeAsync(request, cancellationToken);",
+                "var result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);",
                 "if (result.IsSuccess)",
                 "{",
-                "\tawait processor.Process(request, result.Value, cancellationToken);",
+                "\tawait processor.Process(request, result.Value, cancellationToken).ConfigureAwait(false);",
                 "}",
                 "",
                 "return result;");
         int end = declaration.CloseBraceToken.GetPreviousToken().FullSpan.End;
-        move.Edits.Before(end, move.OfCatga(string.Concat(lines.Select(line => line.Trim().Length == 0
-            ? move.NewLine
-            : move.Break(declaration.SpanStart, 1 + line.Count(letter => letter == '\t')) + line.TrimStart('\t'))))
-            + move.NewLine);
+        move.Edits.Before(end, move.OfCatga(move.Indent(declaration.SpanStart, lines)) + move.NewLine);
     }
 
     internal static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);

@@ -14,7 +14,8 @@ internal static class Registrations
         {
             new MediatRSetup(move, call, setup).Convert();
         }
-        else if (method.Name is "AsImplementedInterfaces" or "AsSelfWithInterfaces")
+        else if (method.Name is "AsImplementedInterfaces" or "AsSelfWithInterfaces"
+            || method is { Name: "AsSelf", ContainingNamespace.Name: "Scrutor" })
         {
             move.Leave(name, "If this call registers handlers or behaviors, exclude them. AddCatga() registers "
                 + "handlers, and AddPipelineBehavior registers behaviors.");
@@ -22,6 +23,34 @@ internal static class Registrations
         else if (IsOfContainer(method) && !TryConvert(move, call, method))
         {
             CheckService(move, call, method);
+            CheckUnknownService(move, call, method);
+        }
+    }
+
+    /// <summary>Flags a registration whose service type is not constant, and could be the class of a handler.</summary>
+    internal static void CheckUnknownService(FileMove move, ExpressionSyntax call, IMethodSymbol method)
+    {
+        if (method.ContainingType.Name
+            is not ("ServiceCollectionServiceExtensions" or "ServiceCollectionDescriptorExtensions"
+                or "ServiceDescriptor"))
+        {
+            return;
+        }
+
+        IArgumentOperation[] arguments =
+            [.. move.Model.GetOperation(call)?.ChildOperations.OfType<IArgumentOperation>() ?? []];
+        IOperation? named = Array.Find(arguments, each => each.Parameter?.Name is "serviceType" or "service")?.Value;
+        ITypeSymbol? service = method.TypeArguments.FirstOrDefault() ?? (named as ITypeOfOperation)?.TypeOperand;
+        bool isUnknown = service is ITypeParameterSymbol || (service is null && named is not null);
+        bool isTransientClass = method is { Name: "AddTransient", Arity: 0, Parameters.Length: 1 };
+        IEnumerable<ITypeSymbol> constraints = (service as ITypeParameterSymbol)?.ConstraintTypes ?? [];
+        if (isUnknown && !isTransientClass && move.Project.Solution.Types.Any(type => IsCalled(type)
+            && constraints.All(constraint => constraint is ITypeParameterSymbol
+                || MediatRSymbols.BasesOf(type).Append(type).Any(each => each.Name == constraint.Name))))
+        {
+            move.Leave(call, "This service type is not constant. If it is the class of a handler, behavior or "
+                + "processor, Catga shares this registration, but MediatR created its own instance. Exclude such "
+                + "classes, or check their lifetime.");
         }
     }
 
@@ -46,6 +75,9 @@ internal static class Registrations
         move.Done.UnionWith([name, call.ArgumentList]);
         move.Edits.Replace(name.SpanStart, call.Span.End, move.OfCatga(text));
     }
+
+    private static bool IsCalled(INamedTypeSymbol type) => type.TypeKind == TypeKind.Class
+        && (MediatRSymbols.ContractsOf(type).Any() || type.OriginalDefinition.AllInterfaces.Any(Processors.IsContract));
 
     private static bool IsOfContainer(IMethodSymbol method) =>
         method.ContainingNamespace?.ToDisplayString()
@@ -114,12 +146,26 @@ internal static class Registrations
         {
             move.Leave(name, TypeNames.AdviceForContainer(type));
         }
-        else if (type.TypeKind == TypeKind.Class && MediatRSymbols.ContractsOf(type).Any()
-            && method.Name != "AddHostedService"
+        else if (IsCalled(type) && method.Name != "AddHostedService"
             && (method.Name != "AddTransient" || TypesOf(move.Model, call).Length != 1))
         {
-            move.Leave(name, $"Catga uses this registration of {type.Name} when it handles a message, but MediatR "
-                + "used the registration of its interface. Check that this instance should handle messages.");
+            move.Leave(name, AdviceForClass(type, method.Name));
         }
+    }
+
+    private static string AdviceForClass(INamedTypeSymbol type, string method)
+    {
+        if (!MediatRSymbols.ContractsOf(type).Any())
+        {
+            return $"The converted setup registers {type.Name} as transient, but MediatR registered only its "
+                + "interface. Remove that call if this instance should process requests, or split the class.";
+        }
+
+        return method.StartsWith("TryAdd", StringComparison.Ordinal)
+            ? $"AddCatga() also registers {type.Name}, so this call does nothing after it. Call "
+                + $"{method.Substring("Try".Length)} instead if this instance should also handle messages, or split "
+                + "the class."
+            : $"Catga uses this registration of {type.Name} when it handles a message, but MediatR used the "
+                + "registration of its interface. Check that this instance should handle messages.";
     }
 }

@@ -1,72 +1,77 @@
 namespace Catga.FromMediatR.Converting;
 
-/// <summary>Converts what one handler returns. A method that returns the task of another one becomes async.</summary>
+/// <summary>Converts what one request handler, notification handler or behavior returns.</summary>
+/// <remarks>
+/// Making a method async changes when it throws, when it leaves a try or using statement, and who sees the AsyncLocal
+/// values that it sets. Only a handler without a response becomes async, because MediatR awaits it in an async method.
+/// </remarks>
 internal sealed class Returns(
     FileMove move, MethodDeclarationSyntax declaration, IMethodSymbol method, HandlerKind kind, NextCalls? next)
 {
     private readonly ITypeSymbol? _response = MediatRSymbols.ResponseOf(method);
+    private readonly MethodBody _body = new(move, declaration);
 
-    private readonly ReturnStatementSyntax[] _statements =
-    [
-        .. declaration.Body?
-            .DescendantNodes(node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax))
-            .OfType<ReturnStatementSyntax>() ?? [],
-    ];
+    /// <summary>Whether a method with a response returns a task that another method created.</summary>
+    internal bool ForwardsTask => !method.IsAsync && _response is not null && !_body.Choices.All(IsReady);
 
     private string Nothing => $"{move.Unit(declaration)}.Value";
 
-    private ExpressionSyntax[] Returned =>
-    [
-        .. _statements.Select(statement => statement.Expression).Append(declaration.ExpressionBody?.Expression)
-            .OfType<ExpressionSyntax>(),
-    ];
-
-    internal bool StaysSynchronous => !method.IsAsync && kind switch
-    {
-        HandlerKind.Notification => true,
-
-        // MediatR puts the exception of such a handler into the task of its caller.
-        HandlerKind.VoidRequest =>
-            declaration.Body?.Statements.Count is null or 1 && Returned is [var one] && Values.IsCompleted(move, one),
-        _ => Returned.SelectMany(ChoicesOf).All(IsReady),
-    };
+    private bool DoesNothing =>
+        declaration.Body?.Statements.Count is null or 1 && _body.Returned is [var one] && Values.IsCompleted(move, one);
 
     internal void Convert()
     {
-        ExpressionSyntax[] values = Returned;
-        if (StaysSynchronous)
-        {
-            foreach (ExpressionSyntax task in values.SelectMany(ChoicesOf))
-                ConvertTask(task);
+        if (declaration is { Body: null, ExpressionBody: null })
             return;
-        }
 
-        if (!method.IsAsync)
-            move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
-        if (!method.IsAsync && Array.Find(values, IsInLock) is { } locked)
-            move.Leave(locked, "This method is now async. Await this task outside the lock.");
-
-        if (kind == HandlerKind.VoidRequest)
+        if (kind == HandlerKind.VoidRequest && !DoesNothing)
         {
             ReturnNothing();
         }
+        else if (!method.IsAsync)
+        {
+            ConvertTasks();
+        }
         else if (_response is not null)
         {
-            foreach (ExpressionSyntax value in values)
-                ConvertValue(value, _response);
+            foreach (ExpressionSyntax value in _body.Returned)
+            {
+                if (value is not AwaitExpressionSyntax awaited || next?.PassesOn(awaited.Expression) != true)
+                    Values.ToResult(move, value, _response);
+            }
         }
     }
 
-    private static IEnumerable<ExpressionSyntax> ChoicesOf(ExpressionSyntax value) =>
-        value is ConditionalExpressionSyntax choice
-            ? ChoicesOf(choice.WhenTrue).Concat(ChoicesOf(choice.WhenFalse))
-            : [value];
+    private static bool IsProtected(SyntaxNode task) => task.Ancestors().Any(each =>
+        each is TryStatementSyntax or UsingStatementSyntax or LockStatementSyntax or FixedStatementSyntax
+        || (each is BlockSyntax block && block.Statements.OfType<LocalDeclarationStatementSyntax>()
+            .Any(local => local.UsingKeyword.RawKind > 0 && local.SpanStart < task.SpanStart)));
 
     private bool IsReady(ExpressionSyntax task) => task is ThrowExpressionSyntax || Values.IsCompleted(move, task)
         || (_response is not null && Values.ResultOf(move, task) is not null) || next?.IsCall(task) == true;
 
-    private bool IsInLock(ExpressionSyntax task) =>
-        !IsReady(task) && task.Ancestors().OfType<LockStatementSyntax>().Any();
+    private void ConvertTasks()
+    {
+        string function = _body.FindFreeName("ToResultAsync");
+        if (ForwardsTask)
+        {
+            string type = move.Display(_response!, declaration);
+            const string Awaited = "await task.ConfigureAwait(false)";
+            _body.Append(
+                isReturned: true,
+                "",
+                $"static async ValueTask<CatgaResult<{type}>> {function}(Task<{type}> task) =>",
+                Values.IsPlain(_response) ? $"\t{Awaited};" : $"\tCatgaResult.Success<{type}>({Awaited});");
+        }
+
+        foreach (ExpressionSyntax task in _body.Choices)
+        {
+            if (_response is null || IsReady(task))
+                ConvertTask(task);
+            else
+                move.Edits.Wrap(task, $"{function}(", ")");
+        }
+    }
 
     private void ConvertTask(ExpressionSyntax task)
     {
@@ -89,27 +94,6 @@ internal sealed class Returns(
         }
     }
 
-    private void ConvertValue(ExpressionSyntax value, ITypeSymbol response)
-    {
-        if (method.IsAsync)
-        {
-            if (value is not AwaitExpressionSyntax awaited || next?.PassesOn(awaited.Expression) != true)
-                Values.ToResult(move, value, response);
-        }
-        else if (Values.ResultOf(move, value) is { } result)
-        {
-            move.Edits.Replace(value.SpanStart, result.SpanStart, "");
-            move.Edits.Replace(result.Span.End, value.Span.End, "");
-            Values.ToResult(move, result, response);
-        }
-        else if (value is not ThrowExpressionSyntax)
-        {
-            if (next?.PassesOn(value) != true && !Values.IsPlain(response))
-                move.Edits.Wrap(value, "CatgaResult.Success(", ")");
-            Await(value);
-        }
-    }
-
     private void Await(ExpressionSyntax task)
     {
         bool isTight = Values.IsPrimary(task);
@@ -118,23 +102,18 @@ internal sealed class Returns(
 
     private void ReturnNothing()
     {
-        foreach (ReturnStatementSyntax statement in _statements)
+        if (!method.IsAsync)
+            move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
+        foreach (ReturnStatementSyntax statement in _body.Statements)
             ReturnNothing(statement);
 
         if (declaration.Body is { } body && move.Model.AnalyzeControlFlow(body) is { EndPointIsReachable: true })
         {
-            SyntaxToken last = body.CloseBraceToken.GetPreviousToken();
-            int end = last.TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
-                ? move.Text.Lines.GetLineFromPosition(last.Span.End).End
-                : last.Span.End;
-            string gap = last.IsKind(SyntaxKind.CloseBraceToken) ? move.NewLine : "";
-            move.Edits.Before(end, $"{gap}{move.Break(declaration.SpanStart, 1)}return {Nothing};");
+            _body.Append(isReturned: false, $"return {Nothing};");
         }
         else if (declaration.ExpressionBody is { Expression: not ThrowExpressionSyntax and var work })
         {
-            (string outer, string inner) = (move.Break(declaration.SpanStart), move.Break(declaration.SpanStart, 1));
-            move.Edits.Replace(declaration.ParameterList.Span.End, work.SpanStart, $"{outer}{{{inner}");
-            move.Edits.After(declaration.Span.End, $"{inner}return {Nothing};{outer}}}");
+            _body.Append(isReturned: false, $"return {Nothing};");
             if (!method.IsAsync)
                 Await(work);
         }
@@ -152,6 +131,12 @@ internal sealed class Returns(
         }
         else
         {
+            if (IsProtected(task))
+            {
+                move.Leave(statement, "This method now awaits this task inside its try, using or lock statement. "
+                    + "Before, it left that statement first. To keep that order, await the task after the statement.");
+            }
+
             bool isInBlock = statement.Parent is BlockSyntax or SwitchSectionSyntax;
             move.Edits.Replace(statement.SpanStart, task.SpanStart, isInBlock ? "" : "{ ");
             move.Edits.After(

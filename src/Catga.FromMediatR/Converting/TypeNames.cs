@@ -26,10 +26,7 @@ internal static class TypeNames
                 break;
             case IMethodSymbol method when MediatRSymbols.KindOf(method) != HandlerKind.None
                 || method.ContainingType.Is("ISender") || method.ContainingType.Is("IPublisher"):
-                if (name.IsPartOfStructuredTrivia() || IsInNameOf(name))
-                    move.Edits.Replace(name.Identifier.Span, Calls.NewNameOf(method));
-                else
-                    move.Leave(name, $"Call {Calls.NewNameOf(method)} here, with arguments that are not dynamic.");
+                ConvertMethod(move, name, Calls.NewNameOf(method));
                 break;
             case null when name is
             {
@@ -71,6 +68,17 @@ internal static class TypeNames
 
     private static bool IsInNameOf(SyntaxNode name) =>
         name.FirstAncestorOrSelf<InvocationExpressionSyntax>()?.Expression.ToString() == "nameof";
+
+    private static void ConvertMethod(FileMove move, SimpleNameSyntax name, string newName)
+    {
+        if (name.IsPartOfStructuredTrivia() || IsInNameOf(name))
+            move.Edits.Replace(name.Identifier.Span, newName);
+        else
+            move.Leave(name, $"Call {newName} here, with arguments that are not dynamic.");
+
+        if (IsInNameOf(name))
+            move.Leave(name, $"This name is now {newName}. Write \"{name.Identifier.Text}\" if you need the old one.");
+    }
 
     // Declarations mean the same in both libraries. Other uses can reach the container or reflection.
     private static void CheckUse(FileMove move, SimpleNameSyntax name, INamedTypeSymbol type)
@@ -144,6 +152,8 @@ internal static class TypeNames
     {
         "IRequestExceptionHandler" or "IRequestExceptionAction" or "RequestExceptionHandlerState" =>
             "Catga does not call this class. Write a behavior that catches the exception.",
+        Processors.Before or Processors.After => "Catga has no processors. Remove this interface. If MediatR ran "
+            + "this processor, call it from a behavior, and register that with AddPipelineBehavior.",
         "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or your own interface.",
         "INotificationPublisher" or "NotificationHandlerExecutor" =>
             "Implement Catga's INotificationPublisher, and register it with AddNotificationPublisher.",

@@ -53,7 +53,7 @@ public static class HandlerList
             return
             [
                 .. ResolveSteps(message, services).Concat(mediatR.Resolve(message))
-                    .Select(step => NameOf(step.GetType())),
+                    .Select(step => step.GetType()).Where(step => !IsAsyncBoundary(step)).Select(NameOf),
             ];
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
@@ -130,6 +130,10 @@ public static class HandlerList
             return failure.Types.OfType<Type>();
         }
     }
+
+    // The converter adds this behavior in place of those of MediatR. A file-local class has a prefix in its name.
+    private static bool IsAsyncBoundary(Type step) =>
+        step.Name.EndsWith("MediatRAsyncBoundary`2", StringComparison.Ordinal);
 
     // The converter nests a behavior with one of these names in each processor.
     private static string NameOf(Type step) =>

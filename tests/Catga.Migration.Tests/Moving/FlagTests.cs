@@ -26,6 +26,8 @@ public sealed class FlagTests
     private const string Behavior =
         "class Own : IPipelineBehavior<Close, int> { public Task<int> Handle(Close it, RequestHandlerDelegate<int> next, CancellationToken t) ";
 
+    private const string Telling = "record Tell : IRequest; class Telling : IRequestHandler<Tell> { public Task Handle(Tell it, CancellationToken t) ";
+
     [Theory]
     [InlineData("sender.Send((object)1);", "Cast the request")]
     [InlineData("sender.Send((dynamic)1);", "not dynamic")]
@@ -54,6 +56,14 @@ public sealed class FlagTests
     [InlineData("all.RemoveAll<INotificationHandler<Joined>>();", "RemoveNotificationHandler")]
     [InlineData("all.AddTransient<INotificationHandler<Joined>, Mail>();", "runs once")]
     [InlineData("all.AddSingleton(new Mail());", "this registration of Mail")]
+    [InlineData("all.TryAddSingleton<Mail>();", "does nothing after it. Call AddSingleton")]
+    [InlineData("all.AddSingleton<Check>();", "registers Check as transient")]
+    [InlineData("foreach (Type it in typeof(T).Assembly.GetTypes()) all.AddSingleton(it);", "type is not constant")]
+    [InlineData("all.AddScoped(typeof(T));", "type is not constant")]
+    [InlineData("all.Add(new(sender.GetType(), sender));", "type is not constant")]
+    [InlineData("_ = nameof(Closing.Handle);", "now HandleAsync")]
+    [InlineData("((IPublisher)sender).Publish(new object());", "InvalidCastException")]
+    [InlineData($"all.AddMediatR(c => {{ {Scan}; if (!on) return; c.AddOpenBehavior(typeof(Log<,>)); }});", "now always run")]
     [InlineData("all.AddSingleton(sender);", "do not forward")]
     [InlineData("all.BuildServiceProvider().GetRequiredService<IRequestHandler<Close, int>>();", "under its class")]
     [InlineData("((Moq.Mock<ISender>)null!).Verify(it => it.Send(new Close(), default));", "unconfigured mock")]
@@ -78,7 +88,12 @@ public sealed class FlagTests
     [InlineData("static class Use { static void Go(IServiceCollection all) { AddMail(all); AddMail(all); } "
         + $"static void AddMail(IServiceCollection all) => all.AddMediatR(c => {Scan}); }}", "handler twice")]
     [InlineData("record Ask : IRequest<int>; class Asking(ISender it) : IRequestHandler<Ask, int> { void Go() { _ = it.Send(new Ask()); } "
-        + "public Task<int> Handle(Ask ask, CancellationToken t) => Task.Run(() => 1); }", "faults the task")]
+        + "public Task<int> Handle(Ask ask, CancellationToken t) => Task.Run(() => 1); }", "only its first exception")]
+    [InlineData(Telling + "{ try { return Task.Delay(1); } finally { } } }", "now awaits this task")]
+    [InlineData(Telling + "{ using var timer = new CancellationTokenSource(); return Task.Delay(1); } }", "now awaits this task")]
+    [InlineData(Telling + "{ lock (this) return Task.Delay(1); } }", "now awaits this task")]
+    [InlineData("record All : IStreamRequest<int>; class Listing : IStreamRequestHandler<All, int> { public IAsyncEnumerable<int> "
+        + "Handle(All it, CancellationToken t) { t = default; return AsyncEnumerable.Empty<int>(); } }", "original token")]
     [InlineData("class Use(INotificationHandler<Joined> problems);", "under its class")]
     [InlineData("record Done : INotification; class Old : NotificationHandler<Done> { protected override void Handle(Done it) { } }", "no base class")]
     [InlineData("abstract class Base : INotificationHandler<Joined> { public Task Handle(Joined it, CancellationToken t) => HandleAsync(it, t); "
@@ -98,6 +113,29 @@ public sealed class FlagTests
         Assert.Equal(("Shop0.cs", 1), (reported.Location.SourceTree!.FilePath, reported.Location.GetLineSpan().StartLinePosition.Line));
         string text = await after.ReadTextAsync();
         Assert.Contains($"\n#warning CATGA202: {reported.GetMessage(formatProvider: null)} See https://", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Telling + "{ try { return Task.CompletedTask; } finally { } } }")]
+    [InlineData(Telling + "{ { using var timer = new CancellationTokenSource(); } return Task.Delay(1); } }")]
+    [InlineData("class Use { void Go<T>(IServiceCollection all) where T : Exception => all.AddSingleton<T>(); }")]
+    [InlineData("class Use { void Go(IServiceCollection all, Type it) => all.AddTransient(it).AddScoped(typeof(IDisposable), it); }")]
+    public async Task Equivalent_code_is_not_flagged(string line) =>
+        Assert.Empty(await Application.Of($"{Usings}{line}\n", Usings + Shared).AnalyzeAsync("CATGA202"));
+
+    [Fact]
+    public async Task A_class_with_two_processor_interfaces_is_flagged_and_the_setup_names_no_missing_behavior()
+    {
+        const string Code =
+            $$"""
+            class Both : Check, IRequestPostProcessor<Close, int> { public Task Process(Close it, int r, CancellationToken t) => Task.CompletedTask; }
+            class Use { void Go(IServiceCollection all) => all.AddMediatR(c => {{Scan}}.AddRequestPostProcessor<Both>()); }
+            """;
+
+        string after = await (await Application.Of(Usings + Code, Usings + Shared).MoveAsync()).ReadTextAsync();
+
+        Assert.Contains("call it from a behavior", after, StringComparison.Ordinal);
+        Assert.DoesNotContain("Both.AfterHandler", after, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -11,6 +11,8 @@ public sealed partial class MoveTests
     [InlineData("Handlers")]
     [InlineData("Pipeline")]
     [InlineData("Moments")]
+    [InlineData("NotAsync")]
+    [InlineData("Contexts")]
     [InlineData("Mocks")]
     [InlineData("OwnNames")]
     [InlineData("Styled")]

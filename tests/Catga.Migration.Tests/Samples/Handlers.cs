@@ -41,7 +41,7 @@ public static class Program
         }
 
         // A test calls a handler itself.
-        journal.Add($"direct {await new NumberHandler().Handle(new Number(1), default)} {nameof(NumberHandler.Handle).Length > 0}");
+        journal.Add($"direct {await new NumberHandler().Handle(new Number(1), default)}");
     }
 }
 
