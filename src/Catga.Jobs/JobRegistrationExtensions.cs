@@ -5,8 +5,8 @@ using Catga.Delivering;
 using Catga.Jobs.Compatibility;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Operating;
+using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Results;
 using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
@@ -67,7 +67,7 @@ public static class JobRegistrationExtensions
             .AddRequest<EnqueueRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRuns, Unit, BulkEnqueueHandler>()
             .AddRequest<PauseQueue, Unit, QueuePauseHandler>()
-            .AddRequest<HoldQueue, Unit, QueuePauseHandler>()
+            .AddRequest<HoldQueue, Unit, QueueHolds>()
             .AddRequest<ChangeTimer, Unit, TimerHandler>()
             .AddRequest<ReadOutcomes, IReadOnlyList<RunOutcome>, RunReader>()
             .AddRequest<ChangeRun, Unit, RunChangeHandler>()
@@ -144,6 +144,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<BulkEnqueueHandler>()
         .AddSingleton<QueuePauseHandler>()
         .AddSingleton<QueueHolds>()
+        .AddSingleton<IQueueHolds>(static provider => provider.GetRequiredService<QueueHolds>())
         .AddSingleton<QueueRates>()
         .AddSingleton<KeySuccessors>()
         .AddSingleton<TimerHandler>()

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Jobs.Handlers;
+using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Results;
 
 namespace Catga.Jobs.Operating;
 
@@ -32,7 +32,6 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(ChangeTimer))]
 [JsonSerializable(typeof(ReadOutcomes))]
 [JsonSerializable(typeof(IReadOnlyList<RunOutcome>))]
-[JsonSerializable(typeof(CatgaError))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 
@@ -86,10 +85,6 @@ internal sealed record EnqueueRuns(IReadOnlyList<JobRun> Runs) : IRequest;
 [MessageName("catga.jobs.pause_queue")]
 internal sealed record PauseQueue(string Queue, bool IsPaused, string? Caller) : IRequest;
 
-/// <summary>Pauses a queue for at least some time.</summary>
-[MessageName("catga.jobs.hold_queue")]
-internal sealed record HoldQueue(string Queue, TimeSpan Time) : IRequest;
-
 /// <summary>Sets or cancels a timer.</summary>
 /// <param name="Ids">The run IDs of the timer.</param>
 /// <param name="Run">The new run, which gets one of these IDs; null to cancel the timer.</param>
@@ -102,6 +97,12 @@ internal sealed record ChangeTimer(IReadOnlyList<Guid> Ids, JobRun? Run, Guid? C
 /// <summary>Changes all runs that a search finds, and returns their number.</summary>
 [MessageName("catga.jobs.change_runs")]
 internal sealed record ChangeRuns(RunSearch Search, RunAction Action) : IRequest<int>;
+
+/// <summary>Reads how runs have ended. The answer has one entry for each ID.</summary>
+/// <param name="Ids">The run IDs.</param>
+/// <param name="WithResults">Whether the answer includes errors and results, which can be large.</param>
+[MessageName("catga.jobs.read_outcomes")]
+internal sealed record ReadOutcomes(IReadOnlyList<Guid> Ids, bool WithResults) : IRequest<IReadOnlyList<RunOutcome>>;
 
 [MessageName("catga.jobs.search_runs")]
 internal sealed record SearchRuns(RunSearch Search) : IRequest<IReadOnlyList<JobRun>>;

@@ -3,7 +3,6 @@ using Catga.Cluster;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Results;
 using Catga.Jobs.Running;
 using Catga.Starting;
 using Microsoft.Extensions.Logging;

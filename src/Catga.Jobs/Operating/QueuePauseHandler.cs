@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
 using Catga.Jobs.Running;
@@ -7,15 +6,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Pauses, holds and resumes queues, in a process that can use the store.</summary>
+/// <summary>Pauses and resumes queues, in a process that can use the store.</summary>
 /// <remarks>A pause is a mark. Each claim looks for it in its own statement, so it costs no round trip.</remarks>
 internal sealed class QueuePauseHandler(
     IRunStore store, RunRules rules, HandlerDirectory handlers, TimeProvider clock, ILogger<QueuePauseHandler> logger)
-    : IRequestHandler<PauseQueue, Unit>, IRequestHandler<HoldQueue, Unit>
+    : IRequestHandler<PauseQueue, Unit>
 {
-    // When the holds end that this process knows of. A worker that asks for runs after that time removes the mark.
-    private readonly ConcurrentDictionary<string, DateTimeOffset> _holds = new(StringComparer.Ordinal);
-
     public async ValueTask<CatgaResult<Unit>> HandleAsync(PauseQueue request, CancellationToken cancellationToken)
     {
         (string queue, bool pauses, _) = request;
@@ -47,53 +43,6 @@ internal sealed class QueuePauseHandler(
         }
 
         return JobChangeHandler.KeepsChanging;
-    }
-
-    public async ValueTask<CatgaResult<Unit>> HandleAsync(HoldQueue request, CancellationToken cancellationToken)
-    {
-        DateTimeOffset now = clock.GetUtcNow();
-        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
-        {
-            // A hold never shortens a pause.
-            WorkMark mark = await FindAsync(request.Queue, cancellationToken).ConfigureAwait(false);
-            QueuePause? stored = mark.ReadPause();
-            if (stored is not null && !(stored.Until < now + request.Time))
-                return Unit.Value;
-
-            QueuePause hold = new(stored?.Since ?? now, now + request.Time);
-            NoteHold(request.Queue, hold.Until);
-            if (await store.SaveAsync(new() { Mark = mark.With(hold) }, cancellationToken).ConfigureAwait(false))
-                return Unit.Value;
-        }
-
-        return JobChangeHandler.KeepsChanging;
-    }
-
-    /// <summary>Remembers when the hold of a queue ends, if it has one.</summary>
-    internal void NoteHold(string queue, DateTimeOffset? until)
-    {
-        if (until is { } time)
-            _holds[queue] = time;
-    }
-
-    /// <summary>Resumes a queue if its hold is over. This needs no round trip unless a known hold is due.</summary>
-    internal async ValueTask EndDueHoldAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        if (!_holds.TryGetValue(queue, out DateTimeOffset known) || known > now)
-            return;
-
-        WorkMark mark = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
-        DateTimeOffset? until = mark.ReadPause()?.Until;
-        if (until > now)
-        {
-            NoteHold(queue, until);
-        }
-        else if (until is null
-            || await store.SaveAsync(new() { RemovedMark = mark }, cancellationToken).ConfigureAwait(false))
-        {
-            _holds.TryRemove(new(queue, known));
-            store.Announce(queue);
-        }
     }
 
     private static bool IsDone(PauseQueue request, WorkMark mark) =>

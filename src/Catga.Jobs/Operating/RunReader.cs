@@ -1,5 +1,5 @@
+using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Results;
 using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Operating;

@@ -40,3 +40,7 @@ internal sealed record ExchangedRuns(IReadOnlyList<JobRun> Runs, TimeSpan? Pause
 /// <param name="Progress">What its handlers have reported, as JSON; null if they have not.</param>
 [MessageName("catga.jobs.beat")]
 internal sealed record Beat(string Worker, string? Progress) : IRequest<IReadOnlyList<RunClaim>>;
+
+/// <summary>Pauses a queue for at least some time.</summary>
+[MessageName("catga.jobs.hold_queue")]
+internal sealed record HoldQueue(string Queue, TimeSpan Time) : IRequest;

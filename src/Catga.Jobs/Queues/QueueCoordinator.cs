@@ -1,5 +1,4 @@
 using Catga.Background;
-using Catga.Jobs.Operating;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Running;
 using Microsoft.Extensions.Options;
@@ -13,7 +12,7 @@ internal sealed class QueueCoordinator(
     JobWriter writer,
     QueueKeys keys,
     QueueRates rates,
-    QueuePauseHandler pauses,
+    QueueHolds holds,
     JobOverlap overlap,
     IOptions<JobOptions> options,
     TimeProvider clock)
@@ -50,7 +49,7 @@ internal sealed class QueueCoordinator(
             return new([], Pause: null);
 
         DateTimeOffset now = clock.GetUtcNow();
-        await pauses.EndDueHoldAsync(request.Queue, now, cancellationToken).ConfigureAwait(false);
+        await holds.EndDueHoldAsync(request.Queue, now, cancellationToken).ConfigureAwait(false);
         bool hasKeys = false;
         if (!request.IsSure)
         {

@@ -1,24 +1,29 @@
+using System.Collections.Concurrent;
 using Catga.Background;
-using Catga.Jobs.Operating;
+using Catga.Jobs.Running;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Queues;
 
-/// <summary>Holds a queue for a handler, after the handler's transaction has ended.</summary>
-internal sealed class QueueHolds(
-    StoreAccess access, QueuePauseHandler pauses, TimeProvider clock, ILogger<QueueHolds> logger)
+/// <summary>Begins and ends the pauses that handlers ask for. A hold is a pause with an end time.</summary>
+internal sealed class QueueHolds(IRunStore store, StoreAccess access, TimeProvider clock, ILogger<QueueHolds> logger)
+    : IQueueHolds, IRequestHandler<HoldQueue, Unit>
 {
+    private const int MostAttempts = 10;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns whether the queue is paused for at least this time. It never throws.</summary>
-    internal async Task<bool> TryHoldAsync(JobRun run, TimeSpan time)
+    // When the holds end that this process knows of. A worker that asks for runs after that time removes the mark.
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _holds = new(StringComparer.Ordinal);
+
+    public async Task<bool> TryHoldAsync(JobRun run, TimeSpan time)
     {
         HoldQueue request = new(run.Queue!, time);
         try
         {
             using TimeLimit limit = new(Timeout, clock.Real(), CancellationToken.None);
             _ = access.IsHere
-                ? (await pauses.HandleAsync(request, limit.Token).ConfigureAwait(false)).GetValueOrThrow()
+                ? (await HandleAsync(request, limit.Token).ConfigureAwait(false)).GetValueOrThrow()
                 : await access.AskThroughFailoverAsync(request, limit.Token).ConfigureAwait(false);
             JobLog.QueueHeld(logger, run.Message, request.Queue, time);
             return true;
@@ -29,4 +34,54 @@ internal sealed class QueueHolds(
             return false;
         }
     }
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(HoldQueue request, CancellationToken cancellationToken)
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        for (int attempt = 0; attempt < MostAttempts; attempt++)
+        {
+            // A hold never shortens a pause.
+            WorkMark mark = await FindAsync(request.Queue, cancellationToken).ConfigureAwait(false);
+            QueuePause? stored = mark.ReadPause();
+            if (stored is not null && !(stored.Until < now + request.Time))
+                return Unit.Value;
+
+            QueuePause hold = new(stored?.Since ?? now, now + request.Time);
+            NoteHold(request.Queue, hold.Until);
+            if (await store.SaveAsync(new() { Mark = mark.With(hold) }, cancellationToken).ConfigureAwait(false))
+                return Unit.Value;
+        }
+
+        return CatgaError.Conflict($"The pause of the queue {request.Queue} keeps changing.");
+    }
+
+    /// <summary>Remembers when the hold of a queue ends, if it has one.</summary>
+    internal void NoteHold(string queue, DateTimeOffset? until)
+    {
+        if (until is { } time)
+            _holds[queue] = time;
+    }
+
+    /// <summary>Resumes a queue if its hold is over. This needs no round trip unless a known hold is due.</summary>
+    internal async ValueTask EndDueHoldAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (!_holds.TryGetValue(queue, out DateTimeOffset known) || known > now)
+            return;
+
+        WorkMark mark = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
+        DateTimeOffset? until = mark.ReadPause()?.Until;
+        if (until > now)
+        {
+            NoteHold(queue, until);
+        }
+        else if (until is null
+            || await store.SaveAsync(new() { RemovedMark = mark }, cancellationToken).ConfigureAwait(false))
+        {
+            _holds.TryRemove(new(queue, known));
+            store.Announce(queue);
+        }
+    }
+
+    private Task<WorkMark> FindAsync(string queue, CancellationToken cancellationToken) =>
+        store.Queues.FindMarkAsync(WorkMark.PauseOf(queue), cancellationToken);
 }

@@ -1,11 +1,10 @@
-using Catga.Jobs.Operating;
 using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Queues;
 
 /// <summary>Finds out how the work in all queues stands, and why it does not move.</summary>
 internal sealed class QueueSurvey(
-    IRunStore store, RunRules rules, QueueRates rates, QueuePauseHandler holds, TimeProvider clock)
+    IRunStore store, RunRules rules, QueueRates rates, QueueHolds holds, TimeProvider clock)
 {
     private const int MostUnknown = 10;
 

@@ -5,8 +5,6 @@ using Catga.Cluster;
 using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Queues;
-using Catga.Jobs.Results;
 using Catga.Messaging;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -26,7 +24,7 @@ internal sealed class JobAttempt(
     IRunStore store,
     StoredResults results,
     QueueRates rates,
-    QueueHolds holds,
+    IQueueHolds holds,
     KeySuccessors successors,
     ActiveRuns process,
     HungHandlers hung,

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
 
-namespace Catga.Jobs.Queues;
+namespace Catga.Jobs.Running;
 
 /// <summary>The rate limits of the queues, as this process sees them.</summary>
 internal sealed class QueueRates(IOptions<JobOptions> options, TimeProvider clock)

@@ -1,13 +1,12 @@
 using System.Text;
 using System.Text.Json;
-using Catga.Jobs.Operating;
+using System.Text.Json.Serialization;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 using Catga.Messaging;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace Catga.Jobs.Results;
+namespace Catga.Jobs.Running;
 
 /// <summary>Writes and reads <see cref="JobRun.Result"/>: a word for its kind, a space, and its content.</summary>
 internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, ILogger<StoredResults> logger)
@@ -56,7 +55,7 @@ internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, 
         (JobRunState.Succeeded, [Lost, var reason]) => NotKept(reason),
         (JobRunState.Succeeded, _) =>
             NotKept("Its handler lacks [Background(KeepsResult = true)], or ran on an older Catga release."),
-        (JobRunState.Failed, [Error, var json]) => JsonSerializer.Deserialize(json, JobRequestJson.Default.CatgaError)!,
+        (JobRunState.Failed, [Error, var json]) => JsonSerializer.Deserialize(json, ErrorJson.Default.CatgaError)!,
         (JobRunState.Failed, _) => new CatgaError(CatgaErrorCodes.HandlerFailed, run.Error ?? "The run failed."),
         (JobRunState.Cancelled, _) => new CatgaError(RunErrorCodes.Stopped, "The run was canceled or stopped."),
         _ => new CatgaError(RunErrorCodes.Stopped, $"The run was skipped. {run.Error}"),
@@ -66,7 +65,11 @@ internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, 
         new(RunErrorCodes.ResultNotKept, $"The run succeeded, but its result was not stored. {reason}");
 
     private static string? Write(CatgaError error) =>
-        LimitedJson.Write(error, JobRequestJson.Default.CatgaError, MaxBytes) is { } json
+        LimitedJson.Write(error, ErrorJson.Default.CatgaError, MaxBytes) is { } json
             ? Encoding.UTF8.GetString(json)
             : null;
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(CatgaError))]
+internal sealed partial class ErrorJson : JsonSerializerContext;

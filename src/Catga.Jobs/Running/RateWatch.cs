@@ -1,4 +1,4 @@
-namespace Catga.Jobs.Queues;
+namespace Catga.Jobs.Running;
 
 /// <summary>Applies the rate limit of one queue without comparing the clocks of replicas.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using Catga.Background;
-using Catga.Jobs.Operating;
+using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 
-namespace Catga.Jobs.Results;
+namespace Catga.Jobs.Operating;
 
 /// <summary>Polls the runs that callers in this process wait for, all in one request.</summary>
 /// <remarks>It uses real time, because the clock of a test can stand.</remarks>

@@ -1,10 +1,4 @@
-namespace Catga.Jobs.Results;
-
-/// <summary>Reads how runs have ended. The answer has one entry for each ID.</summary>
-/// <param name="Ids">The run IDs.</param>
-/// <param name="WithResults">Whether the answer includes errors and results, which can be large.</param>
-[MessageName("catga.jobs.read_outcomes")]
-internal sealed record ReadOutcomes(IReadOnlyList<Guid> Ids, bool WithResults) : IRequest<IReadOnlyList<RunOutcome>>;
+namespace Catga.Jobs.Planning;
 
 /// <summary>How a run has ended.</summary>
 /// <param name="Id">The run ID.</param>

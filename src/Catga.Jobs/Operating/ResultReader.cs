@@ -1,7 +1,9 @@
 using Catga.Cluster;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
 using Catga.Starting;
 
-namespace Catga.Jobs.Results;
+namespace Catga.Jobs.Operating;
 
 /// <summary>Waits for the results of runs.</summary>
 internal sealed class ResultReader(StoredResults results, AwaitedRuns awaited, CurrentRun current, Pitfalls pitfalls)

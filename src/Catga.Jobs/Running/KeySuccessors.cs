@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
-using Catga.Jobs.Running;
 using Microsoft.Extensions.Options;
 
-namespace Catga.Jobs.Queues;
+namespace Catga.Jobs.Running;
 
 /// <summary>Decides whether the commit of a run may claim the next run with its key, and which runs qualify.</summary>
 internal sealed class KeySuccessors(RunRules rules, ActiveRuns process, IOptions<JobOptions> options)
