@@ -10,6 +10,10 @@ internal sealed record ChangeNode(bool IsDrained) : ICommand;
 [MessageName("catga.node.drained.v1")]
 internal sealed record ReportDrain(string Node, bool IsDrained) : ICommand;
 
+/// <summary>Succeeds if the node that receives it is neither drained nor about to be drained.</summary>
+[MessageName("catga.node.stays.v1")]
+internal sealed record ConfirmService : ICommand;
+
 /// <summary>Tells the node that receives it to ask for a key, or to stop asking.</summary>
 [MessageName("catga.keys.claim.v1")]
 internal sealed record ClaimKey(string Task, string Key, bool IsClaimed) : ICommand;
@@ -20,6 +24,7 @@ internal sealed record PauseKey(string Task, string Key, bool IsPaused) : IComma
 
 [JsonSerializable(typeof(ChangeNode))]
 [JsonSerializable(typeof(ReportDrain))]
+[JsonSerializable(typeof(ConfirmService))]
 [JsonSerializable(typeof(ClaimKey))]
 [JsonSerializable(typeof(PauseKey))]
 internal sealed partial class ControlJson : JsonSerializerContext;

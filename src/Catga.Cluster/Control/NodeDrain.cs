@@ -19,11 +19,15 @@ internal sealed class NodeDrain(
     TimeProvider clock,
     ILogger<NodeDrain> logger,
     KeyedTaskHost? keys = null)
-    : IRequestHandler<ChangeNode>, IRequestHandler<ReportDrain>, IDisposable
+    : IRequestHandler<ChangeNode>, IRequestHandler<ReportDrain>, IRequestHandler<ConfirmService>, IDisposable
 {
     private readonly SemaphoreSlim _changing = new(1);
     private readonly LogThrottle _logThrottle = new(clock);
     private Task? _watching;
+    private volatile bool _isLeaving;
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(ConfirmService request, CancellationToken cancellationToken) =>
+        new(_isLeaving || drained.IncludesSelf ? CatgaError.Conflict("This node is drained.") : CatgaResult.Success());
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(ReportDrain request, CancellationToken cancellationToken)
     {
@@ -54,20 +58,46 @@ internal sealed class NodeDrain(
                 return null;
             }
 
+            // Each node sets this before it asks the others. So two drains cannot both rely on each other's node.
+            _isLeaving = true;
             return await FindConflictAsync(cancellationToken).ConfigureAwait(false)
                 ?? await DrainAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
+            _isLeaving = false;
             _changing.Release();
         }
+    }
+
+    private async Task<bool> IsAnotherNodeStayingAsync(CancellationToken cancellationToken)
+    {
+        EngineStatus status = engine.Status;
+        foreach (string node in status.Members
+            .Where(member => member.Role == MemberRole.Voter && member.NodeId != status.NodeId)
+            .OrderByDescending(member => member.NodeId == status.LeaderNodeId)
+            .Select(member => member.NodeId).OfType<string>())
+        {
+            // A node of an earlier release cannot be drained.
+            CatgaResult<Unit> answer =
+                (await messenger.SendToNodeAsync(node, new ConfirmService(), cancellationToken).ConfigureAwait(false))
+                .Result;
+            if (answer.Error?.Code is null or ClusterErrorCodes.UnknownMessage)
+                return true;
+        }
+
+        return false;
     }
 
     private async Task<CatgaError?> FindConflictAsync(CancellationToken cancellationToken)
     {
         string self = engine.Status.NodeId;
-        if (engine.Leadership is not null && !drained.HasSuccessor(engine.Status))
-            return CatgaError.Conflict($"{self} was not drained, because no other node can lead.");
+        if ((engine.Leadership is not null && !drained.HasSuccessor(engine.Status))
+            || !await IsAnotherNodeStayingAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return CatgaError.Conflict($"{self} was not drained, because no other node can lead, or stays in service.");
+        }
+
         if (keys?.Tasks.Where(task => task.Runs.Count > 0).ToArray() is not { Length: > 0 } tasks)
             return null;
         if (!(await locks.ReadAsync(cancellationToken).ConfigureAwait(false))

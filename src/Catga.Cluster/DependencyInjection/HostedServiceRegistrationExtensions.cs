@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.SingletonTasks;
+using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
@@ -21,12 +22,15 @@ public static class HostedServiceRegistrationExtensions
     public static IServiceCollection AddHostedServiceOnLeader<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
         this IServiceCollection services)
-        where TService : class, IHostedService =>
-        services.AddHostedServiceOnLeader(static provider => ActivatorUtilities.CreateInstance<TService>(provider));
+        where TService : class, IHostedService => services
+        .AddHostedServiceOnLeader(static provider => ActivatorUtilities.CreateInstance<TService>(provider))
+        .AddSingleton<IStartCheck>(static provider => new ConstructorCheck(typeof(TService), provider));
 
-    /// <inheritdoc cref="AddHostedServiceOnLeader{TService}(IServiceCollection)"/>
+    /// <summary>Runs a hosted service that a factory creates only while this node is the leader.</summary>
+    /// <typeparam name="TService">The service type.</typeparam>
     /// <param name="services">The service collection.</param>
-    /// <param name="factory">Creates a new instance on each call.</param>
+    /// <param name="factory">Creates a new instance for each leadership term.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddHostedServiceOnLeader<TService>(
         this IServiceCollection services, Func<IServiceProvider, TService> factory)
         where TService : class, IHostedService

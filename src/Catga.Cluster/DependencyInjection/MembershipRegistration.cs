@@ -47,6 +47,7 @@ internal static class MembershipRegistration
         services.TryAddSingleton<IClusterControl, ClusterControl>();
         services.AddRequestHandler<ChangeNode, Unit, NodeDrain>()
             .AddRequestHandler<ReportDrain, Unit, NodeDrain>()
+            .AddRequestHandler<ConfirmService, Unit, NodeDrain>()
             .AddRequestHandler<ClaimKey, Unit, KeyChanges>()
             .AddRequestHandler<PauseKey, Unit, KeyChanges>();
         services.Configure<MessageSerializerOptions>(

@@ -1,6 +1,7 @@
 using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
+using Catga.Cluster.Leadership;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -14,7 +15,11 @@ namespace Catga.Cluster.Health;
 /// needs others for this, or knows what is wrong, it answers before any probe gives up.
 /// </remarks>
 internal sealed class ClusterHealthCheck(
-    IClusterCoordinator coordinator, IClusterEngine engine, TimeProvider clock, LeaderContact? contact = null)
+    IClusterCoordinator coordinator,
+    IClusterEngine engine,
+    TimeProvider clock,
+    LeaderContact? contact = null,
+    DrainedNodes? drained = null)
     : IHealthCheck
 {
     public const string Name = "cluster";
@@ -83,6 +88,8 @@ internal sealed class ClusterHealthCheck(
             { HasQuorum: true } => HealthCheckResult.Degraded("Leadership is being handed over", data: facts),
             { HasLostQuorum: true } => HealthCheckResult.Unhealthy("The leader has no quorum", data: facts),
             { MissingMembers: { } missing } => HealthCheckResult.Unhealthy(missing, data: facts),
+            _ when drained is { IncludesSelf: true } => HealthCheckResult.Unhealthy(
+                "No leader elected in cluster. This node is drained; resume it so that it can lead", data: facts),
             _ => HealthCheckResult.Unhealthy("No leader elected in cluster", data: facts),
         };
     }

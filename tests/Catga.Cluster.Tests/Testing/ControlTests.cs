@@ -63,6 +63,30 @@ public sealed class ControlTests
     }
 
     [Fact]
+    public async Task Concurrent_drains_leave_a_node_that_can_lead()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
+
+        TestNode[] nodes = [cluster.Leader, .. cluster.Followers];
+        Task<CatgaResult<Unit>>[] drains = [.. nodes.Select(node => node.Control().DrainNodeAsync(node.Name, Cancelled).AsTask())];
+        await cluster.AdvanceUntilAsync(() => drains.All(drain => drain.IsCompleted));
+
+        Assert.Contains(await Task.WhenAll(drains), result => result.Error?.Code == CatgaErrorCodes.Conflict);
+    }
+
+    [Fact]
+    public async Task A_follower_is_not_drained_if_all_other_nodes_are()
+    {
+        await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
+        (TestNode first, TestNode second, TestNode last) = (cluster.Followers[0], cluster.Followers[1], cluster.Leader);
+        foreach (TestNode node in (TestNode[])[first, second])
+            (await node.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+        cluster.Elect(first);
+
+        Assert.Equal(CatgaErrorCodes.Conflict, (await last.Control().DrainNodeAsync(last.Name, Cancelled)).Error?.Code);
+    }
+
+    [Fact]
     public async Task A_moved_key_stays_on_its_node_while_others_restore_the_balance()
     {
         await using TestCluster cluster = await _feeds.StartAsync(keys: 6);

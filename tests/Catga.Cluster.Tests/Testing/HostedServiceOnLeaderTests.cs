@@ -47,6 +47,15 @@ public sealed class HostedServiceOnLeaderTests
         Assert.Contains("Remove the call to AddHostedService", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_missing_dependency_stops_startup()
+    {
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => TestCluster.StartAsync(
+            services => services.AddCatga().AddHostedServiceOnLeader<Import>(), cancellationToken: TestContext.Current.CancellationToken));
+
+        Assert.Contains("Diary is not registered", refusal.Message, StringComparison.Ordinal);
+    }
+
     private Task<TestCluster> StartAsync(Action<IServiceCollection> add) => TestCluster.StartAsync(
         services => add(services.AddCatga().AddSingleton(_diary)), cancellationToken: TestContext.Current.CancellationToken);
 
