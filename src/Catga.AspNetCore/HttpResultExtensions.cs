@@ -54,6 +54,23 @@ public static partial class HttpResultExtensions
     [GeneratedRegex(@"\w+(?![^\[]*\])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex PropertyName { get; }
 
+    /// <summary>Gives the fields of an error the names that they have in the application's JSON.</summary>
+    internal static Dictionary<string, string[]> NameDetails(
+        IReadOnlyDictionary<string, IReadOnlyList<string>> details, HttpContext context)
+    {
+        JsonNamingPolicy? names = context.RequestServices.GetRequiredService<IOptions<JsonOptions>>()
+            .Value.SerializerOptions.PropertyNamingPolicy;
+        return details
+            .GroupBy(field => InJson(field.Key, names), field => field.Value, StringComparer.Ordinal)
+            .ToDictionary(field => field.Key, field => field.SelectMany(messages => messages).ToArray());
+    }
+
+    // Such as lines[0].quantity for Lines[0].Quantity. A header, such as Idempotency-Key, keeps its name.
+    private static string InJson(string field, JsonNamingPolicy? names) =>
+        names is null || field.Contains('-')
+            ? field
+            : PropertyName.Replace(field, name => names.ConvertName(name.Value));
+
     private sealed class ErrorResult(CatgaError error, string[]? ownCodes) : IResult
     {
         public Task ExecuteAsync(HttpContext httpContext)
@@ -69,13 +86,7 @@ public static partial class HttpResultExtensions
             if (ownCodes is not null)
                 problem.Extensions["errorCodes"] = ownCodes;
             if (error.Details is not null)
-            {
-                JsonNamingPolicy? names = httpContext.RequestServices.GetRequiredService<IOptions<JsonOptions>>()
-                    .Value.SerializerOptions.PropertyNamingPolicy;
-                problem.Extensions["errors"] = error.Details
-                    .GroupBy(field => InJson(field.Key, names), field => field.Value, StringComparer.Ordinal)
-                    .ToDictionary(field => field.Key, field => field.SelectMany(messages => messages).ToArray());
-            }
+                problem.Extensions["errors"] = NameDetails(error.Details, httpContext);
 
             options.CustomizeProblem?.Invoke(httpContext, error, problem);
             if (problem.Status == StatusCodes.Status503ServiceUnavailable)
@@ -86,11 +97,5 @@ public static partial class HttpResultExtensions
 
             return TypedResults.Problem(problem).ExecuteAsync(httpContext);
         }
-
-        // Such as lines[0].quantity for Lines[0].Quantity. A header, such as Idempotency-Key, keeps its name.
-        private static string InJson(string field, JsonNamingPolicy? names) =>
-            names is null || field.Contains('-')
-                ? field
-                : PropertyName.Replace(field, name => names.ConvertName(name.Value));
     }
 }

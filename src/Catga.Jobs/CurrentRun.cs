@@ -43,7 +43,7 @@ public sealed class CurrentRun
 
     /// <summary>
     /// Pauses the run's queue on all replicas for some time after this attempt, for example after HTTP status 429. If
-    /// the attempt fails, it does not count, and the run keeps its place in the queue.
+    /// the attempt fails, it does not count, and the run goes behind the runs that are waiting.
     /// </summary>
     /// <remarks>If the command was sent directly or has no queue, this method only returns the error.</remarks>
     /// <param name="time">How long to pause. Values are clamped to the range from 1 second to 1 day.</param>

@@ -80,7 +80,7 @@ public interface IJobScheduler
     /// <param name="id">The run ID.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The response; the error of the last attempt; or one of the <see cref="RunErrorCodes"/>.</returns>
-    /// <exception cref="System.Text.Json.JsonException">The stored response has another type.</exception>
+    /// <exception cref="System.Text.Json.JsonException">The stored JSON cannot be read as this type.</exception>
     ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
         Guid id, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();

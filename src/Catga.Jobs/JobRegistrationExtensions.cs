@@ -174,8 +174,8 @@ public static class JobRegistrationExtensions
                 static options => options.TotalQueueLimits.Values.All(limit => limit >= 1),
                 "Each value in JobOptions.TotalQueueLimits must be at least 1.")
             .Validate(
-                static options => options.QueueRatesPerMinute.Values.All(rate => rate is >= 1 and <= 60_000),
-                "Each value in JobOptions.QueueRatesPerMinute, which LimitRate sets, must be between 1 and 60,000.")
+                static options => options.QueueRatesPerMinute.Values.All(JobOptions.IsRate),
+                "Each value in JobOptions.QueueRatesPerMinute must be between 0.01 and 60,000.")
             .Validate(
                 static options => options.MaxConcurrency is null or >= 1,
                 "JobOptions.MaxConcurrency must be at least 1.")

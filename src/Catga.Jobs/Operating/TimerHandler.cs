@@ -29,13 +29,12 @@ internal sealed class TimerHandler(
             JobRun[] open =
                 [.. stored.Where(run => run.Id != own && (run.EndedAt is null || run.State == JobRunState.Failed))];
             JobRun[] changes = Plan(request, stored, open, own);
-            if (changes.Length > 0
-                && !await store.SaveAsync(new() { Runs = changes }, cancellationToken).ConfigureAwait(false))
-            {
+            if (changes.Length > 0 && !await SaveAsync(changes, cancellationToken).ConfigureAwait(false))
                 continue;
-            }
 
-            Array.ForEach(open, WarnIfTooLate);
+            // A handler that sets its own timer again can find its previous run, whose end is not stored yet.
+            if (own is null)
+                Array.ForEach(open, WarnIfTooLate);
             foreach (JobRun run in changes)
             {
                 if (run.EndedAt is null)
@@ -49,6 +48,12 @@ internal sealed class TimerHandler(
 
         return JobChangeHandler.KeepsChanging;
     }
+
+    // An insert that meets a concurrent one logs no error. No run outside the queues has the ID of a timer.
+    private ValueTask<bool> SaveAsync(JobRun[] changes, CancellationToken cancellationToken) =>
+        changes is [{ Version: 0 } added]
+            ? store.TryAddAsync(added with { SharesId = true }, cancellationToken)
+            : store.SaveAsync(new() { Runs = changes }, cancellationToken);
 
     private JobRun[] Plan(ChangeTimer request, IReadOnlyList<JobRun> stored, JobRun[] open, Guid? own)
     {

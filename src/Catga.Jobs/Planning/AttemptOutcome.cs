@@ -18,6 +18,10 @@ internal sealed record AttemptOutcome(JobRun Run, AttemptEnd End, string? Error 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Result { get; init; }
 
+    /// <summary>How long a postponed run waits; null for the usual time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan? Delay { get; init; }
+
     /// <summary>The next run with the same key, which the commit has claimed for this worker.</summary>
     [JsonIgnore]
     public JobRun? Successor { get; init; }

@@ -72,7 +72,7 @@ internal static class JobPlanner
             {
                 State = JobRunState.Waiting,
                 Starts = run.Starts - 1,
-                StartAt = delay == TimeSpan.Zero ? run.StartAt : now + delay,
+                StartAt = delay == TimeSpan.Zero ? run.StartAt : now + (outcome.Delay ?? delay),
             },
             NextStep.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
                 counted with { State = JobRunState.Waiting, StartAt = now + delay },

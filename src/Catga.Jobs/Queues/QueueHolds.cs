@@ -16,7 +16,7 @@ internal sealed class QueueHolds(IRunStore store, StoreAccess access, TimeProvid
     // When the holds end that this process knows of. A worker that asks for runs after that time removes the mark.
     private readonly ConcurrentDictionary<string, DateTimeOffset> _holds = new(StringComparer.Ordinal);
 
-    public async Task<bool> TryHoldAsync(JobRun run, TimeSpan time)
+    public async Task HoldAsync(JobRun run, TimeSpan time)
     {
         HoldQueue request = new(run.Queue!, time);
         try
@@ -26,12 +26,10 @@ internal sealed class QueueHolds(IRunStore store, StoreAccess access, TimeProvid
                 ? (await HandleAsync(request, limit.Token).ConfigureAwait(false)).GetValueOrThrow()
                 : await access.AskThroughFailoverAsync(request, limit.Token).ConfigureAwait(false);
             JobLog.QueueHeld(logger, run.Message, request.Queue, time);
-            return true;
         }
         catch (Exception failure)
         {
             JobLog.QueueNotHeld(logger, failure, request.Queue, run.Message);
-            return false;
         }
     }
 

@@ -111,10 +111,10 @@ internal sealed class JobAttempt(
             outcome = new(run, AttemptEnd.Refused, NotRepeated);
         if (active.Hold is { } hold)
         {
-            // Without the pause, the run would start again immediately.
-            bool isHeld = await holds.TryHoldAsync(run, hold).ConfigureAwait(false);
+            // The run goes behind those that wait, or one that is always rejected would block its queue forever.
+            await holds.HoldAsync(run, hold).ConfigureAwait(false);
             if (outcome.End is AttemptEnd.Failed or AttemptEnd.Refused)
-                outcome = new(run, isHeld ? AttemptEnd.Interrupted : AttemptEnd.Postponed);
+                outcome = new(run, AttemptEnd.Postponed) { Delay = hold };
         }
 
         RunMetrics.NoteEnd(outcome, clock.GetElapsedTime(start));

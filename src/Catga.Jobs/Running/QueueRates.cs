@@ -10,7 +10,7 @@ internal sealed class QueueRates(IOptions<JobOptions> options, TimeProvider cloc
 
     /// <summary>Returns null if the queue has no rate limit.</summary>
     internal RateWatch? Find(string? queue) =>
-        queue is not null && options.Value.QueueRatesPerMinute.TryGetValue(queue, out int perMinute)
+        queue is not null && options.Value.QueueRatesPerMinute.TryGetValue(queue, out double perMinute)
             ? _watches.GetOrAdd(queue, new RateWatch(TimeSpan.FromMinutes(1) / perMinute, clock))
             : null;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Microsoft.Extensions.Logging;
@@ -28,8 +29,10 @@ internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, 
         string reason = $"The response has more than {MaxBytes} bytes of JSON. Store it elsewhere, and return its ID.";
         try
         {
-            if (LimitedJson.Write(response!, options.Value.Json.GetTypeInfo(rule.Target.ResponseType), MaxBytes)
-                is { } json)
+            // Text counts as UTF-8, although an escape sequence has six bytes.
+            JsonTypeInfo contract = options.Value.Json.GetTypeInfo(rule.Target.ResponseType);
+            if (LimitedJson.Write(response!, contract, 6 * MaxBytes) is { } json
+                && LimitedJson.CountAsUtf8(json) <= MaxBytes)
             {
                 return $"{Value} {Encoding.UTF8.GetString(json)}";
             }

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Catga.AspNetCore;
-using Catga.Dispatch;
+using Catga.Cluster;
 using Catga.Jobs;
 using Microsoft.AspNetCore.Mvc;
 
@@ -10,7 +10,7 @@ namespace Catga.Service.Web;
 /// <summary>Enqueues a command, and reports the status of its run.</summary>
 /// <remarks>
 /// The first half of a run ID is random, or follows from the idempotency key. The second half is a hash of the first
-/// half, the command name and the user. So the ID itself shows who owns the run.
+/// half, the path and the user. So the ID itself shows who owns the run, and under which route.
 /// </remarks>
 internal static class BackgroundEndpoints<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
@@ -25,9 +25,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             .WithTags(typeof(TCommand).Name)
             .Produces<BackgroundStatus<TResponse>>()
             .ProducesProblem(StatusCodes.Status404NotFound);
-        return new(
-            PostAsync,
-            new ProducesResponseTypeAttribute(typeof(BackgroundStatus<TResponse>), StatusCodes.Status202Accepted));
+        return new(PostAsync, new ProducesResponseTypeAttribute(typeof(void), StatusCodes.Status202Accepted));
     }
 
     private static async ValueTask<IResult> PostAsync(TCommand command, HttpContext context)
@@ -36,19 +34,22 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             return error.ToHttpResult();
 
         byte[] seed = key.IsGiven ? SHA256.HashData(key.Id.ToByteArray()) : RandomNumberGenerator.GetBytes(HalfId);
-        Guid id = CreateId(seed, context);
+        Guid id = CreateId(seed, PathOf(context), context);
         CatgaResult<Guid> enqueued = await context.RequestServices.GetRequiredService<IJobScheduler>()
             .EnqueueAsync(command, id, context.RequestAborted).ConfigureAwait(false);
+        if (enqueued.Error?.Code == CatgaErrorCodes.Conflict)
+            return ClusterErrors.IdReused(typeof(TCommand).Name).ToHttpResult();
+
         return enqueued.ToHttpResult(_ => TypedResults.Accepted(
-            $"{(context.Request.PathBase + context.Request.Path).ToUriComponent().TrimEnd('/')}/{id}",
-            new BackgroundStatus<TResponse>("waiting", Progress: null, Result: default, Error: null)));
+            $"{(context.Request.PathBase + context.Request.Path).ToUriComponent().TrimEnd('/')}/{id}"));
     }
 
     private static async Task<IResult> GetAsync(Guid id, HttpContext context)
     {
         context.Response.Headers.CacheControl = "no-store";
         CatgaError unknown = CatgaError.NotFound($"There is no run with the ID {id}.");
-        if (CreateId(id.ToByteArray(), context) != id)
+        string path = PathOf(context);
+        if (CreateId(id.ToByteArray(), path[..path.LastIndexOf('/')], context) != id)
             return unknown.ToHttpResult();
 
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
@@ -71,12 +72,14 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         // A successful run has only one error of its own, so any other one is that of the read.
         return run.State == JobRunState.Succeeded && result.Error.Code != RunErrorCodes.ResultNotKept
             ? result.Error.ToHttpResult()
-            : TypedResults.Ok(status with { Error = Hide(result.Error) });
+            : TypedResults.Ok(status with { Error = Show(result.Error, context) });
     }
 
-    private static Guid CreateId(byte[] seed, HttpContext context)
+    private static string PathOf(HttpContext context) => (context.Request.Path.Value ?? "").TrimEnd('/');
+
+    private static Guid CreateId(byte[] seed, string path, HttpContext context)
     {
-        string owner = $"{MessageNames.RecordedOf(typeof(TCommand))} {RequestKeyOwner.Describe(context.User)}";
+        string owner = $"{path.Length} {path} {RequestKeyOwner.Describe(context.User)}";
         byte[] hash = SHA256.HashData([.. seed.AsSpan(0, HalfId), .. Encoding.UTF8.GetBytes(owner)]);
         return new([.. seed.AsSpan(0, HalfId), .. hash.AsSpan(0, HalfId)]);
     }
@@ -91,10 +94,15 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
     };
 
     // These messages can contain the text of an exception, which is for operators.
-    private static CatgaError Hide(CatgaError error) => error.Code switch
+    private static CatgaError Show(CatgaError error, HttpContext context) => error.Code switch
     {
         CatgaErrorCodes.HandlerFailed => new(error.Code, "The command failed because of an internal error."),
         RunErrorCodes.ResultNotKept => new(error.Code, "The command succeeded, but its result was not stored."),
-        _ => error,
+        _ when error.Details is null => error,
+        _ => error with
+        {
+            Details = HttpResultExtensions.NameDetails(error.Details, context)
+                .ToDictionary(field => field.Key, field => (IReadOnlyList<string>)field.Value, StringComparer.Ordinal),
+        },
     };
 }

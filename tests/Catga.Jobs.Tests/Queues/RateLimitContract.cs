@@ -53,6 +53,20 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     }
 
     [Fact]
+    public async Task A_run_that_always_holds_its_queue_does_not_block_the_others()
+    {
+        await using Site site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        site.Act = call => Task.FromResult(
+            call.Error = call.Text == "rejected" ? call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.Zero) : null);
+        await site.StartAsync(replicas: 1);
+
+        IReadOnlyList<Guid> ids = (await site.Jobs.EnqueueManyAsync([new Mail("rejected"), new Mail("next")], null, Cancelled)).GetValueOrThrow();
+
+        await site.WaitForStateAsync(ids[1], JobRunState.Succeeded);
+        Assert.Equal(0, (await site.FindAsync(ids[0])).Failures);
+    }
+
+    [Fact]
     public async Task The_end_of_a_hold_does_not_end_the_pause_of_an_operator()
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);

@@ -26,7 +26,7 @@ public abstract class ResultContract(TestServers servers, StoreKind store)
         Task<CatgaResult<Offer>>[] waits =
             [.. site.Replicas.Select(each => each.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(good, Cancelled).AsTask())];
         Assert.Equal(RunErrorCodes.Pending, (await ReadAsync(good)).Error?.Code);
-        (Guid large, Guid longest) = (await EnqueueAsync("large", 70_000), await EnqueueAsync("longest", 65_000));
+        (Guid large, Guid longest) = (await EnqueueAsync("large", 70_000), await EnqueueAsync(new('я', 5_000), 60_000));
         (Guid refused, Guid thrown) = (await EnqueueAsync("invalid"), await EnqueueAsync("throws"));
         Guid plain = await site.EnqueueAsync(new Book("plain"));
 
@@ -35,7 +35,7 @@ public abstract class ResultContract(TestServers servers, StoreKind store)
         await site.AdvanceUntilAsync("the waits", () => Task.FromResult(waits.All(wait => wait.IsCompleted)));
 
         Assert.All(await Task.WhenAll(waits), result => Assert.Equal(Text, result.GetValueOrThrow().Text));
-        Assert.Equal(65_000, (await ReadAsync(longest)).GetValueOrThrow().Text.Length);
+        Assert.Equal(60_000, (await ReadAsync(longest)).GetValueOrThrow().Text.Length);
         Assert.Equal(RunErrorCodes.ResultNotKept, (await ReadAsync(large)).Error?.Code);
         Assert.Equal(RunErrorCodes.ResultNotKept, (await ReadAsync(plain)).Error?.Code);
         Assert.Equal(RunErrorCodes.NotFound, (await ReadAsync(Guid.NewGuid())).Error?.Code);

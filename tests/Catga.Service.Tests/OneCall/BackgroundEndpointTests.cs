@@ -27,6 +27,8 @@ public sealed class BackgroundEndpointTests(Databases databases)
             Assert.Equal(HttpStatusCode.NotFound, hidden.StatusCode);
         }
 
+        using HttpResponseMessage otherShop = await SendAsync(web, "ada", new(HttpMethod.Get, location.OriginalString.Replace("/7/", "/8/", StringComparison.Ordinal)));
+        Assert.Equal(HttpStatusCode.NotFound, otherShop.StatusCode);
         gate.SetResult();
         Assert.Equal(new("succeeded", null, "7: Müller <b>", null), await WaitAsync(web, "ada", location));
         Assert.Equal(location, await StartAsync(web, "ada", "Müller <b>", key: "one"));
