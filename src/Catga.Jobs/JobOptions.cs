@@ -31,10 +31,10 @@ public sealed class JobOptions
     public IDictionary<string, int> TotalQueueLimits { get; } =
         new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>How many runs of each queue can start per minute across all replicas, by queue name.</summary>
-    /// <value>0.01 to 60,000, and the same on all replicas. Default: no limit.</value>
-    public IDictionary<string, double> QueueRatesPerMinute { get; } =
-        new Dictionary<string, double>(StringComparer.OrdinalIgnoreCase);
+    /// <summary>How many runs of each queue can start per hour across all replicas, by queue name.</summary>
+    /// <value>1 to 3,600,000, and the same on all replicas. Default: no limit.</value>
+    public IDictionary<string, int> QueueRatesPerHour { get; } =
+        new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The maximum JSON size of an enqueued command, in bytes.</summary>
     /// <value>At least 1. Default: 262,144 (256 KiB).</value>
@@ -90,19 +90,19 @@ public sealed class JobOptions
     /// <summary>Limits how often the runs of a queue start, across all replicas. Starts are evenly spaced.</summary>
     /// <param name="queue">The queue name.</param>
     /// <param name="starts">The number of starts, including retries.</param>
-    /// <param name="per">The period. The rate is stored in <see cref="QueueRatesPerMinute"/>.</param>
+    /// <param name="per">The period. The rate is rounded down for <see cref="QueueRatesPerHour"/>.</param>
     /// <returns>The same options.</returns>
-    /// <exception cref="ArgumentOutOfRangeException">The rate is not between 0.01 and 60,000 per minute.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The rate is not between 1 and 3,600,000 per hour.</exception>
     public JobOptions LimitRate(string queue, int starts, TimeSpan per)
     {
-        double rate = starts * (TimeSpan.FromMinutes(1) / per);
-        QueueRatesPerMinute[queue] = starts > 0 && IsRate(rate)
+        int rate = per.Ticks > 0 ? int.CreateSaturating((Int128)starts * TimeSpan.TicksPerHour / per.Ticks) : 0;
+        QueueRatesPerHour[queue] = IsRate(rate)
             ? rate
             : throw new ArgumentOutOfRangeException(
                 nameof(starts),
-                $"The rate of the queue {queue} must be between 0.01 and 60,000 starts per minute, but is {rate}.");
+                $"The rate of the queue {queue} must be between 1 and 3,600,000 starts per hour, but is {rate}.");
         return this;
     }
 
-    internal static bool IsRate(double perMinute) => perMinute is >= 0.01 and <= 60_000;
+    internal static bool IsRate(int perHour) => perHour is >= 1 and <= 3_600_000;
 }

@@ -174,8 +174,8 @@ public static class JobRegistrationExtensions
                 static options => options.TotalQueueLimits.Values.All(limit => limit >= 1),
                 "Each value in JobOptions.TotalQueueLimits must be at least 1.")
             .Validate(
-                static options => options.QueueRatesPerMinute.Values.All(JobOptions.IsRate),
-                "Each value in JobOptions.QueueRatesPerMinute must be between 0.01 and 60,000.")
+                static options => options.QueueRatesPerHour.Values.All(JobOptions.IsRate),
+                "Each value in JobOptions.QueueRatesPerHour must be between 1 and 3,600,000.")
             .Validate(
                 static options => options.MaxConcurrency is null or >= 1,
                 "JobOptions.MaxConcurrency must be at least 1.")

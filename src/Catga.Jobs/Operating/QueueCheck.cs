@@ -34,7 +34,7 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
         CheckEvents(report, rules);
         JobOptions options = services.GetRequiredService<IOptions<JobOptions>>().Value;
         foreach (string unused in options.QueueLimits.Keys.Concat(options.TotalQueueLimits.Keys)
-            .Concat(options.QueueRatesPerMinute.Keys).Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
+            .Concat(options.QueueRatesPerHour.Keys).Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
         {
             report.Warn(
                 WarningCode.UnusedQueueLimit,

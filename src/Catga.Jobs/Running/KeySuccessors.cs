@@ -11,7 +11,7 @@ internal sealed class KeySuccessors(RunRules rules, ActiveRuns process, IOptions
     /// <summary>Returns null if the key must take the usual path, which checks the limits for all replicas.</summary>
     internal KeyHandover? Offer(ActiveRun active, RunRule rule) =>
         active is { Run: { HoldsKey: true, Job: "", Queue: { } queue }, Hold: null } && !process.IsStopping
-        && !options.Value.TotalQueueLimits.ContainsKey(queue) && !options.Value.QueueRatesPerMinute.ContainsKey(queue)
+        && !options.Value.TotalQueueLimits.ContainsKey(queue) && !options.Value.QueueRatesPerHour.ContainsKey(queue)
             ? new(_accepted.GetOrAdd((queue, rule.NeedsLeader), static (key, self) => self.List(key), this))
             : null;
 

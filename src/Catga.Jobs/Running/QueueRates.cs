@@ -10,8 +10,8 @@ internal sealed class QueueRates(IOptions<JobOptions> options, TimeProvider cloc
 
     /// <summary>Returns null if the queue has no rate limit.</summary>
     internal RateWatch? Find(string? queue) =>
-        queue is not null && options.Value.QueueRatesPerMinute.TryGetValue(queue, out double perMinute)
-            ? _watches.GetOrAdd(queue, new RateWatch(TimeSpan.FromMinutes(1) / perMinute, clock))
+        queue is not null && options.Value.QueueRatesPerHour.TryGetValue(queue, out int perHour)
+            ? _watches.GetOrAdd(queue, new RateWatch(TimeSpan.FromHours(1) / perHour, clock))
             : null;
 
     /// <summary>Delays a start if claimed runs have piled up, for example while they waited for a connection.</summary>

@@ -42,8 +42,9 @@ internal sealed class RefusedEnds(IRunSource source, ActiveRuns process, TimePro
     {
         foreach (End end in _ends.Where(end => end.Failures >= FailuresBeforeNaming && !end.Active.IsEndRefused))
         {
-            end.Active.IsEndRefused = true;
+            // The health check refers to the log, so the log comes first.
             JobLog.EndRefused(logger, end.Failure!, end.Active.Run.Message, end.Active.Run.Id);
+            end.Active.IsEndRefused = true;
         }
     }
 

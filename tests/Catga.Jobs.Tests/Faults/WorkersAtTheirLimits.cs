@@ -20,7 +20,7 @@ public sealed class WorkersAtTheirLimits(TestServers servers)
     public async Task Three_replicas_share_five_starts_a_second_also_when_one_is_killed()
     {
         using IHost client = await WorkerProcess.CreateClientAsync(Connection);
-        string[] settings = ["Duration=00:00:03", "LogsStarts=true", "Catga:Jobs:QueueRatesPerMinute:mails=300"];
+        string[] settings = ["Duration=00:00:03", "LogsStarts=true", "Catga:Jobs:QueueRatesPerHour:mails=18000"];
         await using WorkerProcess first = Create(1, settings), second = Create(2, settings), third = Create(3, settings);
         WorkerProcess[] all = [first, second, third];
         Array.ForEach(all, worker => worker.Start());

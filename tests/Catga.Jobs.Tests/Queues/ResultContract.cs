@@ -26,11 +26,13 @@ public abstract class ResultContract(TestServers servers, StoreKind store)
         Task<CatgaResult<Offer>>[] waits =
             [.. site.Replicas.Select(each => each.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(good, Cancelled).AsTask())];
         Assert.Equal(RunErrorCodes.Pending, (await ReadAsync(good)).Error?.Code);
+
+        // On SQLite, the transaction of a waiting handler would block the next calls.
+        site.Gate.SetResult();
         (Guid large, Guid longest) = (await EnqueueAsync("large", 70_000), await EnqueueAsync(new('я', 5_000), 60_000));
         (Guid refused, Guid thrown) = (await EnqueueAsync("invalid"), await EnqueueAsync("throws"));
         Guid plain = await site.EnqueueAsync(new Book("plain"));
 
-        site.Gate.SetResult();
         Assert.Equal(2, (await site.RunUntilIdleAsync()).Count);
         await site.AdvanceUntilAsync("the waits", () => Task.FromResult(waits.All(wait => wait.IsCompleted)));
 

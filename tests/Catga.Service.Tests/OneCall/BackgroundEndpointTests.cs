@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Security.Claims;
+using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Service.Tests.Shop;
 using Catga.TestKit.Waiting;
@@ -93,8 +94,9 @@ public sealed class BackgroundEndpointTests(Databases databases)
 
     private TestService Create(TaskCompletionSource gate) => new("Catga:Defaults=2")
     {
-        Register = services => services.AddSingleton(gate).AddDbContext<ShopContext>(databases.Create(isPostgres: false))
-            .AddRequestHandler<Export, string, ExportHandler>().UseDatabase<ShopContext>(),
+        Register = services => services.AddSingleton(gate).AddDbContext<ExportContext>(databases.Create(isPostgres: false))
+            .AddRequestHandler<Export, string, ExportHandler>().UseDatabase<ExportContext>(),
+        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
         Map = static app =>
         {
             app.Use(static (context, next) =>
@@ -106,6 +108,11 @@ public sealed class BackgroundEndpointTests(Databases databases)
             app.MapGroup("/api").MapBackground<Export>("/shops/{shop}/exports");
         },
     };
+
+    internal sealed class ExportContext(DbContextOptions<ExportContext> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
+    }
 
     internal sealed record Export(int Shop, string Format) : ICommand<string>;
 

@@ -19,7 +19,7 @@ public sealed class FolderTests : IDisposable
         Assert.Equal(1, exitCode);
         Assert.Contains(
             $"The state folder {_folder.NodePath} is in use by another process", said, StringComparison.Ordinal);
-        Assert.Contains($"id {Environment.ProcessId})", said, StringComparison.Ordinal);
+        Assert.Contains($"ID {Environment.ProcessId})", said, StringComparison.Ordinal);
     }
 
     [Fact]

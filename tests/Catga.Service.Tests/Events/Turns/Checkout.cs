@@ -1,3 +1,4 @@
+using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Service.Tests.Events.Shop;
 
@@ -70,4 +71,6 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
 internal sealed class CheckoutContext(DbContextOptions<ShopContext> options) : ShopContext(options)
 {
     public DbSet<Checkout> Checkouts => Set<Checkout>();
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga().Entity<Note>();
 }
