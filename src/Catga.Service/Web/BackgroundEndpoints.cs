@@ -69,7 +69,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (result.IsSuccess)
             return TypedResults.Ok(status with { State = NameOf(JobRunState.Succeeded), Result = result.Value });
 
-        // A successful run has only one error of its own, so any other one is that of the read.
+        // For a successful run, any other error means that the read failed.
         return run.State == JobRunState.Succeeded && result.Error.Code != RunErrorCodes.ResultNotKept
             ? result.Error.ToHttpResult()
             : TypedResults.Ok(status with { Error = Show(result.Error, context) });

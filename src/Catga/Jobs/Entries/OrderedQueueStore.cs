@@ -66,7 +66,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         }
     }
 
-    // The handler can have paused the queue in its own transaction.
+    // The handler may have paused the queue in its own transaction.
     private async ValueTask<bool> IsPausedByCallerAsync(string queue) =>
         await store.ReadAsync<bool>(entries => [IsPaused(entries, queue)], CancellationToken.None).ConfigureAwait(false)
             is [true];
