@@ -150,7 +150,11 @@ internal sealed class JobAttempt(
                     await target.SendAsync(services, commands.Read(run, target, content), token).ConfigureAwait(false);
                 answer = result;
                 if (!active.IsCommitting && (run.Queue is not null || !target.IsTransactional))
-                    RequireFinished(rule, token);
+                {
+                    // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
+                    RequireFinished(rule, active.Cancelled.IsCancellationRequested ? active.Cancelled : token);
+                }
+
                 return result;
             },
             active.Cancelled).ConfigureAwait(false);
