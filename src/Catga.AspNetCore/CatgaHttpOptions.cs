@@ -28,6 +28,7 @@ public sealed class CatgaHttpOptions
         ["catga.id_reused"] = 422,
         ["catga.unknown_message"] = 501,
         ["catga.no_leader"] = 503,
+        ["catga.no_owner"] = 503,
         ["catga.state_lost"] = 503,
         ["catga.outcome_unknown"] = 504,
     };

@@ -9,6 +9,7 @@ internal sealed class ClusterSymbols
     private readonly INamedTypeSymbol _streamHandler;
     private readonly INamedTypeSymbol _leaderOnly;
     private readonly INamedTypeSymbol _forward;
+    private readonly INamedTypeSymbol? _toOwner;
     private readonly bool _forwardsAll;
 
     private ClusterSymbols(
@@ -22,6 +23,7 @@ internal sealed class ClusterSymbols
         _streamHandler = streamHandler;
         _leaderOnly = leaderOnly;
         _forward = forward;
+        _toOwner = compilation.GetTypeByMetadataName("Catga.Cluster.ForwardToOwnerAttribute`1");
         _forwardsAll = compilation.Assembly.GetAttributes().Any(each => Is(each.AttributeClass, forward));
     }
 
@@ -38,9 +40,14 @@ internal sealed class ClusterSymbols
     internal IEnumerable<AttributeData> LeaderAttributesOf(INamedTypeSymbol type) =>
         type.GetAttributes().Where(each => Is(each.AttributeClass, _leaderOnly) || Is(each.AttributeClass, _forward));
 
-    /// <summary>True when <c>[ForwardToLeader]</c> is on the handler or on its assembly.</summary>
+    /// <summary>The <c>[ForwardToOwner]</c> attributes of a class.</summary>
+    internal IEnumerable<AttributeData> OwnerAttributesOf(INamedTypeSymbol type) => type.GetAttributes()
+        .Where(each => _toOwner is not null && Is(each.AttributeClass?.OriginalDefinition, _toOwner));
+
+    /// <summary>True when the handler or its assembly has an attribute that forwards requests.</summary>
     internal bool IsForwarded(INamedTypeSymbol handler) =>
-        _forwardsAll || handler.GetAttributes().Any(each => Is(each.AttributeClass, _forward));
+        _forwardsAll || handler.GetAttributes().Any(each => Is(each.AttributeClass, _forward))
+        || OwnerAttributesOf(handler).Any();
 
     /// <summary>The requests that a class handles, each with its response.</summary>
     internal IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> RequestsOf(INamedTypeSymbol handler) =>

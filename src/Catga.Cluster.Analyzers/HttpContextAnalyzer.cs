@@ -12,7 +12,7 @@ internal sealed class HttpContextAnalyzer() : ClusterAnalyzer(Rule)
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.HttpContext,
         "A forwarded handler uses the HTTP context",
-        "'{0}' runs on the leader, where the HTTP context has only the user who sent '{1}'. "
+        "'{0}' runs on the leader or the owner, where the HTTP context has only the user who sent '{1}'. "
             + "Put all other data that the handler needs into the command.",
         Category,
         DiagnosticSeverity.Info,

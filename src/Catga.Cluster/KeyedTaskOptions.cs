@@ -4,7 +4,8 @@ namespace Catga.Cluster;
 public sealed class KeyedTaskOptions
 {
     /// <summary>
-    /// The maximum number of keys per task. Additional keys are rejected, and running keys are not affected.
+    /// The maximum number of keys per task, and of claims per node. Additional keys are rejected, and running keys are
+    /// not affected.
     /// </summary>
     /// <value>1 to 50,000, and the same on all nodes. Default: 10,000.</value>
     public int MaxKeys { get; set; } = 10_000;

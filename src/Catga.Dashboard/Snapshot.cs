@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Cluster;
+using Catga.Cluster.Locks;
 using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Requests;
@@ -74,6 +75,9 @@ internal sealed record Snapshot
     public required IReadOnlyList<HeldLock>? Locks { get; init; }
 
     public required KeyedTasks? KeyedTasks { get; init; }
+
+    /// <summary>The keys that each node has claimed; null if this node knows no claims, or no leader answers.</summary>
+    public required IReadOnlyList<ClaimsOfNode>? Claims { get; init; }
 
     /// <summary>The names of the singleton tasks that have returned on the leader, so that no node runs them.</summary>
     public required IReadOnlyList<string> EndedTasks { get; init; }

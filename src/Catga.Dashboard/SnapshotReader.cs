@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Locks;
+using Catga.Cluster.Owners;
 using Catga.Cluster.SingletonTasks;
 using Catga.Dashboard.Asking;
 using Catga.Dashboard.Jobs;
@@ -18,7 +19,8 @@ internal sealed class SnapshotReader(
     TimeProvider clock,
     IClusterCoordinator? coordinator = null,
     IClusterOperations? operations = null,
-    IKeyLocks? keys = null)
+    IKeyLocks? keys = null,
+    ClaimDefinition? claim = null)
 {
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(3);
 
@@ -30,6 +32,7 @@ internal sealed class SnapshotReader(
         IReadOnlyList<ClusterMember> members = NodeAddress.FindServers(coordinator);
         Task<IReadOnlyList<HeldLock>?> locks = ReadLocksAsync(status, cancellationToken);
         Task<KeyedTasks?> keyedTasks = KeyedTaskReader.ReadAsync(keys, questions, status, members, cancellationToken);
+        Task<IReadOnlyList<ClaimsOfNode>?> claims = ReadClaimsAsync(status, cancellationToken);
         Task<string[]> endedTasks = ReadEndedTasksAsync(status, members, cancellationToken);
         Task<(Traffic All, Traffic Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<NamedRequests>?> byName = requests.ReadNamesAsync(members, cancellationToken);
@@ -76,9 +79,18 @@ internal sealed class SnapshotReader(
             Received = received.Value,
             Locks = await locks.ConfigureAwait(false),
             KeyedTasks = await keyedTasks.ConfigureAwait(false),
+            Claims = await claims.ConfigureAwait(false),
             EndedTasks = await endedTasks.ConfigureAwait(false),
         };
     }
+
+    private async Task<IReadOnlyList<ClaimsOfNode>?> ReadClaimsAsync(
+        ClusterStatus? status, CancellationToken cancellationToken) =>
+        claim is not null && keys is not null && status?.LeaderNodeId is not null
+        && await questions.TryAsync<ClaimsOfNode[]>(token => new(keys.ListClaimsAsync(token)), cancellationToken)
+            .ConfigureAwait(false) is { IsSuccess: true } found
+            ? [.. found.Value.OrderBy(each => $"{each.Name}/{each.Node}", StringComparer.Ordinal)]
+            : null;
 
     private static Member[] Describe(IReadOnlyList<ClusterMember> members, NodeStatus?[] answers)
     {

@@ -138,7 +138,16 @@ public sealed class TestCluster : IAsyncDisposable
     /// response is lost.
     /// </summary>
     /// <typeparam name="TCommand">The type of the command.</typeparam>
-    public void KillLeaderBeforeReplyTo<TCommand>() => _lostReply.Command = typeof(TCommand);
+    public void KillLeaderBeforeReplyTo<TCommand>() =>
+        (_lostReply.Command, _lostReply.IsOfOwner) = (typeof(TCommand), false);
+
+    /// <summary>
+    /// Kills the owner of the key after it handles the next <c>[ForwardToOwner]</c> command of the given type. The
+    /// changes are committed, but a sender on another node gets no response.
+    /// </summary>
+    /// <typeparam name="TCommand">The type of the command.</typeparam>
+    public void KillOwnerBeforeReplyTo<TCommand>() =>
+        (_lostReply.Command, _lostReply.IsOfOwner) = (typeof(TCommand), true);
 
     /// <summary>Advances time in steps until a condition is true.</summary>
     /// <param name="condition">The condition, which is checked after each step.</param>

@@ -14,6 +14,9 @@ public static class BehaviorOrder
     /// </summary>
     public const int Validation = -3500;
 
+    /// <summary>Forwards requests to the owner of their key. Behaviors with a higher order run only there.</summary>
+    public const int ForwardToOwner = -3100;
+
     /// <summary>Forwards requests to the leader. All behaviors with a higher order run only on the leader.</summary>
     public const int Forward = -3000;
 

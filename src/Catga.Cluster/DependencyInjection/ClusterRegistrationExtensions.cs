@@ -3,9 +3,11 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Listening;
 using Catga.Cluster.Locks;
+using Catga.Cluster.Owners;
 using Catga.Cluster.Settings;
 using Catga.Cluster.SingletonTasks;
 using Catga.Cluster.Telemetry;
+using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Settings;
@@ -91,6 +93,7 @@ public static class ClusterRegistrationExtensions
         services.AddMessenger();
         services.AddLocks();
         services.AddKeyLocks();
+        services.AddOwners();
         services.AddMembership();
         services.AddOperations();
         services.AddControl();
@@ -225,6 +228,8 @@ public static class ClusterRegistrationExtensions
             .AddRequestHandler<CollectRenewals, RenewLocks, NodeLocks>()
             .AddRequestHandler<LockBatch, LockBatchReply, LockService>()
             .AddRequestHandler<ListHolders, HolderList, LockService>()
+            .AddRequestHandler<FindHolder, KeyHolder, LockService>()
+            .AddRequestHandler<ListClaims, ClaimsOfNode[], LockService>()
             .AddForwardToLeaderBehavior<LockRequest, LockReply>()
             .AddForwardToLeaderBehavior<LockBatch, LockBatchReply>();
         services.Configure<MessageSerializerOptions>(
@@ -240,6 +245,8 @@ public static class ClusterRegistrationExtensions
     private static ClusterGate CreateGate(IServiceProvider provider)
     {
         RaftClusterConfiguration settings = provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;
+        HashSet<Type> forOwners =
+            [.. OwnerRules.FindRoutes(provider.GetRequiredService<RouteCatalog>()).Select(route => route.MessageType)];
         return new ClusterGate(
             provider.GetRequiredService<IClusterCoordinator>(),
             provider.GetRequiredService<IClusterForwarder>(),
@@ -250,6 +257,9 @@ public static class ClusterRegistrationExtensions
             provider.GetRequiredService<HandlingNodes>(),
             settings.Forwarding.Timeout,
             provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<ClusterGate>>());
+            provider.GetRequiredService<ILogger<ClusterGate>>())
+        {
+            RequestsForOwners = forOwners.Count > 0 ? forOwners : null,
+        };
     }
 }

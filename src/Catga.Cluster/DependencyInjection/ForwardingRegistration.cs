@@ -46,6 +46,7 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<RefusedCertificates>();
         services.TryAddSingleton(CreateQueue);
         services.TryAddSingleton<CommandPosts>();
+        services.TryAddSingleton<ICommandPosts>(static provider => provider.GetRequiredService<CommandPosts>());
         services.TryAddSingleton<ForwardedExceptions>();
         services.TryAddSingleton<ValueWarnings>();
         services.TryAddSingleton<ReleaseCheck>();

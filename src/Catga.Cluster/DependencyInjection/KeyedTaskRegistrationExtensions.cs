@@ -35,8 +35,9 @@ public static class KeyedTaskRegistrationExtensions
         where TTask : class, IKeyedTask
     {
         ArgumentNullException.ThrowIfNull(keys);
-        Task<IEnumerable<string>> listed = Task.FromResult<IEnumerable<string>>([.. keys]);
-        return Add<TTask>(services, name, (_, _) => listed, hasFixedKeys: true);
+        string[] all = [.. keys];
+        Task<IEnumerable<string>> listed = Task.FromResult<IEnumerable<string>>(all);
+        return Add<TTask>(services, name, (_, _) => listed, all.ToHashSet(StringComparer.Ordinal));
     }
 
     /// <summary>
@@ -62,7 +63,7 @@ public static class KeyedTaskRegistrationExtensions
     {
         Add<TTask>(
             services, name, static (scope, token) => scope.GetRequiredService<TSource>().ListKeysAsync(token),
-            hasFixedKeys: false);
+            fixedKeys: null);
         services.TryAddScoped<TSource>();
         return services;
     }
@@ -76,23 +77,58 @@ public static class KeyedTaskRegistrationExtensions
             static options => options.Json.TypeInfoResolverChain.Insert(0, KeyedTaskJson.Default));
     }
 
-    private static IServiceCollection Add<[DynamicallyAccessedMembers(Constructors)] TTask>(
-        IServiceCollection services,
-        string? name,
-        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> listKeys,
-        bool hasFixedKeys)
-        where TTask : class, IKeyedTask
+    internal static void CheckName(string kind, string name)
     {
-        ArgumentNullException.ThrowIfNull(services);
-        name ??= typeof(TTask).Name;
         if (string.IsNullOrWhiteSpace(name) || name.Length > LongestName
             || name.Contains('/', StringComparison.Ordinal))
         {
             throw new ArgumentException(
-                $"A task name must have 1 to {LongestName} characters and no slash, but the name is '{name}'.",
+                $"A {kind} name must have 1 to {LongestName} characters and no slash, but the name is '{name}'.",
                 nameof(name));
         }
+    }
 
+    // Called by factories, so that a missing cluster gets this message, and not one about an internal service.
+    internal static KeyedTaskParts CreateParts(IServiceProvider provider, string call) =>
+        provider.GetService<IKeyLocks>() is null
+            ? throw new InvalidOperationException(
+                $"{call} needs a cluster. Call "
+                + (provider.GetService<Starting.ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
+                + " when you register services.")
+            : ActivatorUtilities.CreateInstance<KeyedTaskParts>(provider);
+
+    internal static void AddKeyOptions(this IServiceCollection services)
+    {
+        if (services.Any(service => service.ServiceType == typeof(KeyedTaskDefinition)
+            || service.ServiceType == typeof(Owners.ClaimDefinition)))
+        {
+            return;
+        }
+
+        new SettingsSection("Cluster:Tasks", typeof(KeyedTaskOptions)).AddTo<KeyedTaskOptions>(services);
+        services.AddOptions<KeyedTaskOptions>()
+            .Validate(
+                static options => options.MaxKeys is >= 1 and <= 50_000,
+                "Cluster:Tasks:MaxKeys must be 1 to 50,000.")
+            .Validate(
+                static options => options.RefreshInterval is { TotalSeconds: >= 1, TotalDays: <= 1 },
+                "Cluster:Tasks:RefreshInterval must be at least 1 s and at most 1 day.")
+            .Validate(
+                static options => options.RetryDelay is { TotalMilliseconds: >= 1, TotalDays: <= 1 },
+                "Cluster:Tasks:RetryDelay must be at least 1 ms and at most 1 day.")
+            .ValidateOnStart();
+    }
+
+    private static IServiceCollection Add<[DynamicallyAccessedMembers(Constructors)] TTask>(
+        IServiceCollection services,
+        string? name,
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> listKeys,
+        IReadOnlySet<string>? fixedKeys)
+        where TTask : class, IKeyedTask
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        name ??= typeof(TTask).Name;
+        CheckName("task", name);
         KeyedTaskDefinition[] others =
         [
             .. services.Where(service => service.ServiceType == typeof(KeyedTaskDefinition))
@@ -109,19 +145,13 @@ public static class KeyedTaskRegistrationExtensions
         if (others.Length == 0)
             AddHost(services);
         services.TryAddScoped<TTask>();
-        return services.AddSingleton(new KeyedTaskDefinition(name, typeof(TTask), listKeys, hasFixedKeys));
+        return services.AddSingleton(new KeyedTaskDefinition(name, typeof(TTask), listKeys, fixedKeys));
     }
 
     private static void AddHost(IServiceCollection services)
     {
-        // Factories, so that a missing cluster gets this message, and not one about an internal service.
-        services.AddSingleton(static provider => provider.GetService<IKeyLocks>() is null
-            ? throw new InvalidOperationException(
-                "AddSingletonTasks() needs a cluster. Call "
-                + (provider.GetService<Starting.ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
-                + " when you register services.")
-            : ActivatorUtilities.CreateInstance<KeyedTaskHost>(
-                provider, ActivatorUtilities.CreateInstance<KeyedTaskParts>(provider)));
+        services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<KeyedTaskHost>(
+            provider, CreateParts(provider, "AddSingletonTasks()")));
         services.AddHostedService(static provider => provider.GetRequiredService<KeyedTaskHost>());
         services.AddSingleton<IHandsOver>(static provider => provider.GetRequiredService<KeyedTaskHost>());
         services.Configure<HealthCheckServiceOptions>(static health => health.Registrations.Add(new(
@@ -129,18 +159,6 @@ public static class KeyedTaskRegistrationExtensions
             static provider => provider.GetRequiredService<KeyedTaskHost>(),
             HealthStatus.Degraded,
             tags: null)));
-
-        new SettingsSection("Cluster:Tasks", typeof(KeyedTaskOptions)).AddTo<KeyedTaskOptions>(services);
-        services.AddOptions<KeyedTaskOptions>()
-            .Validate(
-                static options => options.MaxKeys is >= 1 and <= 50_000,
-                "Cluster:Tasks:MaxKeys must be 1 to 50,000.")
-            .Validate(
-                static options => options.RefreshInterval is { TotalSeconds: >= 1, TotalDays: <= 1 },
-                "Cluster:Tasks:RefreshInterval must be at least 1 s and at most 1 day.")
-            .Validate(
-                static options => options.RetryDelay is { TotalMilliseconds: >= 1, TotalDays: <= 1 },
-                "Cluster:Tasks:RetryDelay must be at least 1 ms and at most 1 day.")
-            .ValidateOnStart();
+        services.AddKeyOptions();
     }
 }

@@ -17,6 +17,7 @@ internal sealed record ForwardedCommand
 {
     private const string WholePrefix = "whole:";
     private const string FencedPrefix = "fenced:";
+    private const string OwnerPrefix = "owner:";
 
     /// <summary>The command's id, the same on every attempt.</summary>
     [JsonRequired]
@@ -42,6 +43,13 @@ internal sealed record ForwardedCommand
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForThisNode { get; set; }
+
+    /// <summary>The name of the lock whose holder must run the command; null if it is not for an owner.</summary>
+    public string? Owner { get; set; }
+
+    /// <inheritdoc cref="CommandContext.IsDelivery"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDelivery { get; set; }
 
     /// <summary>How long the sender still waits for the answer.</summary>
     [JsonRequired]
@@ -95,27 +103,36 @@ internal sealed record ForwardedCommand
     [JsonIgnore]
     public string Limit => Origin is null ? "Cluster:Forwarding:Timeout of the sender" : $"the timeout of {Origin}";
 
+    /// <summary>Names the node that runs the command in errors.</summary>
+    [JsonIgnore]
+    public string Receiver => Owner is null ? "leader" : "owner";
+
     /// <summary>Whether a node that ignores <see cref="Fence"/> must not run the command.</summary>
     [JsonIgnore]
     public bool NeedsFence => Fence is not null && !Message.StartsWith("catga.", StringComparison.Ordinal);
 
     /// <summary>
-    /// Puts <see cref="RefusesLostValues"/> and <see cref="NeedsFence"/> into the name. A node whose version of Catga
-    /// cannot check them would ignore a further property, but it refuses a name that it does not know.
+    /// Puts <see cref="Owner"/>, <see cref="NeedsFence"/> and <see cref="RefusesLostValues"/> into the name. A node
+    /// whose version of Catga cannot check them would ignore a further property, but it refuses an unknown name.
     /// </summary>
-    public ForwardedCommand AsSent() => RefusesLostValues || NeedsFence
-        ? this with { Message = (NeedsFence ? FencedPrefix : "") + (RefusesLostValues ? WholePrefix : "") + Message }
-        : this;
+    public ForwardedCommand AsSent() => Owner is null && !NeedsFence && !RefusesLostValues ? this : this with
+    {
+        Message = (Owner is null ? "" : OwnerPrefix) + (NeedsFence ? FencedPrefix : "")
+            + (RefusesLostValues ? WholePrefix : "") + Message,
+    };
 
     /// <summary>Reverses <see cref="AsSent"/>.</summary>
     public ForwardedCommand AsReceived()
     {
-        ForwardedCommand command = Fence is not null && Message.StartsWith(FencedPrefix, StringComparison.Ordinal)
-            ? this with { Message = Message[FencedPrefix.Length..] }
-            : this;
-        return command.Message.StartsWith(WholePrefix, StringComparison.Ordinal)
-            ? command with { Message = command.Message[WholePrefix.Length..], RefusesLostValues = true }
-            : command;
+        string name = Owner is null ? Message : Without(OwnerPrefix, Message);
+        name = Fence is null ? name : Without(FencedPrefix, name);
+        string plain = Without(WholePrefix, name);
+        return plain.Length == Message.Length
+            ? this
+            : this with { Message = plain, RefusesLostValues = RefusesLostValues || plain.Length < name.Length };
+
+        static string Without(string prefix, string name) =>
+            name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
     }
 
     public CommandContext ToContext() => new()
@@ -125,6 +142,7 @@ internal sealed record ForwardedCommand
         Caller = Caller,
         Origin = Origin,
         Fence = Fence,
+        IsDelivery = IsDelivery,
         Headers = Headers is null ? MessageHeaders.None : ContextHeaders.Join(Headers),
         Attempt = Delivery?.Attempt ?? 1,
         Envelope = Delivery is null ? null : new()

@@ -1,6 +1,8 @@
+using Catga.Cluster.Locks;
+
 namespace Catga.Cluster.KeyedTasks;
 
-/// <summary>The locks of keyed tasks. The clusters of tests have their own, which do not expire.</summary>
+/// <summary>The locks of keyed tasks and claims. The clusters of tests have their own, which do not expire.</summary>
 internal interface IKeyLocks
 {
     /// <summary>Completes when another node has released locks. Get it before you read the holders.</summary>
@@ -9,12 +11,18 @@ internal interface IKeyLocks
     /// <summary>Asks the leader which node holds what.</summary>
     Task<CatgaResult<KeyView>> ReadAsync(CancellationToken cancellationToken);
 
+    /// <summary>Asks the leader which node holds one lock.</summary>
+    Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken);
+
+    /// <summary>Asks the leader which nodes have claimed which keys.</summary>
+    Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken);
+
     /// <summary>Takes the locks that are free, without waiting for the others.</summary>
     /// <returns>The lock for each name, in the same order; null where it was not granted.</returns>
     Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken);
 
-    /// <summary>Renews all locks that this node holds.</summary>
-    Task RenewAsync(CancellationToken cancellationToken);
+    /// <summary>Renews the locks of this node whose names have a prefix.</summary>
+    Task RenewAsync(string prefix, CancellationToken cancellationToken);
 
     /// <summary>Releases locks, and tells the other nodes. If that fails, their time to live ends them.</summary>
     Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken);

@@ -32,7 +32,7 @@ internal sealed class KeyList(KeyedTaskDefinition task, KeyedTaskParts parts)
     /// </summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        if (!_reading.IsCompleted || (task.HasFixedKeys && _listed is not null))
+        if (!_reading.IsCompleted || (task.FixedKeys is not null && _listed is not null))
             return;
 
         _askedAt = parts.Clock.GetTimestamp();
@@ -91,7 +91,8 @@ internal sealed class KeyList(KeyedTaskDefinition task, KeyedTaskParts parts)
         }
     }
 
-    private static string? FindFault(string? key) =>
+    /// <summary>Returns why a key is not valid, as a part of a sentence; null if it is valid.</summary>
+    public static string? FindFault(string? key) =>
         string.IsNullOrWhiteSpace(key) ? "a key is empty"
         : key.Length > LongestKey
             ? $"'{Printable(key[..40])}…' has {key.Length} characters, but the limit is {LongestKey}"

@@ -7,7 +7,7 @@ using Catga.Cluster.Operations;
 
 namespace Catga.Cluster.KeyedTasks;
 
-/// <summary>Holds the locks of keyed tasks, with one request to the leader for all of them.</summary>
+/// <summary>Holds the locks of keyed tasks and claims, with one request to the leader for all of them.</summary>
 /// <remarks>A leader of an earlier release knows no such requests, and gets one for each lock.</remarks>
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class KeyLocks(
@@ -61,6 +61,19 @@ internal sealed class KeyLocks(
         return new KeyView(known.Tasks, list.IsInGracePeriod);
     }
 
+    public async Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken)
+    {
+        CatgaResult<KeyHolder> answer = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        return answer.Error is not { Code: ClusterErrorCodes.UnknownMessage } error ? answer : error with
+        {
+            Message = "The leader runs an earlier version of Catga, which cannot find the owner of a key. Nothing was "
+                + "done; retry after that node is updated.",
+        };
+    }
+
+    public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) =>
+        QueryAsync(new ListClaims(), cancellationToken);
+
     public async Task<DistributedLock?[]> TryTakeAsync(
         IReadOnlyList<string> resources, CancellationToken cancellationToken)
     {
@@ -79,8 +92,9 @@ internal sealed class KeyLocks(
         return granted;
     }
 
-    public Task RenewAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        _held.ToArray().Where(held => held.Key.IsValid).Chunk(MostPerBatch).Select(async part =>
+    public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.WhenAll(_held.ToArray()
+        .Where(held => held.Key.IsValid && held.Key.Resource.StartsWith(prefix, StringComparison.Ordinal))
+        .Chunk(MostPerBatch).Select(async part =>
         {
             long askedAt = clock.GetTimestamp();
             LockReply?[] replies = await SendAsync(
@@ -106,7 +120,8 @@ internal sealed class KeyLocks(
 
         foreach (BatchedLock[] part in released.Chunk(MostPerBatch))
             await SendAsync(LockAction.Release, part, cancellationToken).ConfigureAwait(false);
-        await NotifyOthersAsync(cancellationToken).ConfigureAwait(false);
+        if (Array.Exists(released, each => HolderList.Includes(each.Resource)))
+            await NotifyOthersAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task NotifyAsync(CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Telemetry;
 
 namespace Catga.Cluster.KeyedTasks;
@@ -128,20 +129,15 @@ internal sealed class KeyRun : IDisposable
 
         End();
         _started.TrySetResult();
-        if (_isRemoved && Held.IsValid && _parts.Fences is { } fences)
-        {
-            // A fence that stays only takes some room.
-            using TimeLimit limit = new(_parts.TimeToLive, _parts.Clock, CancellationToken.None);
-            await ChangeFenceAsync(() => fences.RemoveAsync(_fence, limit.Token), limit.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        if (_isRemoved && Held.IsValid)
+            await _parts.RemoveFenceAsync(_fence).ConfigureAwait(false);
     }
 
     private async Task AttemptAsync(CancellationToken cancellationToken)
     {
         if (Held.IsValid && _parts.Fences is { } fences)
         {
-            await ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
+            await _parts.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
             _parts.Commands.Context = _parts.Commands.Context with { Fence = _fence };
             _isFenced = true;
@@ -160,8 +156,10 @@ internal sealed class KeyRun : IDisposable
             AsyncServiceScope scope = _parts.Scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                Task running = ((IKeyedTask)scope.ServiceProvider.GetRequiredService(_task.Type))
-                    .RunAsync(Key, Held.FencingToken, cancellationToken);
+                IKeyedTask task = (IKeyedTask)scope.ServiceProvider.GetRequiredService(_task.Type);
+                Task running = _parts.Owned is { } owned
+                    ? RunAsOwnerAsync(task, owned, cancellationToken)
+                    : task.RunAsync(Key, Held.FencingToken, cancellationToken);
                 _started.TrySetResult();
                 await running.ConfigureAwait(false);
             }
@@ -177,16 +175,24 @@ internal sealed class KeyRun : IDisposable
             throw new Failure("returned without being canceled");
     }
 
-    private async Task ChangeFenceAsync(Func<Task> change, CancellationToken cancellationToken)
+    // Running commands finish before the task is canceled, and end before its scope and its lock do.
+    private async Task RunAsOwnerAsync(IKeyedTask task, OwnedKeys owned, CancellationToken cancellationToken)
     {
-        await _parts.FenceChanges.WaitAsync(cancellationToken).ConfigureAwait(false);
+        Ownership owner = new(Held, _fence, task, _parts.Clock, LogCallbacks) { IsFenced = _isFenced };
         try
         {
-            await change().ConfigureAwait(false);
+            using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_parts.TimeToFinish), state: null))
+            {
+                Task running = task.RunAsync(Key, Held.FencingToken, owner.Lost);
+                if (!running.IsCompleted)
+                    owned.Add(owner);
+                await running.ConfigureAwait(false);
+            }
         }
         finally
         {
-            _parts.FenceChanges.Release();
+            await owner.EndAsync(TimeSpan.Zero).ConfigureAwait(false);
+            owned.Remove(owner);
         }
     }
 

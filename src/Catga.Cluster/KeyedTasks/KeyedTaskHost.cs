@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
+using Catga.Cluster.Locks;
 using Catga.Cluster.Operations;
 using Catga.Cluster.Telemetry;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -72,7 +73,10 @@ internal sealed class KeyedTaskHost(
         CancellationToken stopped = _stopped.Token;
         using (ExecutionContext.SuppressFlow())
         {
-            _ = Task.Run(() => runner.RunAsync(RenewAsync, stopped), CancellationToken.None);
+            // Apart from the rounds, because a slow source of keys must not cost any lock.
+            _ = Task.Run(
+                () => runner.RunAsync(token => parts.RenewAsync(HolderList.Prefix, token), stopped),
+                CancellationToken.None);
             _rounds = Task.Run(() => runner.RunAsync(RunAsync, stopped), CancellationToken.None);
         }
 
@@ -160,14 +164,6 @@ internal sealed class KeyedTaskHost(
         _ = source.CancelAsync();
         foreach (KeyRun run in _tasks.SelectMany(task => task.Runs))
             run.End();
-    }
-
-    // Apart from the rounds, because a slow source of keys must not cost any lock.
-    private async Task RenewAsync(CancellationToken cancellationToken)
-    {
-        using PeriodicTimer rounds = new(parts.Round, parts.Clock);
-        while (await rounds.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
-            await parts.Locks.RenewAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task RunAsync(CancellationToken cancellationToken)

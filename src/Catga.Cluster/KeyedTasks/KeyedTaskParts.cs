@@ -1,10 +1,12 @@
+using Catga.Background;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Locks;
 using Catga.Raft.Hosting.Transport;
 
 namespace Catga.Cluster.KeyedTasks;
 
-/// <summary>The services and the times that all keyed tasks of a node share.</summary>
+/// <summary>The services and the times that the keyed tasks or the claims of a node share.</summary>
 internal sealed class KeyedTaskParts(
     IKeyLocks locks,
     IClusterEngine engine,
@@ -12,9 +14,11 @@ internal sealed class KeyedTaskParts(
     CommandScope commands,
     IOptions<KeyedTaskOptions> options,
     IOptions<LockOptions> lockOptions,
+    IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
     ILogger<IKeyedTask> logger,
-    IKeyFences? fences = null)
+    IKeyFences? fences = null,
+    OwnedKeys? owned = null)
 {
     // Hundreds of keys can arrive at once, and the application needs connections to its database too.
     private const int MostFenceChanges = 8;
@@ -37,7 +41,13 @@ internal sealed class KeyedTaskParts(
     /// <summary>The fences; null if the application has no store.</summary>
     public IKeyFences? Fences => fences;
 
-    public SemaphoreSlim FenceChanges { get; } = new(MostFenceChanges);
+    /// <summary>The keys that accept commands; null if no handler asks for an owner.</summary>
+    public OwnedKeys? Owned => owned is { HaveHandlers: true } ? owned : null;
+
+    /// <summary>How long the running commands of a key can continue when it is handed over.</summary>
+    public TimeSpan TimeToFinish => cluster.Value.HandOverTimeout;
+
+    private SemaphoreSlim FenceChanges { get; } = new(MostFenceChanges);
 
     public LogThrottle LogThrottle { get; } = new(clock);
 
@@ -48,4 +58,37 @@ internal sealed class KeyedTaskParts(
 
     /// <summary>How long a key can run nowhere before something is wrong. A failover takes less.</summary>
     public TimeSpan Patience => TimeToLive * 3;
+
+    /// <summary>Renews the locks whose names have a prefix, once in each round, until it is canceled.</summary>
+    public async Task RenewAsync(string prefix, CancellationToken cancellationToken)
+    {
+        using PeriodicTimer rounds = new(Round, clock);
+        while (await rounds.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
+            await locks.RenewAsync(prefix, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Changes a fence as soon as not too many others do.</summary>
+    public async Task ChangeFenceAsync(Func<Task> change, CancellationToken cancellationToken)
+    {
+        await FenceChanges.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await change().ConfigureAwait(false);
+        }
+        finally
+        {
+            FenceChanges.Release();
+        }
+    }
+
+    /// <summary>Removes the fence of a key that has no further owner. One that stays only takes some room.</summary>
+    public async Task RemoveFenceAsync(KeyFence fence)
+    {
+        if (fences is null)
+            return;
+
+        using TimeLimit limit = new(TimeToLive, clock, CancellationToken.None);
+        await ChangeFenceAsync(() => fences.RemoveAsync(fence, limit.Token), limit.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 }

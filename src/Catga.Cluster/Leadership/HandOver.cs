@@ -53,7 +53,7 @@ internal sealed class HandOver(
     }
 
     // Work that does not end in time is cancelled when this node stops leading.
-    private async Task AwaitAsync(LeadershipWork work, CancellationToken cancellationToken)
+    private async Task AwaitAsync(AdmittedWork work, CancellationToken cancellationToken)
     {
         try
         {
@@ -68,7 +68,7 @@ internal sealed class HandOver(
 
 /// <summary>Hands leadership over before the node stops, so that the cluster has a new leader immediately.</summary>
 internal sealed class HandOverOnStop(
-    IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IHandsOver? keys = null)
+    IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IEnumerable<IHandsOver> keys)
     : IHostedLifecycleService
 {
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -80,8 +80,7 @@ internal sealed class HandOverOnStop(
     // At this moment, the node is still connected to the others and still answers requests.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        if (keys is not null)
-            await keys.HandOverAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(keys.Select(each => each.HandOverAsync(cancellationToken))).ConfigureAwait(false);
 
         ClusterStatus status = coordinator.Status;
         bool canBeReplaced = coordinator.Members.Any(

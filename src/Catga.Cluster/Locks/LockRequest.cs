@@ -47,6 +47,10 @@ internal sealed record LockReply(bool IsHeld, long Token = 0, bool IsInGracePeri
 [JsonSerializable(typeof(LockBatchReply))]
 [JsonSerializable(typeof(ListHolders))]
 [JsonSerializable(typeof(HolderList))]
+[JsonSerializable(typeof(FindHolder))]
+[JsonSerializable(typeof(KeyHolder))]
+[JsonSerializable(typeof(ListClaims))]
+[JsonSerializable(typeof(ClaimsOfNode[]))]
 [JsonSerializable(typeof(RenewLocks))]
 [JsonSerializable(typeof(CollectRenewals))]
 internal sealed partial class LockJson : JsonSerializerContext;

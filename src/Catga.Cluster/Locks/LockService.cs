@@ -15,6 +15,8 @@ internal sealed class LockService(
     : IRequestHandler<LockRequest, LockReply>,
     IRequestHandler<LockBatch, LockBatchReply>,
     IRequestHandler<ListHolders, HolderList>,
+    IRequestHandler<FindHolder, KeyHolder>,
+    IRequestHandler<ListClaims, ClaimsOfNode[]>,
     IRequestHandler<RenewLocks, Renewals>,
     IRequestHandler<ListLocks, IReadOnlyList<HeldLock>>
 {
@@ -71,32 +73,27 @@ internal sealed class LockService(
             : ClusterErrors.NotLeader(null);
     }
 
-    public ValueTask<CatgaResult<HolderList>> HandleAsync(ListHolders request, CancellationToken cancellationToken)
-    {
-        lock (_lock)
-        {
-            return TableOf(tracker.Current) is { } table
-                ? new(table.DescribeKeys(request.KnownDigest))
-                : new(ClusterErrors.NotLeader(null));
-        }
-    }
+    public ValueTask<CatgaResult<HolderList>> HandleAsync(ListHolders request, CancellationToken cancellationToken) =>
+        new(Read(table => table.DescribeKeys(request.KnownDigest)));
+
+    public ValueTask<CatgaResult<KeyHolder>> HandleAsync(FindHolder request, CancellationToken cancellationToken) =>
+        new(Read(table => table.Find(request)));
+
+    // Sorting thousands of keys must not delay renewals.
+    public ValueTask<CatgaResult<ClaimsOfNode[]>> HandleAsync(
+        ListClaims request, CancellationToken cancellationToken) =>
+        Read(static table => table.DescribeClaims()).TryGetValue(out HeldLock[]? held, out CatgaError? error)
+            ? new(ClaimsOfNode.Of(held))
+            : new(error);
 
     public ValueTask<CatgaResult<Renewals>> HandleAsync(RenewLocks request, CancellationToken cancellationToken) =>
         new(Renew(request));
 
     public ValueTask<CatgaResult<IReadOnlyList<HeldLock>>> HandleAsync(
-        ListLocks request, CancellationToken cancellationToken)
-    {
-        if (engine.FencingRefusal is { } reason)
-            return new(CatgaError.Invalid($"This cluster cannot grant locks. {reason}"));
-
-        lock (_lock)
-        {
-            return TableOf(tracker.Current) is { } table
-                ? new(CatgaResult.Success(table.Describe()))
-                : new(ClusterErrors.NotLeader(null));
-        }
-    }
+        ListLocks request, CancellationToken cancellationToken) =>
+        engine.FencingRefusal is { } reason
+            ? new(CatgaError.Invalid($"This cluster cannot grant locks. {reason}"))
+            : new(Read(static table => table.Describe()));
 
     /// <summary>Renews locks, also while leadership is handed over. A node that does not lead renews none.</summary>
     public Renewals Renew(RenewLocks request)
@@ -107,6 +104,16 @@ internal sealed class LockService(
                 ? [.. request.Locks.Where(table.TryRenew).Select(each => each.Holder)]
                 : [];
             return new Renewals(renewed, request.AskedAt);
+        }
+    }
+
+    private CatgaResult<T> Read<T>(Func<LockTable, T> read)
+    {
+        lock (_lock)
+        {
+            return TableOf(tracker.Current) is { } table
+                ? CatgaResult.Success(read(table))
+                : ClusterErrors.NotLeader(null);
         }
     }
 

@@ -15,16 +15,12 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
 {
     private readonly Dictionary<string, LockQueue> _queues = new(StringComparer.Ordinal);
     private readonly DepartedCallers _departed = new(timeToLive * 2, clock);
+    private readonly Dictionary<string, long> _wantedAt = new(StringComparer.Ordinal);
     private long _cleanedAt = clock.GetTimestamp();
 
     public bool IsInGracePeriod => GraceLeft > TimeSpan.Zero;
 
     private TimeSpan GraceLeft => timeToLive - clock.GetElapsedTime(beganAt);
-
-    private IEnumerable<HeldLock> Held => _queues
-        .Where(queue => !IsInGracePeriod || queue.Value.IsReclaimed)
-        .Select(queue => queue.Value.Describe(queue.Key))
-        .OfType<HeldLock>();
 
     /// <summary>Keeps the place of a caller in the queue of a lock, or gives it the last one.</summary>
     public LockQueue Enter(LockRequest request)
@@ -49,7 +45,10 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
 
         LockQueue queue = Enter(request);
         if (TimeUntilGrant(queue, request.Holder) <= TimeSpan.Zero)
+        {
+            _wantedAt.Remove(request.Resource);
             return true;
+        }
 
         queue.Leave(request.Holder);
         return false;
@@ -83,10 +82,36 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
 
     /// <summary>Lists the locks that the application holds, sorted by their names.</summary>
     public IReadOnlyList<HeldLock> Describe() =>
-        [.. Held.Where(held => !HolderList.Includes(held)).OrderBy(held => held.Resource, StringComparer.Ordinal)];
+    [
+        .. Held(static name => !HolderList.Includes(name) && !ClaimsOfNode.Includes(name))
+            .OrderBy(held => held.Resource, StringComparer.Ordinal),
+    ];
 
     /// <summary>Lists the locks of keyed tasks.</summary>
-    public HolderList DescribeKeys(long? knownDigest) => HolderList.Of(Held, IsInGracePeriod, knownDigest);
+    public HolderList DescribeKeys(long? knownDigest) =>
+        HolderList.Of(Held(HolderList.Includes), IsInGracePeriod, knownDigest);
+
+    /// <summary>Lists the locks of claimed keys.</summary>
+    public HeldLock[] DescribeClaims() => [.. Held(ClaimsOfNode.Includes)];
+
+    /// <summary>Finds the holder of one lock.</summary>
+    public KeyHolder Find(FindHolder request)
+    {
+        RemoveEmptyQueues();
+        if (request.IsWanted)
+            _wantedAt[request.Resource] = clock.GetTimestamp();
+        LockQueue? queue = _queues.GetValueOrDefault(request.Resource);
+        return new(
+            queue is null ? null : Describe(request.Resource, queue)?.NodeId,
+            IsInGracePeriod,
+            _wantedAt.TryGetValue(request.Resource, out long at) && clock.GetElapsedTime(at) < timeToLive);
+    }
+
+    private IEnumerable<HeldLock> Held(Func<string, bool> isIncluded) => _queues
+        .Where(queue => isIncluded(queue.Key)).Select(queue => Describe(queue.Key, queue.Value)).OfType<HeldLock>();
+
+    private HeldLock? Describe(string resource, LockQueue queue) =>
+        !IsInGracePeriod || queue.IsReclaimed ? queue.Describe(resource) : null;
 
     private LockQueue QueueOf(string resource)
     {
@@ -107,6 +132,12 @@ internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider 
         {
             if (queue.IsEmpty())
                 _queues.Remove(resource);
+        }
+
+        foreach ((string resource, long at) in _wantedAt)
+        {
+            if (clock.GetElapsedTime(at) >= timeToLive)
+                _wantedAt.Remove(resource);
         }
     }
 }

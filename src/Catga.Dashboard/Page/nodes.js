@@ -1,5 +1,6 @@
 // Shows the nodes, the last changes of the leader, and the locks.
 import { queryOf } from "./address.js";
+import { showClaims } from "./claims.js";
 import { pageOf, press } from "./connection.js";
 import { byId, count, duration, element, list, setText, visible } from "./elements.js";
 import { showKeyedTasks } from "./tasks.js";
@@ -25,6 +26,7 @@ export function showCluster(snapshot) {
   showChanges(snapshot.changes);
   showLocks(snapshot.locks);
   showKeyedTasks(snapshot.keyedTasks);
+  showClaims(snapshot.claims);
 }
 
 // Without a connection, the last roles are not true any more. The nodes stay, because their buttons may start them.

@@ -89,7 +89,11 @@ internal sealed class KeyFences(CommandScope commands, ApplicationDatabase datab
             ? fence
             : null;
 
-    private async Task<CatgaError?> PassAsync(KeyFence fence, DbContext context, IdleLimit limit)
+    private async Task<CatgaError?> PassAsync(KeyFence fence, DbContext context, IdleLimit limit) =>
+        await PassOneAsync(fence, context, limit).ConfigureAwait(false)
+        ?? (fence.Sender is { } sender ? await PassAsync(sender, context, limit).ConfigureAwait(false) : null);
+
+    private async Task<CatgaError?> PassOneAsync(KeyFence fence, DbContext context, IdleLimit limit)
     {
         // The database of a tenant does not have the row, so a pause right after this check is not noticed.
         if (await served.IsOtherDatabaseAsync(context, CancellationToken.None).ConfigureAwait(false))

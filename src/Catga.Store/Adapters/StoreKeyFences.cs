@@ -13,8 +13,9 @@ namespace Catga.Store.Adapters;
 internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions transactions)
     : IKeyFences, IRequestHandler<ChangeKeyFence>
 {
-    /// <summary>Whether a transaction sees the token as the newest one.</summary>
-    public static bool Holds(StoreTransaction transaction, KeyFence fence) => Read(transaction, fence) == fence.Token;
+    /// <summary>Returns the fence or sender whose token a transaction does not see as the newest one.</summary>
+    public static KeyFence? FindLost(StoreTransaction transaction, KeyFence fence) =>
+        fence.WithSenders().FirstOrDefault(each => Read(transaction, each) != each.Token);
 
     public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken)
     {

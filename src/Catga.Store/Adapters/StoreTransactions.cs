@@ -105,7 +105,7 @@ internal sealed class StoreTransactions(
     private async ValueTask<CatgaError?> EndAsync(
         StoreTransaction transaction, bool hasSucceeded, FinishedWork finished, CancellationToken cancellationToken)
     {
-        KeyFence? lost = commands.Context.Fence is { } key && !StoreKeyFences.Holds(transaction, key) ? key : null;
+        KeyFence? lost = commands.Context.Fence is { } fence ? StoreKeyFences.FindLost(transaction, fence) : null;
         CommitCommand command = transaction.Close(capacity);
         if (command.WritesNothing)
             return await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false);

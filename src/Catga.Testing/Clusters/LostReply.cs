@@ -1,14 +1,17 @@
 namespace Catga.Testing.Clusters;
 
-/// <summary>The command whose reply is lost, because the leader dies first.</summary>
+/// <summary>The command whose reply is lost, because the node that handles it dies first.</summary>
 internal sealed class LostReply
 {
     /// <summary>The type of the command; null when no reply is lost.</summary>
     public Type? Command { get; set; }
+
+    /// <summary>Whether any node that handles the command dies, and not only the leader.</summary>
+    public bool IsOfOwner { get; set; }
 }
 
 /// <summary>
-/// Kills the leader between the commit and the reply. The transaction is inside this behavior.
+/// Kills the leader or the owner between the commit and the reply. The transaction is inside this behavior.
 /// </summary>
 internal sealed class LostReplyBehavior<TRequest, TResponse>(LostReply lost, TestCluster cluster, HostedNode here)
     : IPipelineBehavior<TRequest, TResponse>
@@ -20,10 +23,11 @@ internal sealed class LostReplyBehavior<TRequest, TResponse>(LostReply lost, Tes
         where TNext : struct, INext<TRequest, TResponse>
     {
         CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-        if (lost.Command == typeof(TRequest) && result.IsSuccess && cluster.Leader.Node == here.Node)
+        if (lost.Command == typeof(TRequest) && result.IsSuccess
+            && (lost.IsOfOwner || cluster.Leader.Node == here.Node))
         {
             lost.Command = null;
-            cluster.Kill(cluster.Leader);
+            cluster.Kill(cluster.AllNodes.First(node => node.Node == here.Node));
         }
 
         return result;

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Catga.Testing.Clusters;
 
 /// <summary>
-/// The locks of the keyed tasks of a test. They end with their node and not with the time, so a test can skip hours
-/// without moving a key, and need not wait for a failover.
+/// The locks of the keyed tasks and claims of a test. They end with their node and not with the time, so a test can
+/// skip hours without moving a key, and need not wait for a failover.
 /// </summary>
 internal sealed class TestKeyLocks
 {
@@ -16,6 +16,7 @@ internal sealed class TestKeyLocks
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (FakeNode Node, DistributedLock Lock)> _held = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, FakeNode> _wantedBy = new(StringComparer.Ordinal);
     private readonly ChangeSignal _released = new();
     private readonly FakeTimeProvider _standing = new();
 
@@ -57,11 +58,34 @@ internal sealed class TestKeyLocks
         {
             lock (all._lock)
             {
-                IEnumerable<LocksOfNode> byNode = all._held
+                IEnumerable<LocksOfNode> byNode = all._held.Where(each => HolderList.Includes(each.Key))
                     .GroupBy(each => each.Value.Node.Name.Value, each => each.Key, StringComparer.Ordinal)
                     .Select(each => new LocksOfNode(each.Key, [.. each]));
                 KeyView view = new(KeyHolders.Read(byNode), IsInGracePeriod: false);
                 return Task.FromResult(CatgaResult.Success(view));
+            }
+        }
+
+        public Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken)
+        {
+            lock (all._lock)
+            {
+                if (query.IsWanted)
+                    all._wantedBy[query.Resource] = node;
+                return Task.FromResult(CatgaResult.Success(new KeyHolder(
+                    all._held.GetValueOrDefault(query.Resource).Node?.Name.Value,
+                    IsInGracePeriod: false,
+                    all._wantedBy.GetValueOrDefault(query.Resource)?.IsRunning == true)));
+            }
+        }
+
+        public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken)
+        {
+            lock (all._lock)
+            {
+                return Task.FromResult(CatgaResult.Success(ClaimsOfNode.Of(all._held
+                    .Where(each => ClaimsOfNode.Includes(each.Key))
+                    .Select(each => new HeldLock(each.Key, each.Value.Node.Name.Value, 0)))));
             }
         }
 
@@ -72,7 +96,7 @@ internal sealed class TestKeyLocks
                 return Task.FromResult<DistributedLock?[]>([.. resources.Select(TryTake)]);
         }
 
-        public Task RenewAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+        public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
         {
@@ -101,6 +125,7 @@ internal sealed class TestKeyLocks
             DistributedLock held = new(
                 resource, new(++all._token), AnyTime, all._standing.GetTimestamp(), this, all._standing, all._standing);
             all._held[resource] = (node, held);
+            all._wantedBy.Remove(resource);
             return held;
         }
     }

@@ -15,6 +15,11 @@ public static class ClusterErrors
     public static CatgaError NoLeader(string why = "No leader is elected.") =>
         new(ClusterErrorCodes.NoLeader, $"{why} Nothing was done; try again.");
 
+    /// <summary>No node owns the key of the request. Nothing was done.</summary>
+    /// <param name="why">The reason, as a complete sentence.</param>
+    /// <returns>An error with the code <see cref="ClusterErrorCodes.NoOwner"/>.</returns>
+    public static CatgaError NoOwner(string why) => new(ClusterErrorCodes.NoOwner, $"{why} Nothing was done.");
+
     /// <summary>The command may or may not have been executed.</summary>
     /// <param name="commandId">The ID of the command.</param>
     /// <param name="why">The reason, as a complete sentence.</param>
@@ -60,6 +65,9 @@ public static class ClusterErrorCodes
 
     /// <summary>No leader was found in time. Nothing was done, and you can try again.</summary>
     public const string NoLeader = "catga.no_leader";
+
+    /// <summary>No node owns the key of the request, such as a device that is offline. Nothing was done.</summary>
+    public const string NoOwner = "catga.no_owner";
 
     /// <summary>
     /// The command may or may not have been executed. Send it again with the same ID, or check the data.

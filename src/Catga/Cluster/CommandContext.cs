@@ -35,6 +35,9 @@ public sealed record CommandContext
     /// <summary>Which attempt to handle <see cref="Envelope"/> this is.</summary>
     internal int Attempt { get; init; } = 1;
 
+    /// <summary>Whether a job or a bus on another node repeats the command after a failure.</summary>
+    internal bool IsDelivery { get; init; }
+
     /// <summary>The headers that travel with the command; null for those of the code that sends it.</summary>
     internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 

@@ -32,7 +32,7 @@ public sealed class HandlingTrace
 {
     private volatile string? _nodeId;
 
-    /// <summary>The name of the node that handled the last request that required the leader.</summary>
+    /// <summary>The name of the node that handled the last request for the leader or for an owner.</summary>
     /// <value>Null if there was no such request, or if the node is unknown.</value>
     public string? NodeId
     {

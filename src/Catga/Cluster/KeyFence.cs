@@ -3,14 +3,17 @@ using System.Text;
 
 namespace Catga.Cluster;
 
-/// <summary>The key under which a keyed task works. Stores refuse its commits when the key has a newer token.</summary>
-/// <param name="Task">The name of the task.</param>
+/// <summary>The key under which an owner works. Stores refuse its commits when the key has a newer token.</summary>
+/// <param name="Task">The name of the keyed task, or <see cref="ClaimPrefix"/> and the name of the claims.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Token">The fencing token of the key's lock.</param>
 internal sealed record KeyFence(string Task, string Key, long Token)
 {
     /// <summary>The token of a paused key. No holder has a greater one, so none can start, in any release.</summary>
     public const long PausedToken = long.MaxValue;
+
+    /// <summary>Separates the names of claims from those of tasks, which contain no slash.</summary>
+    public const char ClaimPrefix = '/';
 
     private const string PausedDetail = "paused";
 
@@ -20,6 +23,22 @@ internal sealed record KeyFence(string Task, string Key, long Token)
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal) { [PausedDetail] = [] },
     };
 
+    /// <summary>The fence of the owner that has sent the command to this one. A commit must pass both.</summary>
+    public KeyFence? Sender { get; init; }
+
+    /// <summary>Lists this fence and those of its senders.</summary>
+    public IEnumerable<KeyFence> WithSenders()
+    {
+        for (KeyFence? each = this; each is not null; each = each.Sender)
+            yield return each;
+    }
+
+    /// <summary>Adds the fences of a sender to this one.</summary>
+    public KeyFence After(KeyFence? sender) =>
+        sender is null ? this
+        : sender.WithSenders().Any(each => (each.Task, each.Key, each.Token) == (Task, Key, Token)) ? sender
+        : this with { Sender = sender };
+
     public static bool IsPaused(CatgaError? refusal) => refusal?.Details?.ContainsKey(PausedDetail) == true;
 
     /// <summary>Returns a name that each store can keep and compare, whatever characters the key has.</summary>
@@ -28,8 +47,8 @@ internal sealed record KeyFence(string Task, string Key, long Token)
     /// <summary>Returns the error of a refused transaction.</summary>
     public CatgaError Refuse() => new(
         CatgaErrorCodes.Fenced,
-        $"Nothing was saved, because the task {Task} no longer owns the key '{VisibleText.Escape(Key)}' "
-        + $"with fencing token {Token}.")
+        $"Nothing was saved, because the {(Task.StartsWith(ClaimPrefix) ? $"claim of {Task[1..]}" : $"task {Task}")} "
+        + $"no longer owns the key '{VisibleText.Escape(Key)}' with fencing token {Token}.")
     {
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {

@@ -16,7 +16,7 @@ public sealed class LeadershipTerm
     {
         Term = term;
         Lost = cancellationToken;
-        Work = new LeadershipWork(cancellationToken);
+        Work = new AdmittedWork(cancellationToken);
     }
 
     /// <summary>The term in which this node leads. Each term has at most one leader.</summary>
@@ -65,7 +65,7 @@ public sealed class LeadershipTerm
     internal Action<string>? TaskRestarts { get; init; }
 
     /// <summary>The running work of the leader.</summary>
-    internal LeadershipWork Work { get; }
+    internal AdmittedWork Work { get; }
 
     /// <summary>Delays a leadership transfer, up to a limit, while work is in progress.</summary>
     /// <returns>An object to dispose when the work is done.</returns>
@@ -76,80 +76,4 @@ public sealed class LeadershipTerm
 
     /// <inheritdoc/>
     public override string ToString() => $"term {Term}{(Lost.IsCancellationRequested ? ", over" : "")}";
-}
-
-/// <summary>Counts the running work of the leader, so that handing leadership over can wait for it.</summary>
-internal sealed class LeadershipWork
-{
-    private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _ending;
-    private readonly CancellationToken _lost;
-    private TaskCompletionSource? _idle;
-    private int _running;
-
-    public LeadershipWork(CancellationToken cancellationToken)
-    {
-        _lost = cancellationToken;
-        _ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Ending = _ending.Token;
-    }
-
-    public CancellationToken Ending { get; }
-
-    public IDisposable Enter()
-    {
-        lock (_lock)
-            _running++;
-        return new Stay(this);
-    }
-
-    /// <summary>Adds work, unless leadership has ended or is about to be handed over.</summary>
-    /// <returns>Dispose it when the work is done; null when the work is refused.</returns>
-    public IDisposable? TryEnter()
-    {
-        // The linked token is cancelled a moment after the first one.
-        lock (_lock)
-            return _lost.IsCancellationRequested || Ending.IsCancellationRequested ? null : Enter();
-    }
-
-    /// <summary>How long the hand-over waits for running work; zero unless one has begun.</summary>
-    public TimeSpan TimeToFinish { get; set; }
-
-    /// <summary>Tells background tasks to finish.</summary>
-    public Task EndAsync() => _ending.CancelAsync();
-
-    /// <summary>Completes when no work is running.</summary>
-    public Task WhenIdleAsync()
-    {
-        lock (_lock)
-        {
-            if (_running == 0)
-                return Task.CompletedTask;
-            _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _idle.Task;
-        }
-    }
-
-    private void Leave()
-    {
-        TaskCompletionSource? idle = null;
-        lock (_lock)
-        {
-            if (--_running == 0)
-                (idle, _idle) = (_idle, null);
-        }
-
-        idle?.SetResult();
-    }
-
-    private sealed class Stay(LeadershipWork work) : IDisposable
-    {
-        private int _left;
-
-        public void Dispose()
-        {
-            if (Interlocked.Exchange(ref _left, 1) == 0)
-                work.Leave();
-        }
-    }
 }

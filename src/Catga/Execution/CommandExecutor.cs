@@ -30,16 +30,16 @@ internal sealed class CommandExecutor(
             : null;
         RunningCommand command = new(context, received.Target.Type, received.Leadership, recording)
         {
-            EndRun = received.EndRun, KeepsReply = received.KeepsReply,
+            EndRun = received.EndRun, KeepsReply = received.KeepsReply, Owner = received.Owner,
         };
 
         // The command does not belong to the transaction of the code that has handed it in.
         commands.Context = new()
         {
             Headers = context.Headers ?? commands.Context.Headers,
-            IsDelivery = context.Envelope is not null || received.Run is not null,
+            IsDelivery = context.Envelope is not null || received.Run is not null || context.IsDelivery,
             Run = received.Run,
-            Fence = context.Fence,
+            Fence = received.Owner is { IsFenced: true } owner ? owner.Fence.After(context.Fence) : context.Fence,
             ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
         };
         using TimeLimit limit =
@@ -79,7 +79,7 @@ internal sealed class CommandExecutor(
 
     /// <summary>
     /// Runs a command whose sender has a scope already, and gets the exceptions of the handler. The handler is
-    /// cancelled if this node stops leading, and handing leadership over waits for it.
+    /// canceled if this node stops leading or owning the key, and a hand-over waits for it.
     /// </summary>
     /// <param name="command">The command.</param>
     /// <param name="handler">Calls the handler.</param>
@@ -91,12 +91,12 @@ internal sealed class CommandExecutor(
         TState state,
         CancellationToken cancellationToken)
     {
-        LeadershipTerm? leadership = command.Leadership;
-        using IDisposable? stay = leadership is null ? null : Admit(leadership);
-        if (leadership is not null && stay is null)
+        (LeadershipTerm? leadership, Ownership? owner) = (command.Leadership, command.Owner);
+        using IDisposable? stay = leadership is null ? owner?.TryEnter() : Admit(leadership);
+        if ((leadership is not null || owner is not null) && stay is null)
             return new(CommandEnd.NothingDone, RunningCommand.LeaderChanged);
 
-        CancellationToken lost = leadership?.Lost ?? CancellationToken.None;
+        CancellationToken lost = leadership?.Lost ?? owner?.Lost ?? CancellationToken.None;
         using CancellationTokenSource? either = cancellationToken.CanBeCanceled && lost.CanBeCanceled
             ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lost)
             : null;
@@ -115,16 +115,16 @@ internal sealed class CommandExecutor(
             // Not even a success is certain: the next leader may not have what the handler has read or written. Only a
             // transaction knows better.
             bool isValid = command.HasCertainAnswer
-                || (!command.IsWithdrawn
+                || (!command.IsWithdrawn && !IsFencedOut(command, result.Error)
                     && (leadership is null || await leadership.IsHeldAsync().ConfigureAwait(false)));
             CommandEnd end =
                 result.Error?.Code == ClusterErrorCodes.OutcomeUnknown ? CommandEnd.Unknown : CommandEnd.Answered;
-            return isValid ? new(end, result, command.HasCertainAnswer) : LeadershipLost<T>(command);
+            return isValid ? new(end, result, command.HasCertainAnswer) : RoleLost<T>(command);
         }
         catch (OperationCanceledException)
             when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            return LeadershipLost<T>(command);
+            return RoleLost<T>(command);
         }
         finally
         {
@@ -152,9 +152,17 @@ internal sealed class CommandExecutor(
     private IDisposable? Admit(LeadershipTerm leadership) =>
         ReferenceEquals(leadership, commands.Leadership) ? leadership.DelayHandOver() : leadership.Work.TryEnter();
 
-    private static CommandOutcome<T> LeadershipLost<T>(RunningCommand command) =>
+    // Any other answer of a former owner stands, because its state ends with it anyway.
+    private static bool IsFencedOut(RunningCommand command, CatgaError? error) =>
+        error is not null && command is { Owner.IsOver: true, Progress: CommandProgress.InTransaction }
+        && error.Details?.ContainsKey(Inbox.FinalReplies.FormerHolder) == true;
+
+    private static CommandOutcome<T> RoleLost<T>(RunningCommand command) =>
         command.Progress == CommandProgress.InTransaction
             ? new(CommandEnd.NothingDone, RunningCommand.LeaderChanged)
             : new(CommandEnd.Unknown, ClusterErrors.OutcomeUnknown(
-                command.Context.CommandId, "This node lost leadership while the handler ran."));
+                command.Context.CommandId,
+                command.Owner is null
+                    ? "This node lost leadership while the handler ran."
+                    : "The owner lost its key while the handler ran."));
 }

@@ -14,7 +14,7 @@ internal enum CommandEnd
     /// <summary>The handler has returned a response or an error.</summary>
     Answered,
 
-    /// <summary>Nothing has changed, because this node has stopped leading. The next leader can run it.</summary>
+    /// <summary>Nothing has changed, because this node has stopped leading or owning. The next can run it.</summary>
     NothingDone,
 
     /// <summary>The command may have taken effect. It can only be repeated with the same id.</summary>

@@ -50,12 +50,16 @@ internal sealed class CommandTargets
             Targets[name] = new Target<TRequest, TResponse>(name, handler)
             {
                 FormerNames = MessageNames.FormerOf(typeof(TRequest)),
-                NeedsLeader = behaviors.Contains(typeof(ForwardToLeaderBehavior<TRequest, TResponse>))
-                    || behaviors.Contains(typeof(LeaderOnlyBehavior<TRequest, TResponse>)),
+                NeedsOwner = Has(behaviors, typeof(ForwardToOwnerBehavior<,>)),
+                NeedsLeader = !Has(behaviors, typeof(ForwardToOwnerBehavior<,>))
+                    && (behaviors.Contains(typeof(ForwardToLeaderBehavior<TRequest, TResponse>))
+                        || behaviors.Contains(typeof(LeaderOnlyBehavior<TRequest, TResponse>))),
                 IsTransactional = behaviors.Contains(typeof(TransactionalBehavior<TRequest, TResponse>)),
-                IsHandledOnce = behaviors.Any(static behavior =>
-                    behavior.IsGenericType && behavior.GetGenericTypeDefinition() == typeof(InboxBehavior<,>)),
+                IsHandledOnce = Has(behaviors, typeof(InboxBehavior<,>)),
             };
+
+        private static bool Has(IReadOnlyList<Type> behaviors, Type definition) =>
+            behaviors.Any(behavior => behavior.IsGenericType && behavior.GetGenericTypeDefinition() == definition);
     }
 
     private sealed record Target<TRequest, TResponse>(string Name, Type HandlerType)
@@ -95,6 +99,9 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
 
     /// <summary>Whether only the leader may run the handler.</summary>
     internal bool NeedsLeader { get; init; }
+
+    /// <summary>Whether only the owner of the request's key may run the handler.</summary>
+    internal bool NeedsOwner { get; init; }
 
     internal bool IsTransactional { get; init; }
 

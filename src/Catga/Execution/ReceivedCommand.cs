@@ -20,6 +20,9 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
     /// <summary>The leadership under which the command has to run; null if it needs none.</summary>
     internal LeadershipTerm? Leadership { get; init; }
 
+    /// <summary>The ownership under which the command has to run; null if it needs none.</summary>
+    internal Ownership? Owner { get; init; }
+
     /// <summary>The value of <see cref="CommandRecording.Since"/>; null if the answer need not be recorded.</summary>
     internal long? RecordedSince { get; init; }
 

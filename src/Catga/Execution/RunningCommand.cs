@@ -27,6 +27,9 @@ internal sealed class RunningCommand(
 
     public LeadershipTerm? Leadership => leadership;
 
+    /// <summary>The ownership under which the command runs; null if it is not for the owner of a key.</summary>
+    public Ownership? Owner { get; init; }
+
     public CommandRecording? Recording => recording;
 
     /// <summary>
@@ -47,7 +50,7 @@ internal sealed class RunningCommand(
     /// <summary>Cancelled when the sender no longer waits.</summary>
     public CancellationToken SenderLeft { get; set; }
 
-    /// <summary>Cancelled when the sender no longer waits, or when this node stops leading.</summary>
+    /// <summary>Cancelled when the sender no longer waits, or when this node stops leading or owning.</summary>
     public CancellationToken Cancelled { get; set; }
 
     /// <summary>

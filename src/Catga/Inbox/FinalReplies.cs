@@ -14,12 +14,14 @@ internal static class FinalReplies
     /// </remarks>
     internal static bool Contains(CatgaError? error) =>
         error?.Code is not (CatgaErrorCodes.Unavailable or CatgaErrorCodes.TimedOut or CatgaErrorCodes.Unauthorized
-            or CatgaErrorCodes.Forbidden or CatgaErrorCodes.Uninitialized or NoLeader or NotLeader or OutcomeUnknown)
+            or CatgaErrorCodes.Forbidden or CatgaErrorCodes.Uninitialized or NoLeader or NotLeader or OutcomeUnknown
+            or NoOwner)
         && error?.Details?.ContainsKey(FormerHolder) != true;
 
     // The packages for clusters define these codes. A handler returns them when a request that it has sent needed a
-    // leader.
+    // leader or an owner.
     private const string NoLeader = "catga.no_leader";
+    private const string NoOwner = "catga.no_owner";
     private const string NotLeader = "catga.not_leader";
     private const string OutcomeUnknown = "catga.outcome_unknown";
 }

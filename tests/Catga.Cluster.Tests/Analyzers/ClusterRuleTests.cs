@@ -203,7 +203,7 @@ public sealed class ClusterRuleTests
             """);
 
         Assert.StartsWith(
-            "CATGA103: 'PutHandler' runs on the leader, where the HTTP context has only the user who sent 'Put'",
+            "CATGA103: 'PutHandler' runs on the leader or the owner, where the HTTP context has only the user who sent 'Put'",
             Assert.Single(said));
     }
 }

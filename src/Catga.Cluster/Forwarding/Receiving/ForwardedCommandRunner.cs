@@ -13,6 +13,7 @@ internal sealed class ForwardedCommandRunner(
     IHostEnvironment environment,
     IClusterCoordinator coordinator,
     CommandTargets targets,
+    OwnedKeys owned,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptions exceptions,
@@ -26,6 +27,8 @@ internal sealed class ForwardedCommandRunner(
     private readonly JsonSerializerOptions _json = messages.Value.Json;
     private readonly Lock _lock = new();
     private readonly RecordedAnswers _answersOfThisNode = new(term: 0, cluster.Value.Forwarding, clock);
+    private readonly RecordedAnswers _answersOfOwners = new(term: 0, cluster.Value.Forwarding, clock);
+    private readonly AnswerWriter _writer = new(environment, exceptions, logger);
     private RecordedAnswers? _answers;
     private int _running;
 
@@ -94,7 +97,10 @@ internal sealed class ForwardedCommandRunner(
     private async ValueTask<ForwardedAnswer> FindOrRunAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        if (targets.FindForwarded(command.Message) is not { } target)
+        CommandTarget? target = targets.FindForwarded(command.Message);
+        if (command.Owner is not null && target?.NeedsOwner != true)
+            return ForwardedAnswer.NotExecuted(ClusterErrors.UnknownMessage(command.AsSent().Message));
+        if (target is null)
             return ForwardedAnswer.NotExecuted(ClusterErrors.UnknownMessage(command.Message));
         if (command.Body.Length > _options.MaxRequestBytes
             && command.Delivery is null && !target.Type.IsAssignableTo(typeof(ICarriesMessage)))
@@ -107,8 +113,9 @@ internal sealed class ForwardedCommandRunner(
             return await begun.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
 
         ClusterStatus status = coordinator.Status;
-        if (status.LeadershipTerm is null && !command.IsForThisNode)
-            return Redirect(command, status);
+        Ownership? owner = command.Owner is { } resource ? owned.Find(resource) : null;
+        if (command.Owner is null ? status.LeadershipTerm is null && !command.IsForThisNode : owner is null)
+            return AnswerWriter.Redirect(command, status);
 
         object message;
         try
@@ -131,7 +138,7 @@ internal sealed class ForwardedCommandRunner(
             return ForwardedAnswer.NotExecuted(ReleaseCheck.Refuse(command.Message, differences));
 
         ForwardedAnswer answer =
-            await RunOnceAsync(command, target, message, status, cancellationToken).ConfigureAwait(false);
+            await RunOnceAsync(command, target, message, status, owner, cancellationToken).ConfigureAwait(false);
         if (differences is null)
             return answer;
         releases.Report(command.Message, differences);
@@ -143,6 +150,7 @@ internal sealed class ForwardedCommandRunner(
         CommandTarget target,
         object message,
         ClusterStatus status,
+        Ownership? owner,
         CancellationToken cancellationToken)
     {
         // The sender relies on the record when an answer is lost: the next leader would find it.
@@ -152,10 +160,13 @@ internal sealed class ForwardedCommandRunner(
         ReceivedCommand received = new(target, command.ToContext(), command.Body.Span)
         {
             Leadership = target.NeedsLeader ? status.LeadershipTerm : null,
+            Owner = owner,
             RecordedSince = command.RecordedSince,
             MayHaveRun = command.BegunTerm is not null,
         };
-        RecordedAnswers answers = command.IsForThisNode ? _answersOfThisNode : AnswersOf(status.Term);
+        RecordedAnswers answers = owner is not null ? _answersOfOwners
+            : command.IsForThisNode ? _answersOfThisNode
+            : AnswersOf(status.Term);
         if (answers.TryBegin(command, received.Key, out RecordedAnswer? record))
             _ = CompleteAsync(received, message, command, record!, answers);
         else if (record is null)
@@ -165,27 +176,12 @@ internal sealed class ForwardedCommandRunner(
         return await record!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    // A leader that hands over finishes its commands. Unless a transaction records an answer, no other node has it.
+    // A node that hands over finishes its commands. Unless a transaction records an answer, no other node has it.
     private RecordedAnswer? FindBegun(ForwardedCommand command, CommandTarget target) =>
         command is { BegunTerm: not null, RecordedSince: null, IsForThisNode: false }
-            ? Volatile.Read(ref _answers)?.Find(new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
+            ? (command.Owner is null ? Volatile.Read(ref _answers) : _answersOfOwners)
+                ?.Find(new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
             : null;
-
-    private static ForwardedAnswer Redirect(ForwardedCommand command, ClusterStatus view)
-    {
-        CatgaError error = view switch
-        {
-            { IsSelf: true } => ClusterErrors.NoLeader("Leadership has just changed."),
-            { IsStateLost: true } => ClusterErrors.StateLost(),
-            { LeaderEndpoint: null } => ClusterErrors.NoLeader(),
-            _ => ClusterErrors.NotLeader(view.LeaderEndpoint),
-        };
-        return ForwardedAnswer.NotExecuted(error, mayRetry: !view.IsStateLost && !command.IsForThisNode) with
-        {
-            Leader = view.LeaderEndpoint,
-            Term = view.Term,
-        };
-    }
 
     // Not cancelled with the request: the sender may have lost the connection, and ask again for the same answer.
     private async Task CompleteAsync(
@@ -203,12 +199,15 @@ internal sealed class ForwardedCommandRunner(
                 CancellationToken.None).ConfigureAwait(false);
         if (outcome.End == CommandEnd.NothingDone)
         {
-            answers.Withdraw(record, Redirect(command, coordinator.Status)); // Another attempt may run it.
+            // Another attempt may run it.
+            answers.Withdraw(record, AnswerWriter.Redirect(command, coordinator.Status));
             return;
         }
 
-        ForwardedAnswer answer = Describe(command, outcome) with { Node = coordinator.NodeId };
-        if (message is IRepeatable)
+        ForwardedAnswer answer = _writer.Describe(command, outcome) with { Node = coordinator.NodeId };
+
+        // A queue repeats a failed message with the same ID.
+        if (message is IRepeatable || (command.IsDelivery && answer.Outcome == ForwardedOutcome.Failed))
             answers.Withdraw(record, answer);
         else if (received.RecordedSince is null)
             answers.Complete(record, answer);
@@ -249,33 +248,6 @@ internal sealed class ForwardedCommandRunner(
         {
             http.HttpContext = null;
         }
-    }
-
-    private ForwardedAnswer Describe(ForwardedCommand command, CommandOutcome<byte[]> outcome) => outcome switch
-    {
-        { Exception: { } failure } => Failed(command, failure, outcome.Result.Error!),
-        { End: CommandEnd.TimedOut } => ForwardedAnswer.Unknown(command, $"The handler exceeded {command.Limit}."),
-        { End: CommandEnd.Unknown } => new() { Outcome = ForwardedOutcome.Unknown, Error = outcome.Result.Error },
-        { Result.Error: { } error } => new() { Outcome = ForwardedOutcome.Failed, Error = error },
-        _ => new() { Outcome = ForwardedOutcome.Succeeded, Value = outcome.Result.Value },
-    };
-
-    private ForwardedAnswer Failed(ForwardedCommand command, Exception failure, CatgaError error)
-    {
-        bool isRegistered = exceptions.TryWrite(failure, out string? name, out ReadOnlyMemory<byte> data);
-        if (!isRegistered)
-            ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
-
-        // The answer to a command without an origin can reach a client, which must not learn what has gone wrong.
-        return new ForwardedAnswer
-        {
-            Outcome = ForwardedOutcome.Failed,
-            Exception = name,
-            Value = isRegistered ? data : (ReadOnlyMemory<byte>?)null,
-            Error = command.Origin is not null ? error : new(error.Code, environment.IsDevelopment()
-                ? failure.ToString()
-                : "The handler failed. See the leader's log for details."),
-        };
     }
 
     private RecordedAnswers AnswersOf(long term)

@@ -11,7 +11,7 @@ internal sealed class Attempts(
     private long _term;
 
     // The term in which the leader is known to lead; 0 if it is not known. The status can name a newer leader.
-    private long _leaderTerm = leader == status.LeaderEndpoint ? status.Term : 0;
+    private long _leaderTerm = leader == status.LeaderEndpoint && command.Owner is null ? status.Term : 0;
 
     // Why the attempts have failed, as a sentence. The last one often just runs out of time.
     private string? _cause;
@@ -30,6 +30,15 @@ internal sealed class Attempts(
     /// <summary>The transport for all attempts.</summary>
     public ICommandPosts Posts => posts;
 
+    /// <summary>Finds the node for each attempt; null if the command is for the leader.</summary>
+    public IOwnerRoute? Route { get; init; }
+
+    /// <summary>The answer to the most recent attempt that did not just run out of time.</summary>
+    public ForwardedAnswer? Last { get; private set; }
+
+    /// <summary>The only node that can know what has become of the command; null if any node can run it.</summary>
+    public string? OnlyWitness => Command.RecordedSince is null ? _begunAt : null;
+
     public bool IsRetry { get; private set; }
 
     /// <summary>Whether the command may be running, and the last attempt has learned nothing about it.</summary>
@@ -38,16 +47,16 @@ internal sealed class Attempts(
     /// <summary>Whether this node runs the command if it leads.</summary>
     public bool CanRunHere { get; } = leader is null;
 
-    /// <summary>Where the next attempt goes; null when no other node is known to lead.</summary>
-    public string? Leader { get; private set; } = leader;
+    /// <summary>Where the next attempt goes; null when no other node is known to lead, or to own the key.</summary>
+    public string? Endpoint { get; set; } = leader;
 
     public TimeSpan Left => _timeout - clock.GetElapsedTime(_start);
 
     public void LookAt(ClusterStatus view)
     {
-        if (Leader is not null && view.Term < _term)
+        if (Endpoint is not null && view.Term < _term)
             return;
-        (Leader, _leaderTerm) = (view.IsSelf ? null : view.LeaderEndpoint, view.Term);
+        (Endpoint, _leaderTerm) = (view.IsSelf ? null : view.LeaderEndpoint, view.Term);
         _term = Math.Max(_term, view.Term);
     }
 
@@ -55,7 +64,7 @@ internal sealed class Attempts(
     /// <remarks>Unless a transaction has recorded the answer, no other node has it.</remarks>
     public string? TakeFormerLeader()
     {
-        if (_begunAt is not { } former || former == Leader || Command.RecordedSince is not null)
+        if (_begunAt is not { } former || former == Endpoint || Command.RecordedSince is not null)
             return null;
         _begunAt = null;
         return former;
@@ -81,6 +90,8 @@ internal sealed class Attempts(
     /// <returns>The answer as the sender sees it.</returns>
     public ForwardedAnswer Learn(ForwardedAnswer answer, bool isLast)
     {
+        if (!answer.IsLate || !isLast)
+            Last = answer;
         if (!answer.IsLate)
             _cause = answer.Failure ?? answer.Error?.Message;
         else if (_cause is null || !isLast)
@@ -93,7 +104,7 @@ internal sealed class Attempts(
             if (!Command.IsRepeatable)
                 Command = Command with { BegunTerm = Command.BegunTerm ?? _leaderTerm };
             if (!Command.IsRepeatable && answer.Failure is not null)
-                (_loss, _begunAt) = (answer.Failure, Leader);
+                (_loss, _begunAt) = (answer.Failure, Endpoint);
 
             // When the command ran, its answer is recorded, and a later leader finds it.
             bool isSafe = (Command.RecordedSince is not null || Command.IsRepeatable) && !answer.IsFinal;
@@ -107,7 +118,7 @@ internal sealed class Attempts(
             if (answer.Term >= _term)
             {
                 _term = _leaderTerm = answer.Term;
-                Leader = answer.Leader == Leader ? null : answer.Leader;
+                Endpoint = answer.Leader == Endpoint ? null : answer.Leader;
             }
 
             _cause = "No node accepted the command as the leader.";

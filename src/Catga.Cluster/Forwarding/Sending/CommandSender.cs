@@ -5,12 +5,12 @@ using Polly.Retry;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
-/// <summary>Sends a command to the leader, and again while that is safe and may help.</summary>
+/// <summary>Sends a command to the leader or to the owner of its key, and again while that is safe and may help.</summary>
 internal sealed class CommandSender(
     IClusterCoordinator coordinator,
     LeaderQueue queue,
     LeaderChanges leaderChanges,
-    CommandPosts posts,
+    ICommandPosts posts,
     ForwardedCommandRunner runner,
     HandlingNodes nodes,
     IOptions<RaftClusterConfiguration> cluster,
@@ -32,11 +32,20 @@ internal sealed class CommandSender(
         SendAsync(command, leader, customPosts: null, cancellationToken);
 
     /// <summary>Sends a command through a custom transport, or with HTTP if there is none.</summary>
+    public ValueTask<ForwardedAnswer> SendAsync(
+        ForwardedCommand command, string? leader, ICommandPosts? customPosts, CancellationToken cancellationToken) =>
+        SendAsync(command, new Destination(leader, customPosts), cancellationToken);
+
+    /// <summary>Sends a command to any destination.</summary>
     public async ValueTask<ForwardedAnswer> SendAsync(
-        ForwardedCommand command, string? leader, ICommandPosts? customPosts, CancellationToken cancellationToken)
+        ForwardedCommand command, Destination destination, CancellationToken cancellationToken)
     {
         ClusterStatus status = coordinator.Status;
-        Attempts attempts = new(runner.DemandRecord(command, status), leader, status, customPosts ?? posts, clock);
+        Attempts attempts = new(
+            runner.DemandRecord(command, status), destination.Leader, status, destination.Posts ?? posts, clock)
+        {
+            Route = destination.Owner,
+        };
 
         // A bus can allow more time than all retries take. Its command is waited for as long as it runs.
         bool hasOwnTime = command.Timeout > _options.Timeout;
@@ -103,7 +112,46 @@ internal sealed class CommandSender(
         }
     }
 
-    private async ValueTask<ForwardedAnswer> AttemptAsync(Attempts attempts, CancellationToken cancellationToken)
+    private ValueTask<ForwardedAnswer> AttemptAsync(Attempts attempts, CancellationToken cancellationToken) =>
+        attempts.Route is { } route
+            ? AskOwnerAsync(attempts, route, cancellationToken)
+            : AskLeaderAsync(attempts, cancellationToken);
+
+    private async ValueTask<ForwardedAnswer> AskOwnerAsync(
+        Attempts attempts, IOwnerRoute route, CancellationToken cancellationToken)
+    {
+        if (attempts.Left <= TimeSpan.Zero)
+            return OutOfTime(attempts);
+
+        FoundOwner found = await route.FindAsync(attempts.Left, cancellationToken).ConfigureAwait(false);
+        if (attempts.Left <= TimeSpan.Zero)
+            return OutOfTime(attempts);
+
+        // Without a recorded reply, no other node may get a command that may have begun.
+        string? witness = attempts.OnlyWitness;
+        if (witness is null && found.Refusal is { } refusal)
+            return attempts.Learn(refusal, isLast: refusal.IsLate);
+
+        attempts.Endpoint = witness ?? found.Endpoint;
+        ForwardedCommand command = attempts.Next(coordinator.Status);
+        ForwardedAnswer answer = attempts.Endpoint is { } endpoint
+            ? await PostAsync(attempts, endpoint, cancellationToken).ConfigureAwait(false)
+            : await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
+        if (answer.Node is null)
+            route.Forget();
+        if (answer.Error is { Code: ClusterErrorCodes.NoLeader } unreachable && answer.Failure is not null)
+            answer = answer with { Error = unreachable with { Code = CatgaErrorCodes.Unavailable } };
+
+        bool hasMoved = witness is not null && witness != found.Endpoint && found.Refusal?.MayRetry != true;
+        return Learn(attempts, hasMoved ? answer with { MayRetry = false } : answer);
+    }
+
+    private static ForwardedAnswer OutOfTime(Attempts attempts) => ForwardedAnswer.NotExecuted(
+        attempts.Last is { Outcome: ForwardedOutcome.NotExecuted, Error: { } error }
+            ? error
+            : CatgaError.Unavailable("No owner accepted the command in time. Nothing was done; try again."));
+
+    private async ValueTask<ForwardedAnswer> AskLeaderAsync(Attempts attempts, CancellationToken cancellationToken)
     {
         if (attempts.Left <= TimeSpan.Zero)
             return attempts.GiveUp("No leader accepted the command in time.");
@@ -113,7 +161,7 @@ internal sealed class CommandSender(
             attempts.LookAt(view); // The leader may have changed during the delay.
         if (await AskFormerLeaderAsync(attempts, view, cancellationToken).ConfigureAwait(false) is { } found)
             return found;
-        if (attempts.Leader is null)
+        if (attempts.Endpoint is null)
         {
             view = await queue.WaitAsync(attempts.Left, cancellationToken).ConfigureAwait(false);
             if (view is null)
@@ -123,7 +171,7 @@ internal sealed class CommandSender(
 
         ForwardedCommand command = attempts.Next(view);
         ForwardedAnswer answer;
-        if (attempts.Leader is { } leader)
+        if (attempts.Endpoint is { } leader)
         {
             answer = await PostAsync(attempts, leader, cancellationToken).ConfigureAwait(false);
         }
@@ -174,3 +222,9 @@ internal sealed class CommandSender(
         return attempts.Learn(answer, isLast: attempts.Command.Timeout < _options.AttemptTimeout);
     }
 }
+
+/// <summary>Where a command goes.</summary>
+/// <param name="Leader">The address of another node that leads; null if the command can also run here.</param>
+/// <param name="Posts">A custom transport; null for HTTP.</param>
+/// <param name="Owner">Finds the owner of the command's key; null if the command is for the leader.</param>
+internal readonly record struct Destination(string? Leader, ICommandPosts? Posts = null, IOwnerRoute? Owner = null);

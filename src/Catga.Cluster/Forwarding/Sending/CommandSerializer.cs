@@ -70,6 +70,7 @@ internal sealed class CommandSerializer(
             Caller = context.Caller,
             Origin = context.Origin,
             Fence = commands.Context.Fence,
+            IsDelivery = context.IsDelivery,
             User = _options.SendsUser && context.Envelope is null
                 ? ForwardedUser.Of(FindUser(), _options.UserClaims)
                 : null,
@@ -94,13 +95,17 @@ internal sealed class CommandSerializer(
             releases.Report(command.Message, differences);
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
-        if (command.NeedsFence && answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
+        if (answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
+            && (command.NeedsFence || command.Owner is not null)
             && refusal == ClusterErrors.UnknownMessage(command.AsSent().Message))
         {
+            string problem = command.Owner is null
+                ? "comes from a keyed task, but the receiver runs an earlier version of Catga that cannot check its "
+                    + "fencing token"
+                : "has [ForwardToOwner], but the owner runs a version of Catga or of the application without it";
             return refusal with
             {
-                Message = $"{command.Message} comes from a keyed task, but the receiver runs an earlier version of "
-                    + "Catga that cannot check its fencing token. Nothing was done; retry after that node is updated.",
+                Message = $"{command.Message} {problem}. Nothing was done; retry after that node is updated.",
             };
         }
 
@@ -117,7 +122,7 @@ internal sealed class CommandSerializer(
         catch (JsonException failure)
         {
             ForwardingLog.AnswerUnreadable(logger, failure, command.Message, command.CommandId);
-            return ClusterErrors.OutcomeUnknown(command.CommandId, "The leader's response cannot be read.");
+            return ClusterErrors.OutcomeUnknown(command.CommandId, $"The {command.Receiver}'s response cannot be read.");
         }
     }
 

@@ -5,8 +5,9 @@ using Catga.Cluster.Telemetry;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
-/// <summary>Forwards requests to the leader as JSON over HTTP.</summary>
+/// <summary>Forwards requests to the leader or to an owner as JSON over HTTP.</summary>
 internal sealed class HttpClusterForwarder(
+    IClusterCoordinator coordinator,
     CommandSender sender,
     CommandSerializer serializer,
     CommandCaller caller,
@@ -33,28 +34,33 @@ internal sealed class HttpClusterForwarder(
     }
 
     /// <summary>Forwards a request through a custom transport, or with HTTP if there is none.</summary>
-    public async Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
+    public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request,
         string leaderEndpoint,
         CommandContext? context,
         ICommandPosts? customPosts,
         CancellationToken cancellationToken)
-        where TRequest : IRequest<TResponse>
+        where TRequest : IRequest<TResponse> =>
+        SendAsync<TResponse>(request, new(leaderEndpoint, customPosts), context, cancellationToken);
+
+    /// <summary>Forwards a request to any destination.</summary>
+    public async Task<CatgaResult<TResponse>> SendAsync<TResponse>(
+        object request, Destination destination, CommandContext? context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         context ??= CommandContext.Of(request, _options.Timeout, caller, clock);
         if (serializer.Write(request, typeof(TResponse), context, out ForwardedCommand? command) is { } refusal)
             return refusal;
 
-        using Activity? activity = ForwardTrace.Start(command!.Message, ActivityKind.Client);
+        command!.Owner = destination.Owner?.Resource;
+        using Activity? activity = ForwardTrace.Start(command.Message, ActivityKind.Client);
         if (activity is { IdFormat: ActivityIdFormat.W3C })
             command = command with { TraceParent = activity.Id };
         long start = clock.GetTimestamp();
         ForwardedAnswer? answer = null;
         try
         {
-            answer = await sender.SendAsync(command, leaderEndpoint, customPosts, cancellationToken)
-                .ConfigureAwait(false);
+            answer = await sender.SendAsync(command, destination, cancellationToken).ConfigureAwait(false);
             return serializer.Read<TResponse>(command, answer);
         }
         finally
@@ -62,7 +68,8 @@ internal sealed class HttpClusterForwarder(
             ForwardTrace.Complete(activity, answer);
 
             // A command that this node runs itself was not forwarded.
-            if (ClusterInstruments.ForwardDuration.Enabled && !ClusterGate.IsReturned(answer?.Error, command.CommandId))
+            if (ClusterInstruments.ForwardDuration.Enabled && !ClusterGate.IsReturned(answer?.Error, command.CommandId)
+                && (command.Owner is null || answer?.Node != coordinator.NodeId))
             {
                 ClusterInstruments.ForwardDuration.Record(
                     clock.GetElapsedTime(start).TotalSeconds,

@@ -9,7 +9,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 /// </summary>
 internal sealed class NodeSender(
     IClusterCoordinator coordinator,
-    CommandPosts posts,
+    ICommandPosts posts,
     ForwardedCommandRunner runner,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock)

@@ -50,6 +50,9 @@ public sealed class ClusterGate
         _check = (forwarder as IHasForwardingCheck)?.Check;
     }
 
+    /// <summary>The requests that run on the owner of a key, even if their assembly asks for the leader.</summary>
+    internal IReadOnlySet<Type>? RequestsForOwners { get; init; }
+
     /// <summary>Explains why there is no gate.</summary>
     internal static ClusterGate Missing(string attribute) => throw new InvalidOperationException(
         $"A handler uses [{attribute}], but the application does not call AddCatgaCluster(). Add this call where you "
@@ -79,6 +82,9 @@ public sealed class ClusterGate
         where TRequest : IRequest<TResponse>
         where TNext : struct, INext<TRequest, TResponse>
     {
+        if (RequestsForOwners?.Contains(typeof(TRequest)) == true)
+            return next.InvokeAsync(request, cancellationToken);
+
         if (_commands.Running is { Leadership: { } leadership } running)
         {
             bool isItself = running.MessageType == typeof(TRequest) && running.Is(request);

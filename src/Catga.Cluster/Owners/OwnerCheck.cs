@@ -1,0 +1,68 @@
+using Catga.Cluster.Engines;
+using Catga.Dispatch;
+using Catga.Execution;
+using Catga.Inbox;
+using Catga.Starting;
+
+namespace Catga.Cluster.Owners;
+
+/// <summary>Fails startup if commands could not reach their owners, or could not run there.</summary>
+internal sealed class OwnerCheck(
+    RouteCatalog catalog,
+    OwnerRules rules,
+    IClusterEngine engine,
+    IOptions<RaftClusterConfiguration> cluster,
+    OnlyLeaderWrites? onlyLeaderWrites = null)
+    : IStartCheck
+{
+    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    {
+        HandlerRoute[] routes = [.. OwnerRules.FindRoutes(catalog)];
+        if (routes.Length > 0 && engine.FencingRefusal is { } reason)
+            report.Refuse($"[ForwardToOwner] needs locks, but this cluster cannot grant them. {reason}");
+
+        foreach (HandlerRoute route in routes)
+        {
+            try
+            {
+                foreach (string mistake in FindMistakes(route, rules.Read(route), report.IsStrict))
+                    report.Refuse($"{route.Handler.Type.Name} has [ForwardToOwner], but {mistake}");
+            }
+            catch (InvalidOperationException mistake)
+            {
+                report.Refuse(mistake.Message);
+            }
+        }
+
+        return default;
+    }
+
+    private IEnumerable<string> FindMistakes(HandlerRoute route, OwnerRule rule, bool hasDefaults)
+    {
+        ChainPart handler = route.Handler;
+        if (handler.Find<ForwardToLeaderAttribute>() is not null || handler.Find<LeaderOnlyAttribute>() is not null)
+            yield return "also [ForwardToLeader] or [LeaderOnly]. Remove one of the attributes.";
+
+        foreach (Type need in handler.Needs.Where(need => need.IsGenericType
+            && need.GetGenericTypeDefinition() == typeof(IOwnedKey<>)
+            && !rule.Type.IsAssignableTo(need.GenericTypeArguments[0])))
+        {
+            yield return $"it injects IOwnedKey<{need.GenericTypeArguments[0].Name}>. Use IOwnedKey<{rule.Type.Name}>.";
+        }
+
+        if (rule.CanOwnHere && cluster.Value.HasNoServer)
+        {
+            yield return "this process has no HTTP server, so other nodes cannot reach its keys. Host it in a "
+                + $"WebApplication, or register {rule.Name} only in processes that have a server.";
+        }
+
+        if (onlyLeaderWrites is not null && (catalog.Has(route, typeof(TransactionalBehavior<,>))
+            || catalog.Has(route, typeof(InboxBehavior<,>))))
+        {
+            yield return "only the leader can write to the replicated store. Let the handler send another command for "
+                + "its writes, and " + (hasDefaults
+                    ? "give it [NotTransactional], plus [NotHandledOnce] if its command has an ID."
+                    : "remove [Transactional] and [HandledOnce] from it.");
+        }
+    }
+}

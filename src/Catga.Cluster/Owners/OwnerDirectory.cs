@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using Catga.Background;
+using Catga.Cluster.Forwarding;
+using Catga.Cluster.Forwarding.Receiving;
+using Catga.Cluster.Forwarding.Sending;
+using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Locks;
+
+namespace Catga.Cluster.Owners;
+
+/// <summary>Finds the node that holds the lock of a key, and remembers it.</summary>
+/// <remarks>An entry can be outdated, because a node that does not own the key refuses its commands.</remarks>
+internal sealed class OwnerDirectory(
+    IKeyLocks locks, OwnedKeys owned, IClusterCoordinator coordinator, TimeProvider clock)
+{
+    private const int MostRemembered = 100_000;
+
+    private readonly ConcurrentDictionary<string, string> _nodeOfResource = new(StringComparer.Ordinal);
+    private int _added;
+
+    public IOwnerRoute RouteTo(OwnerRule rule, string key) => new Route(this, rule, key);
+
+    private ValueTask<FoundOwner> FindAsync(Route route, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        if (owned.Find(route.Resource) is not null)
+            return default;
+
+        // A command for a node that has stopped responding would have an unknown outcome, although the key has moved.
+        return _nodeOfResource.TryGetValue(route.Resource, out string? node)
+            && FindMember(node) is { IsHealthy: true } member
+            ? new(new FoundOwner(member.Endpoint))
+            : AskLeaderAsync(route, limit, cancellationToken);
+    }
+
+    private async ValueTask<FoundOwner> AskLeaderAsync(Route route, TimeSpan left, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(left, clock, cancellationToken);
+        CatgaResult<KeyHolder> answer = await locks.FindAsync(new(route.Resource), limit.Token).ConfigureAwait(false);
+        if (!answer.TryGetValue(out KeyHolder? holder, out CatgaError? error))
+        {
+            bool isFinal = error.Code is ClusterErrorCodes.UnknownMessage or ClusterErrorCodes.StateLost;
+            FoundOwner failed = Refuse(
+                isFinal ? error : ClusterErrors.NoLeader($"No leader has named the owner of {route}."), !isFinal);
+            failed.Refusal!.IsLate = limit.HasPassed;
+            return failed;
+        }
+
+        if (holder.Node is not { } node)
+            return Refuse(route, holder);
+        if (node == coordinator.NodeId)
+            return default;
+        if (FindMember(node) is not { Endpoint: not RaftClusterConfiguration.NoEndpoint } member)
+        {
+            return Refuse(
+                CatgaError.Unavailable($"{node} owns {route}, but this node knows no address of it. Nothing was done."),
+                mayRetry: true);
+        }
+
+        // Keys that are gone leave entries behind. Those in use cost one more request each.
+        if (Interlocked.Increment(ref _added) % MostRemembered == 0 && _nodeOfResource.Count > MostRemembered)
+            _nodeOfResource.Clear();
+        _nodeOfResource[route.Resource] = node;
+        return new(member.Endpoint);
+    }
+
+    private static FoundOwner Refuse(Route route, KeyHolder holder) => route.Rule switch
+    {
+        { IsClaimed: true } => Refuse(
+            ClusterErrors.NoOwner($"No node has claimed {route}."), holder.IsInGracePeriod || holder.IsWanted),
+        { FixedKeys: { } keys } when !keys.Contains(route.Key) && !holder.IsInGracePeriod => Refuse(
+            ClusterErrors.NoOwner($"No node runs {route}, and AddSingletonTasks does not list it."), mayRetry: false),
+        _ => Refuse(ClusterErrors.NoOwner($"No node runs {route}."), mayRetry: true),
+    };
+
+    private static FoundOwner Refuse(CatgaError error, bool mayRetry) =>
+        new(Endpoint: null, ForwardedAnswer.NotExecuted(error, mayRetry));
+
+    private ClusterMember? FindMember(string node) =>
+        coordinator.Members.FirstOrDefault(member => member.NodeId == node);
+
+    private sealed class Route(OwnerDirectory directory, OwnerRule rule, string key) : IOwnerRoute
+    {
+        public OwnerRule Rule => rule;
+
+        public string Key => key;
+
+        public string Resource { get; } = rule.LockOf(key);
+
+        public ValueTask<FoundOwner> FindAsync(TimeSpan limit, CancellationToken cancellationToken) =>
+            directory.FindAsync(this, limit, cancellationToken);
+
+        public void Forget() => directory._nodeOfResource.TryRemove(Resource, out _);
+
+        public override string ToString() => $"the key '{VisibleText.Escape(key)}' of {rule.Name}";
+    }
+}

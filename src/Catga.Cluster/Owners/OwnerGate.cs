@@ -1,0 +1,77 @@
+using Catga.Cluster.Forwarding.Sending;
+using Catga.Cluster.KeyedTasks;
+using Catga.Execution;
+
+namespace Catga.Cluster.Owners;
+
+/// <summary>Sends requests to the owners of their keys.</summary>
+/// <remarks>
+/// A request for a key of this node takes the same way, without the network. So its handler has the same scope,
+/// transaction, deadline and errors, whichever node owns the key.
+/// </remarks>
+internal sealed class OwnerGate(
+    OwnerRules rules,
+    OwnerDirectory directory,
+    HttpClusterForwarder forwarder,
+    CommandScope commands,
+    CommandCaller caller,
+    IOptions<RaftClusterConfiguration> cluster,
+    TimeProvider clock)
+    : IOwnerGate
+{
+    private readonly TimeSpan _timeout = cluster.Value.Forwarding.Timeout;
+
+    public ValueTask<CatgaResult<TResponse>>? SendUnlessAdmitted<TResponse>(
+        object request, Type messageType, CancellationToken cancellationToken)
+    {
+        RunningCommand? running = commands.Running;
+        bool isItself = running?.MessageType == messageType && running.Is(request);
+        if (isItself && running!.Owner is not null)
+            return null;
+
+        OwnerRule rule = rules.Of(messageType);
+        string? key = rule.KeyOf(request);
+        if (KeyList.FindFault(key) is { } fault)
+        {
+            return new ValueTask<CatgaResult<TResponse>>(CatgaError.Invalid(
+                $"{messageType.Name} was not sent, because its {rule.Member.Name} is not a valid key: {fault}."));
+        }
+
+        // What a handler sends to its own key shares its admission. Otherwise, a hand-over would wait for itself.
+        IOwnerRoute route = directory.RouteTo(rule, key!);
+        if (running?.Owner?.Resource == route.Resource)
+            return null;
+
+        // The owner can change data even if the sender's own transaction does not commit.
+        running?.Reach(CommandProgress.MayHaveChangedData);
+        CommandContext context = isItself ? PassOn(running!) : CommandContext.Of(request, _timeout, caller, clock);
+        Destination destination = new(Leader: null, Owner: route);
+        return forwarder.Check.CheckRequest(request) is { } refusal
+            ? new ValueTask<CatgaResult<TResponse>>(refusal)
+            : new(forwarder.SendAsync<TResponse>(request, destination, context, cancellationToken));
+    }
+
+    // A job or a bus repeats its command with the same ID, under which the owner records the reply.
+    private CommandContext PassOn(RunningCommand received) => received.Context with
+    {
+        Timeout = received.Context.Timeout > TimeSpan.Zero ? received.Context.Timeout : _timeout,
+        IsDelivery = commands.Context.IsDelivery,
+    };
+}
+
+/// <summary>Reads the owner from the command that is running.</summary>
+internal sealed class OwnedKey<TOwner>(CommandScope commands) : IOwnedKey<TOwner>
+    where TOwner : class
+{
+    public string Key => Owner.Fence.Key;
+
+    public TOwner State => (TOwner)Owner.State;
+
+    public FencingToken FencingToken => new(Owner.Fence.Token);
+
+    private Ownership Owner => commands.Running?.Owner is { State: TOwner } owner
+        ? owner
+        : throw new InvalidOperationException(
+            $"IOwnedKey<{typeof(TOwner).Name}> has a value only while a handler with "
+            + $"[ForwardToOwner<{typeof(TOwner).Name}>] runs. Read it in HandleAsync, not in a constructor.");
+}
