@@ -1,4 +1,5 @@
 using System.Globalization;
+using Catga.Forward.Load.Loads;
 using Catga.Forward.Load.Node;
 using Catga.Raft.Load.Clusters;
 using Catga.Raft.Load.Reporting;
@@ -32,11 +33,21 @@ internal sealed class LoadedCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether the follower that does not measure has claimed the key of <see cref="ForOwner"/>.</summary>
+    public bool HasOwner { get; private set; }
+
+    /// <summary>The requests that the measuring node has sent to the leader during all loads for the owner.</summary>
+    public int LeaderRequestsForOwner { get; private set; }
+
     public static async Task<LoadedCluster> StartAsync(
         string program, string folder, CancellationToken cancellationToken)
     {
         LoadedCluster cluster = new(program, folder);
-        await cluster.FindFollowerAsync(cancellationToken);
+        (Uri follower, string leader) = await cluster.FindFollowerAsync(cancellationToken);
+        Uri owner = cluster._endpoints.Single(each => each != follower && each != new Uri(leader));
+        using HttpResponseMessage claimed =
+            await cluster._http.PostAsync(new Uri(owner, NodePaths.Claim), content: null, cancellationToken);
+        cluster.HasOwner = claimed.IsSuccessStatusCode;
         return cluster;
     }
 
@@ -48,9 +59,13 @@ internal sealed class LoadedCluster : IAsyncDisposable
         string query = string.Create(
             CultureInfo.InvariantCulture,
             $"{NodePaths.Load}?target={target}&leader={leader}&inFlight={inFlight}&seconds={seconds}");
+        Uri counter = new(follower, $"{NodePaths.LeaderRequests}?port={new Uri(leader).Port}");
+        int before = await _http.GetFromJsonAsync<int>(counter, cancellationToken);
         using HttpResponseMessage response = await _http.PostAsync(
             new Uri(follower, query), content: null, cancellationToken);
         response.EnsureSuccessStatusCode();
+        if (target == LoadTargets.Owner)
+            LeaderRequestsForOwner += await _http.GetFromJsonAsync<int>(counter, cancellationToken) - before;
         return (await response.Content.ReadFromJsonAsync<Measurement>(cancellationToken))!;
     }
 

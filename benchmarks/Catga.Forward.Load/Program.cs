@@ -23,6 +23,7 @@ try
     ILookup<LoadedCluster, Measurement> rounds =
         await Rounds.RunAsync(other is null ? [own] : [own, other], settings, CancellationToken.None);
     LoadTable.Write(Console.Out, rounds[own]);
+    Console.WriteLine($"Requests to the leader for all commands to the owner: {own.LeaderRequestsForOwner}");
     if (other is not null)
         LoadTable.WriteComparison(Console.Out, rounds[own], rounds[other]);
 }

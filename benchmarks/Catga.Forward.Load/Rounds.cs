@@ -15,6 +15,7 @@ internal static class Rounds
             .. from inFlight in settings.InFlight
             from target in LoadTargets.All
             from cluster in clusters
+            where target != LoadTargets.Owner || cluster.HasOwner
             select (inFlight, target, cluster),
         ];
         foreach ((int inFlight, string target, LoadedCluster cluster) in loads)

@@ -33,6 +33,9 @@ return await ShopNode.RunAsync(builder, args, app =>
     app.MapGet<ListOrders>("/orders");
     app.MapGet<GetStatistics>("/stats");
 
+    // This handler has [ForwardToOwner], so it runs on the node that has the carrier's feed.
+    app.MapGet<GetFeedStatus>("/carriers/{carrier}");
+
     // This handler has [LeaderOnly], so the other nodes refuse it.
     app.MapPost("/admin/purge", async (IMediator mediator, CancellationToken left) =>
         (await mediator.SendAsync(new PurgeOrders(), left))

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Catga.Cluster;
+using Catga.Cluster.Forwarding.Receiving;
 using Catga.Jobs;
 using Catga.Testing.Clusters;
 using Catga.Testing.Engines;
@@ -112,6 +113,14 @@ public sealed class TestCluster : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(node);
         using CancellationTokenSource limit = new(LongestStop);
         await node.Application.StopAsync(limit.Token).ConfigureAwait(false);
+
+        // Unlike Kestrel, the test server does not wait for responses, such as those of the owners' last commands.
+        if (node.Services.GetRequiredService<OwnedKeys>().HaveHandlers)
+        {
+            await node.Services.GetRequiredService<HostedNode>().Requests.WhenIdleAsync().WaitAsync(limit.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         Kill(node);
     }
 

@@ -10,6 +10,7 @@ internal sealed class LoadTargets(ISender sender) : IDisposable
     public const string Bare = "bare";
     public const string Typed = "typed";
     public const string Forward = "forward";
+    public const string Owner = "owner";
     public const string PostedWrite = "posted-write";
     public const string Write = "write";
 
@@ -19,13 +20,14 @@ internal sealed class LoadTargets(ISender sender) : IDisposable
     private int _written;
     private readonly byte[] _body = JsonSerializer.SerializeToUtf8Bytes(Nothing.Example, NodeJson.Default.Nothing);
 
-    public static IReadOnlyList<string> All { get; } = [Bare, Typed, Forward, PostedWrite, Write];
+    public static IReadOnlyList<string> All { get; } = [Bare, Typed, Forward, Owner, PostedWrite, Write];
 
     public Func<CancellationToken, ValueTask<bool>> Find(string target, Uri leader) => target switch
     {
         Bare => cancellationToken => PostBytesAsync(new Uri(leader, NodePaths.Bare), cancellationToken),
         Typed => cancellationToken => PostTypedAsync(new Uri(leader, NodePaths.Typed), cancellationToken),
         Forward => SendAsync,
+        Owner => SendToOwnerAsync,
         PostedWrite => cancellationToken => PostWriteAsync(new Uri(leader, NodePaths.Write), cancellationToken),
         Write => WriteAsync,
         _ => throw new ArgumentOutOfRangeException(nameof(target), target, "No such target."),
@@ -62,6 +64,9 @@ internal sealed class LoadTargets(ISender sender) : IDisposable
         CatgaResult<Done> result = await sender.SendAsync(Nothing.Example, cancellationToken);
         return result.IsSuccess;
     }
+
+    private async ValueTask<bool> SendToOwnerAsync(CancellationToken cancellationToken) =>
+        (await sender.SendAsync(ForOwner.Example, cancellationToken)).IsSuccess;
 
     private async ValueTask<bool> WriteAsync(CancellationToken cancellationToken) =>
         (await sender.SendAsync(NextWrite(), cancellationToken)).IsSuccess;

@@ -5,6 +5,7 @@ namespace Catga.Forward.Load.Node;
 /// <summary>Both ways use the same generated code for JSON.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(Nothing))]
+[JsonSerializable(typeof(ForOwner))]
 [JsonSerializable(typeof(Done))]
 [JsonSerializable(typeof(WriteNumber))]
 [JsonSerializable(typeof(int))]

@@ -5,6 +5,10 @@ internal static class NodePaths
 {
     public const string Status = "/status";
     public const string Load = "/load";
+    public const string Claim = "/claim";
+
+    /// <summary>How many requests this node has sent to the leader for forwarded commands.</summary>
+    public const string LeaderRequests = "/leader-requests";
 
     /// <summary>Reads a body to its end and answers bytes that never change.</summary>
     public const string Bare = "/bare";

@@ -25,8 +25,21 @@ internal static class NodeProgram
         builder.Services.ConfigureHttpJsonOptions(
             options => options.SerializerOptions.TypeInfoResolverChain.Insert(0, NodeJson.Default));
         builder.Services.AddSingleton<LoadTargets>();
+        LeaderRequests toLeader = new();
+        builder.Services.AddHttpClient(ForwardingOptions.HttpClientName).AddHttpMessageHandler(toLeader.CreateHandler);
+#if OWNERS
+        ForOwnerHandler.AddClaims(builder.Services);
+#endif
 
         WebApplication app = builder.Build();
+#if OWNERS
+        ForOwnerHandler.MapClaim(app);
+#endif
+        app.MapGet(NodePaths.LeaderRequests, (int port) =>
+        {
+            toLeader.Port = port;
+            return toLeader.Count;
+        });
         app.MapPost(NodePaths.Bare, (RequestDelegate)AnswerAsync);
         app.MapPost(NodePaths.Typed, (Nothing command) => TypedResults.Ok(new Done(command.Number == 42)));
         app.MapPost(NodePaths.Write, async (WriteNumber command, ISender sender, CancellationToken cancellationToken) =>

@@ -38,7 +38,8 @@ internal static class LoadTable
         writer.WriteLine();
         writer.WriteLine("| requests/s beside the other build | in flight | median ratio | lowest | highest |");
         writer.WriteLine("|---|---:|---:|---:|---:|");
-        foreach (var load in own.Zip(other).GroupBy(pair => (pair.First.Target, pair.First.InFlight)))
+        foreach (var load in own.Where(each => other.Any(same => same.Target == each.Target)).Zip(other)
+            .GroupBy(pair => (pair.First.Target, pair.First.InFlight)))
         {
             double[] ratios =
                 [.. load.Select(pair => pair.First.WritesPerSecond / pair.Second.WritesPerSecond).Order()];
@@ -61,6 +62,7 @@ internal static class LoadTable
         LoadTargets.Typed => "`HttpClient` POST of an object as JSON, to a minimal API",
         LoadTargets.PostedWrite => "`HttpClient` POST to an endpoint of the leader that writes to the store",
         LoadTargets.Write => "`SendAsync` of a `[ForwardToLeader]` command that writes to the store",
+        LoadTargets.Owner => "`SendAsync` of a `[ForwardToOwner]` command, to the other follower",
         _ => "`SendAsync` of a `[ForwardToLeader]` command",
     };
 }

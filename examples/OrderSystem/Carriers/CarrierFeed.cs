@@ -6,12 +6,21 @@ namespace OrderSystem.Carriers;
 /// <summary>Follows the parcels of one carrier. Each carrier has one such task, on one of the nodes.</summary>
 internal sealed partial class CarrierFeed(ILogger<CarrierFeed> logger) : IKeyedTask
 {
+    private int _polls;
+
+    /// <summary>How often this task has asked its carrier. Only the memory of its node has this number.</summary>
+    public int Polls => Volatile.Read(ref _polls);
+
     public async Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
     {
         // A real shop would ask the carrier here, and send a command for each parcel that has arrived.
         using PeriodicTimer timer = new(TimeSpan.FromSeconds(10));
-        while (await timer.WaitForNextTickAsync(cancellationToken))
+        do
+        {
+            Interlocked.Increment(ref _polls);
             LogPoll(key);
+        }
+        while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 
     [LoggerMessage(LogLevel.Debug, "Asking {Carrier} for news of its parcels")]

@@ -15,8 +15,16 @@ internal sealed class OwnerRules(
     private FrozenDictionary<Type, OwnerRule>? _byRequest;
 
     /// <summary>Lists the requests whose handlers have the attribute.</summary>
-    public static IEnumerable<HandlerRoute> FindRoutes(RouteCatalog catalog) => catalog.Routes.OfType<HandlerRoute>()
-        .Where(static route => Array.Exists(route.Behaviors, part => part.Is(typeof(ForwardToOwnerBehavior<,>))));
+    public static IEnumerable<HandlerRoute> FindRoutes(RouteCatalog catalog)
+    {
+        // Merging the behaviors of all requests would slow down the startup of every application.
+        bool isAddedByHand = catalog.RunTimeBehaviors.Any(static each => IsBehavior(each.Service));
+        return catalog.Routes.OfType<HandlerRoute>()
+            .Where(route => Array.Exists(isAddedByHand ? catalog.BehaviorsOf(route) : route.Behaviors, IsBehavior));
+
+        static bool IsBehavior(ChainPart part) =>
+            part.Type.IsGenericType && part.Type.GetGenericTypeDefinition() == typeof(ForwardToOwnerBehavior<,>);
+    }
 
     /// <summary>Returns the rule of a request.</summary>
     /// <exception cref="InvalidOperationException">An attribute is wrong, which also fails startup.</exception>

@@ -39,7 +39,11 @@ internal sealed class ApplicationFactory(
 }
 
 /// <summary>The node to which a container belongs.</summary>
-internal sealed record HostedNode(FakeNode Node);
+internal sealed record HostedNode(FakeNode Node)
+{
+    /// <summary>The HTTP requests that the node is handling.</summary>
+    public AdmittedWork Requests { get; } = new(CancellationToken.None);
+}
 
 /// <summary>Aborts the requests that a node handles when it dies, so that nobody waits for the answers.</summary>
 internal sealed class ConnectionLoss(HostedNode here) : IStartupFilter
@@ -48,6 +52,7 @@ internal sealed class ConnectionLoss(HostedNode here) : IStartupFilter
     {
         application.Use(following => async context =>
         {
+            using IDisposable request = here.Requests.Enter();
             using CancellationTokenRegistration death = here.Node.Death.Register(context.Abort);
             await following(context).ConfigureAwait(false);
         });

@@ -14,7 +14,7 @@ public sealed class StoppingTests
         node.Host.Leads(term: 3);
         node.Host.Transferring = () => throw new IOException("The other node has gone.");
 
-        await new HandOverOnStop(node.Coordinator, NullLogger<HandOverOnStop>.Instance)
+        await new HandOverOnStop(node.Coordinator, NullLogger<HandOverOnStop>.Instance, keys: [])
             .StoppingAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(1, node.Host.Transfers);

@@ -69,6 +69,31 @@ public sealed class WatchingTheTasks(Browser browser)
         Assert.Empty(window.Errors);
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task The_page_finds_claimed_keys_and_does_not_list_them_as_locks()
+    {
+        await using DashboardApplication application = await DashboardApplication.StartAsync(
+            "Development",
+            configure: services => services.AddKeyClaims<Uri>("Charger")
+                .Configure<LockOptions>(locks => locks.TimeToLive = TimeSpan.FromSeconds(2)));
+        IKeyClaims<Uri> claims = application.Services.GetRequiredService<IKeyClaims<Uri>>();
+        await Task.WhenAll(Enumerable.Range(100, 50).Select(number => $"site/{number}").Append("<b>bold</b>")
+            .Select(key => claims.ClaimAsync(key, application.Http.BaseAddress!, TestContext.Current.CancellationToken)));
+
+        await using BrowserWindow window =
+            await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga#nodes"));
+
+        await Expect(window.Page.Locator("#claims strong")).ToHaveTextAsync(
+            $"Charger on {application.Services.GetRequiredService<IClusterCoordinator>().NodeId}: 51 keys");
+        await Expect(window.Page.Locator("#claims span")).ToContainTextAsync("<b>bold</b>, site/100");
+        await Expect(window.Page.Locator("#claims span")).ToContainTextAsync("and 11 more");
+        await Expect(window.Page.Locator("#no-locks")).ToBeVisibleAsync();
+        await window.Page.GetByLabel("Find a claimed key").FillAsync("149");
+        await Expect(window.Page.Locator("#claims span")).ToHaveTextAsync("site/149");
+        Assert.Empty(window.Errors);
+    }
+
     private sealed class FeedReader : IKeyedTask
     {
         public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken) =>

@@ -1,0 +1,115 @@
+using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Tests.Analyzers;
+using Catga.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Catga.Cluster.Tests.Owners;
+
+public sealed class OwnerMistakeTests
+{
+    [Theory]
+    [InlineData("string Id", "Id", null)]
+    [InlineData("Guid? Id", "Id", null)]
+    [InlineData("long Id", "Id", null)]
+    [InlineData("DayOfWeek Id", "Id", null)]
+    [InlineData("string Id", "Tenant", null)]
+    [InlineData("string Id", "id", "'Ping' has no public property 'id'")]
+    [InlineData("string Id", "Hidden", "'Ping' has no public property 'Hidden'")]
+    [InlineData("decimal Id", "Id", "'Ping.Id' is a 'decimal', but a key must be")]
+    public async Task The_build_checks_the_key(string parameter, string member, string? expected)
+    {
+        string[] said = await ClusterAnalyzerTest.SayAboutAsync($$"""
+            public abstract record OfTenant { public string Tenant => "t"; }
+            public sealed record Ping({{parameter}}) : OfTenant, IQuery<int> { internal string Hidden => ""; }
+
+            [ForwardToOwner<object>("{{member}}")]
+            public sealed class PingHandler : IRequestHandler<Ping, int>
+            {
+                public ValueTask<CatgaResult<int>> HandleAsync(Ping request, CancellationToken token) => new(1);
+            }
+            """);
+
+        if (expected is null)
+            Assert.Empty(said);
+        else
+            Assert.StartsWith($"CATGA106: [ForwardToOwner] on 'PingHandler' is not valid: {expected}", Assert.Single(said));
+    }
+
+    [Fact]
+    public async Task The_build_refuses_the_attribute_on_another_class() => Assert.EndsWith(
+        "the class handles no command or query",
+        Assert.Single(await ClusterAnalyzerTest.SayAboutAsync("""[ForwardToOwner<object>("Id")] public sealed record Ping(string Id);""")));
+
+    [Fact]
+    public Task Startup_names_a_type_that_is_not_registered() => AssertRefusedAsync(
+        services => services.AddForOwner<ReadMeter, UnknownOwner>(), "call AddKeyClaims<Uri>()");
+
+    [Fact]
+    public Task Startup_names_a_transaction_in_the_replicated_store() => AssertRefusedAsync(
+        services => services.AddPipelineBehavior<Unlock, string, TransactionalBehavior<Unlock, string>>(BehaviorOrder.Transaction),
+        "UnlockHandler has [ForwardToOwner], but only the leader can write to the replicated store.");
+
+    [Fact]
+    public Task Startup_names_a_task_with_several_names() => AssertRefusedAsync(
+        services => services.AddSingletonTasks<Meter>(["west"], "Spare"), "several names: Meter, Spare. Set TaskName");
+
+    [Fact]
+    public Task Startup_names_attributes_and_services_that_contradict_the_owner() => AssertRefusedAsync(
+        services => services.AddForOwner<ReadMeter, Contradicting>(),
+        "also [ForwardToLeader] or [LeaderOnly]",
+        "it injects IOwnedKey<Charger>. Use IOwnedKey<Meter>.");
+
+    [Fact]
+    public async Task Claims_without_a_cluster_fail_startup()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddKeyClaims<Charger>();
+        using IHost host = builder.Build();
+
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync(TestContext.Current.CancellationToken));
+
+        Assert.Contains("AddKeyClaims() needs a cluster. Call AddCatgaCluster()", failure.Message);
+    }
+
+    [Fact]
+    public async Task An_owner_without_the_attribute_refuses_the_command()
+    {
+        int started = 0;
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            services => _ = started++ == 0
+                ? services.AddKeyClaims<Charger>().AddForOwner<Unlock, UnlockHandler>()
+                : services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>(),
+            cancellationToken: TestContext.Current.CancellationToken);
+        Charger charger = new("a");
+        await cluster.Nodes[1].ClaimAsync("a", charger);
+
+        CatgaError? error = (await cluster.Nodes[0].SendAsync(new Unlock("a"), TestContext.Current.CancellationToken)).Error;
+
+        Assert.Equal(ClusterErrorCodes.UnknownMessage, error?.Code);
+        Assert.Contains("the owner runs a version of Catga or of the application without it", error?.Message);
+        Assert.Empty(charger.Users);
+    }
+
+    private static async Task AssertRefusedAsync(Action<IServiceCollection> configure, params string[] expected)
+    {
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => Chargers.StartAsync(nodes: 1, configure));
+
+        Assert.All(expected, text => Assert.Contains(text, failure.Message));
+    }
+
+    [NotRegistered]
+    [ForwardToOwner<Uri>(nameof(ReadMeter.Site))]
+    private sealed class UnknownOwner : IRequestHandler<ReadMeter, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(ReadMeter request, CancellationToken cancellationToken) => new("");
+    }
+
+    [NotRegistered]
+    [LeaderOnly]
+    [ForwardToOwner<Meter>(nameof(ReadMeter.Site))]
+    private sealed class Contradicting(IOwnedKey<Charger> charger) : IRequestHandler<ReadMeter, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(ReadMeter request, CancellationToken cancellationToken) => new(charger.Key);
+    }
+}
