@@ -160,7 +160,7 @@ internal sealed class SnapshotReader(
 
         // A leader of an earlier release also lists the locks of keyed tasks.
         return answer.TryGetValue(out IReadOnlyList<HeldLock>? held, out CatgaError? error)
-            ? [.. held.Where(each => !HolderList.Includes(each))]
+            ? [.. held.Where(each => !HolderList.Includes(each.Resource))]
             : error.Code == CatgaErrorCodes.Invalid ? null // This engine has no locks.
             : [];
     }
