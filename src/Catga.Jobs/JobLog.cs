@@ -126,6 +126,10 @@ internal static partial class JobLog
             + "queue from a handler that fails, use CurrentRun.HoldQueue")]
     internal static partial void PauseRolledBack(ILogger logger, string queue);
 
+    [LoggerMessage(EventId = 4548, Level = LogLevel.Warning,
+        Message = "A transaction paused or resumed the queue {Queue}, but Catga could not read whether it committed")]
+    internal static partial void PauseNotRead(ILogger logger, Exception exception, string queue);
+
     [LoggerMessage(EventId = 4544, Level = LogLevel.Warning,
         Message = "The handler of {Message} holds the queue {Queue} for {Time}")]
     internal static partial void QueueHeld(ILogger logger, string message, string queue, TimeSpan time);

@@ -1,6 +1,7 @@
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.KeyedTasks;
 using Catga.Execution;
+using Catga.Starting;
 
 namespace Catga.Cluster.Owners;
 
@@ -15,8 +16,10 @@ internal sealed class OwnerGate(
     HttpClusterForwarder forwarder,
     CommandScope commands,
     CommandCaller caller,
+    CommandTargets targets,
     IOptions<RaftClusterConfiguration> cluster,
-    TimeProvider clock)
+    TimeProvider clock,
+    Pitfalls? pitfalls = null)
     : IOwnerGate
 {
     private readonly TimeSpan _timeout = cluster.Value.Forwarding.Timeout;
@@ -41,6 +44,15 @@ internal sealed class OwnerGate(
         IOwnerRoute route = directory.RouteTo(rule, key!);
         if (running?.Owner?.Resource == route.Resource)
             return null;
+
+        if (commands.Context.Transaction is not null && targets.Find(messageType) is { IsTransactional: true })
+        {
+            pitfalls?.Warn(
+                WarningCode.OwnerCommitsSeparately,
+                $"A transaction sends {messageType.Name}, which commits separately on the owner of its key. A rollback "
+                + "does not undo it, and it waits for the sender's locks, which with SQLite cover the whole database. "
+                + "Enqueue the command, or send it after the commit.");
+        }
 
         // The owner can change data even if the sender's own transaction does not commit.
         running?.Reach(CommandProgress.MayHaveChangedData);

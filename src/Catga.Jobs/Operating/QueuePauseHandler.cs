@@ -58,8 +58,18 @@ internal sealed class QueuePauseHandler(
         using (ExecutionContext.SuppressFlow())
             _ = Task.Run(ReadAsync);
 
-        async Task ReadAsync() =>
-            Log(request, IsDone(request, await FindAsync(request.Queue, CancellationToken.None).ConfigureAwait(false)));
+        async Task ReadAsync()
+        {
+            try
+            {
+                WorkMark mark = await FindAsync(request.Queue, CancellationToken.None).ConfigureAwait(false);
+                Log(request, IsDone(request, mark));
+            }
+            catch (Exception failure)
+            {
+                JobLog.PauseNotRead(logger, failure, request.Queue);
+            }
+        }
     }
 
     private void Log(PauseQueue request, bool isStored)

@@ -326,6 +326,9 @@ internal enum WarningCode
     /// <summary>The engine does not support Cluster:QuickTakeover.</summary>
     QuickTakeoverIgnored = 7904,
 
+    /// <summary>A transaction sends a command that commits separately on the owner of its key.</summary>
+    OwnerCommitsSeparately = 7905,
+
     /// <summary>A command handler injects a DbContext, which the replicated store does not save.</summary>
     ContextWithReplicatedStore = 7921,
 
