@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Catga.Jobs.Tests.Simulation.Keys;
 using Catga.Jobs.Tests.Simulation.Memory;
+using Catga.Jobs.Tests.Simulation.Owners;
 using Catga.Jobs.Tests.Simulation.Scenarios;
 using Catga.Jobs.Tests.Simulation.Worlds;
 using Microsoft.Extensions.Configuration;
@@ -35,6 +36,7 @@ internal static class Program
         (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
         (string subject, int refused) = (options["subject"] ?? "work", 0);
+        Tally tally = new();
         for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
             World world = new(first + (done * options.GetValue("step", 1)));
@@ -43,6 +45,10 @@ internal static class Program
                 KeyScenario keys = new(world);
                 await keys.RunAsync();
                 refused += keys.Refused;
+            }
+            else if (subject == "owners")
+            {
+                await new OwnerScenario(world, tally).RunAsync();
             }
             else
             {
@@ -63,6 +69,8 @@ internal static class Program
             Console.WriteLine($"{done} seeds, {failures} with a violation, {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s");
         if (only is null && subject == "keys")
             Console.WriteLine($"{refused} commits of former holders were refused");
+        if (only is null && subject == "owners")
+            Console.WriteLine(tally);
         return failures == 0 ? 0 : 1;
     }
 }

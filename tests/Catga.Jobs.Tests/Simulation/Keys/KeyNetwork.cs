@@ -5,14 +5,13 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 
 namespace Catga.Jobs.Tests.Simulation.Keys;
 
-/// <summary>Carries the requests of one node to the leader, to other nodes and to the store.</summary>
+/// <summary>Carries the requests of one node to the leader and to other nodes.</summary>
 [NotRegistered]
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
     : IRequestHandler<LockBatch, LockBatchReply>,
     IRequestHandler<LockRequest, LockReply>,
-    IClusterMessenger,
-    IKeyFences
+    IClusterMessenger
 {
     private static readonly CatgaError Unknown = ClusterErrors.UnknownMessage("of a later release");
 
@@ -57,15 +56,6 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
         return new(nodeId, MessageOutcome.Executed, (CatgaResult<TResponse>)(object)answer);
     }
 
-    public Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeStoreAsync(
-        () => scenario.Raise(fence)).WaitAsync(cancellationToken);
-
-    public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeStoreAsync(() =>
-    {
-        scenario.Remove(fence);
-        return null;
-    }).WaitAsync(cancellationToken);
-
     public ValueTask<IReadOnlyList<NodeAnswer<TResponse>>> SendToAllAsync<TResponse>(
         IRequest<TResponse> request, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
@@ -78,18 +68,6 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
 
     public ValueTask<IReadOnlyList<NodeAnswer<Unit>>> PublishToAllAsync(
         INotification notification, CancellationToken cancellationToken = default) => throw new NotSupportedException();
-
-    private Task TravelAsync(VirtualClock to) =>
-        to.PassAsync(World.UpTo(World.Chance(World.Slowness) ? 8 : 0.01), CancellationToken.None);
-
-    private async Task<CatgaError?> ChangeStoreAsync(Func<CatgaError?> change)
-    {
-        // A slow store gives former holders the time to commit, if a task does not wait for its fence.
-        await World.PassAsync(World.UpTo(World.Chance(World.Slowness * 10) ? 8 : 0.01));
-        CatgaError? refusal = change();
-        await TravelAsync(sender.Clock);
-        return World.Chance(World.Failures) ? throw new IOException("The answer of the store is lost.") : refusal;
-    }
 
     private ValueTask<CatgaResult<T>> AskLeaderAsync<T>(
         Func<KeyNode, LockService, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken) =>
@@ -107,14 +85,13 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
         async Task<CatgaResult<T>> DeliverAsync()
         {
             CatgaResult<T> answer = CatgaError.Unavailable("The request is lost.");
-            if (receiver is not null && !sender.IsDead && !World.Chance(World.Failures)
-                && (receiver == sender || !(sender.IsSeparated || receiver.IsSeparated)))
+            if (receiver is not null && !sender.IsDead && !World.Chance(World.Failures) && sender.IsConnectedTo(receiver))
             {
-                await TravelAsync(receiver.Clock);
+                await receiver.ReachAsync(CancellationToken.None);
                 answer = await ask(receiver);
             }
 
-            await TravelAsync(sender.Clock);
+            await sender.ReachAsync(CancellationToken.None);
             return World.Chance(World.Failures) ? CatgaError.Unavailable("The answer is lost.") : answer;
         }
     }

@@ -6,27 +6,24 @@ using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Operations;
+using Catga.Jobs.Tests.Simulation.Clusters;
 using Catga.Jobs.Tests.Simulation.Worlds;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Catga.Jobs.Tests.Simulation.Keys;
 
-/// <summary>A process of a <see cref="KeyScenario"/>, and the engine that tells it who leads.</summary>
-[System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "A killed process disposes nothing.")]
-internal sealed class KeyNode : IClusterEngine
+/// <summary>A process of a <see cref="KeyScenario"/>.</summary>
+internal sealed class KeyNode : ClusterNode
 {
     private readonly KeyScenario _scenario;
-    private readonly World _world;
     private readonly KeyedTaskHost? _host;
-    private CancellationTokenSource? _leading;
-    private TimeSpan _separatedUntil;
 
     internal KeyNode(KeyScenario scenario, string name, bool hasTask, bool isEarlierRelease)
+        : base(scenario, name)
     {
-        (_scenario, _world, Name, IsEarlierRelease) = (scenario, scenario.World, name, isEarlierRelease);
-        Clock = new(_world.Time);
-        _world.Note($"{name} starts{(isEarlierRelease ? " with an earlier release" : hasTask ? "" : " without the task")}");
+        (_scenario, IsEarlierRelease) = (scenario, isEarlierRelease);
+        World.Note($"{name} starts{(isEarlierRelease ? " with an earlier release" : hasTask ? "" : " without the task")}");
         IServiceCollection services = new ServiceCollection()
             .AddOptions()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
@@ -35,7 +32,7 @@ internal sealed class KeyNode : IClusterEngine
             .AddSingleton(this)
             .AddSingleton<IClusterEngine>(this)
             .AddSingleton<IClusterMessenger, KeyNetwork>()
-            .AddSingleton<IKeyFences, KeyNetwork>()
+            .AddSingleton<IKeyFences>(new StoredFences(scenario, this))
             .AddSingleton<CommandScope>()
             .AddSingleton<NodeLocks>()
             .AddSingleton<NodeReports>()
@@ -54,19 +51,11 @@ internal sealed class KeyNode : IClusterEngine
         _ = _host?.StartedAsync(CancellationToken.None);
     }
 
-    public EngineLeadership? Leadership { get; private set; }
-
-    public EngineStatus Status => new()
+    public override EngineStatus Status => new()
     {
         NodeId = Name, Endpoint = Name, Role = ClusterRole.Follower, Term = 0, Members = [],
         LeaderNodeId = _scenario.Leader?.Name,
     };
-
-    public string? FencingRefusal => null;
-
-    internal string Name { get; }
-
-    internal VirtualClock Clock { get; }
 
     internal ServiceProvider Services { get; }
 
@@ -74,68 +63,22 @@ internal sealed class KeyNode : IClusterEngine
 
     internal bool HasTask => _host is not null;
 
-    internal bool IsDead { get; private set; }
-
     /// <summary>Whether each start of the task throws.</summary>
     internal bool IsBroken { get; init; }
 
     internal bool IsDrained { get; private set; }
 
-    internal bool IsStopping { get; private set; }
-
-    /// <summary>Whether the process runs, and has had a moment for the timers that are due after a pause.</summary>
-    internal bool IsAwake => Clock.FrozenUntil == TimeSpan.Zero || Clock.FrozenUntil < _world.Time.Now;
-
-    internal bool IsSeparated => _separatedUntil > _world.Time.Now;
-
     internal IEnumerable<string> Problems => _host?.Tasks.SelectMany(task => task.Problems) ?? [];
 
-    public override string ToString() => Name;
-
-    public async ValueTask<FencingToken?> NextFencingTokenAsync(CancellationToken cancellationToken)
+    internal override void BeginLeadership(long term)
     {
-        EngineLeadership? asked = Leadership;
-        await Clock.PassAsync(_world.UpTo(_world.Chance(_world.Slowness) ? 8 : 0.01), cancellationToken);
-        return asked is not null && asked == Leadership ? new FencingToken(++_scenario.LastToken) : null;
-    }
-
-    public IDisposable OnChanged(Action changed) => throw new NotSupportedException();
-
-    public ValueTask<EngineLeadership?> ConfirmLeadershipAsync(CancellationToken cancellationToken) => new(Leadership);
-
-    public ValueTask<CatgaError?> StepDownAsync(string? successor, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    internal void BeginLeadership(long term)
-    {
-        _world.Note($"{Name} leads");
-        Leadership = new(term, (_leading = new()).Token);
+        base.BeginLeadership(term);
         Services.GetRequiredService<LeadershipTracker>().Update();
-    }
-
-    internal void EndLeadership()
-    {
-        _world.Note($"{Name} no longer leads");
-        Leadership = null;
-        _leading?.Cancel();
-    }
-
-    internal void Pause(TimeSpan duration)
-    {
-        _world.Note($"{Name} is paused for {duration}");
-        Clock.FrozenUntil = _world.Time.Now + duration;
-    }
-
-    /// <summary>Lets the node reach the store, but no other node.</summary>
-    internal void Separate(TimeSpan duration)
-    {
-        _world.Note($"{Name} is separated for {duration}");
-        _separatedUntil = _world.Time.Now + duration;
     }
 
     internal void Drain(bool isDrained)
     {
-        _world.Note($"{Name} is {(isDrained ? "drained" : "resumed")}");
+        World.Note($"{Name} is {(isDrained ? "drained" : "resumed")}");
         IsDrained = isDrained;
         if (isDrained)
             _ = _host?.DrainAsync(CancellationToken.None);
@@ -145,7 +88,7 @@ internal sealed class KeyNode : IClusterEngine
 
     internal void Claim(string key)
     {
-        _world.Note($"{Name} asks for {key}");
+        World.Note($"{Name} asks for {key}");
         _ = Services.GetRequiredService<KeyChanges>().HandleAsync(new ClaimKey(nameof(Worker), key, IsClaimed: true), CancellationToken.None).AsTask();
     }
 
@@ -154,23 +97,12 @@ internal sealed class KeyNode : IClusterEngine
     {
         foreach (KeyRun run in _host?.Tasks[0].Runs.Where(run => run.IsPaused != isPaused).Take(most) ?? [])
         {
-            _world.Note($"{Name} {(isPaused ? "pauses" : "resumes")} {run.Key}");
+            World.Note($"{Name} {(isPaused ? "pauses" : "resumes")} {run.Key}");
             _ = Services.GetRequiredService<KeyChanges>().HandleAsync(new PauseKey(nameof(Worker), run.Key, isPaused), CancellationToken.None).AsTask();
         }
     }
 
-    internal void Kill()
-    {
-        _world.Note($"{Name} ends");
-        (IsDead, Clock.FrozenUntil) = (true, TimeSpan.FromDays(1));
-    }
-
-    internal Task StopAsync()
-    {
-        _world.Note($"{Name} stops");
-        IsStopping = true;
-        return _host?.HandOverAsync(CancellationToken.None) ?? Task.CompletedTask;
-    }
+    protected override Task HandOverAsync() => _host?.HandOverAsync(CancellationToken.None) ?? Task.CompletedTask;
 
     private sealed class Source(KeyScenario scenario, KeyNode node) : IKeySource
     {

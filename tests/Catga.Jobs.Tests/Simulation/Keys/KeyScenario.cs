@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Jobs.Tests.Simulation.Clusters;
 using Catga.Jobs.Tests.Simulation.Worlds;
 
 namespace Catga.Jobs.Tests.Simulation.Keys;
@@ -8,69 +9,30 @@ namespace Catga.Jobs.Tests.Simulation.Keys;
 /// change, and messages are late, lost or doubled. In every second history, operators intervene too, and the task always
 /// throws on some nodes. The election and the store are models.
 /// </summary>
-internal sealed class KeyScenario(World world)
+internal sealed class KeyScenario(World world) : ClusterScenario<KeyNode>(world)
 {
     private const int Faults = 25;
     private const int MostNodes = 6;
 
-    private readonly List<KeyNode> _nodes = [];
-    private readonly Dictionary<string, long> _fences = [];
     private readonly Dictionary<string, (long Token, KeyNode Node)> _newest = [];
     private readonly List<(string Key, KeyNode Node, CancellationToken Cancelled)> _running = [];
     private int _names;
-    private long _term;
     private long _starts;
     private bool _isOperated;
 
-    internal World World => world;
-
     internal SortedSet<string> Keys { get; } = new(StringComparer.Ordinal);
 
-    internal KeyNode? Leader { get; private set; }
-
-    internal long LastToken { get; set; }
-
     internal int Refused { get; private set; }
-
-    internal IEnumerable<KeyNode> Alive => _nodes.Where(node => !node.IsDead);
-
-    internal async Task RunAsync()
-    {
-        Task script = PlayAsync();
-        while (!script.IsCompleted && world.Violation is null)
-        {
-            while (ThreadPool.PendingWorkItemCount > 0)
-                await Task.Yield();
-            world.Time.Advance(world.Time.Now + TimeSpan.FromMinutes(1))?.Invoke();
-        }
-
-        if (script.IsCompleted)
-            await script;
-    }
-
-    internal CatgaError? Raise(KeyFence fence)
-    {
-        if (_fences.GetValueOrDefault(fence.Key) is var newest && newest > fence.Token)
-            return newest == KeyFence.PausedToken ? KeyFence.Paused : new(CatgaErrorCodes.Fenced, "There is a newer token.");
-        _fences[fence.Key] = fence.Token;
-        return null;
-    }
-
-    internal void Remove(KeyFence fence)
-    {
-        if (_fences.GetValueOrDefault(fence.Key) == fence.Token)
-            _fences.Remove(fence.Key);
-    }
 
     /// <summary>Takes note that the task of a key begins.</summary>
     /// <returns>Call it when the task has ended.</returns>
     internal Action Begin(string key, long token, KeyNode node, CancellationToken cancellationToken)
     {
-        world.Note($"{node} begins {key} with the token {token}");
+        World.Note($"{node} begins {key} with the token {token}");
         (long newest, KeyNode? holder) = _newest.GetValueOrDefault(key);
-        world.Require(token > newest || (token == newest && holder == node), $"The token of {key} has not risen.");
-        world.Require(!_running.Exists(run => run.Key == key && run.Node == node), $"{node} runs {key} twice.");
-        world.Require(
+        World.Require(token > newest || (token == newest && holder == node), $"The token of {key} has not risen.");
+        World.Require(!_running.Exists(run => run.Key == key && run.Node == node), $"{node} runs {key} twice.");
+        World.Require(
             !_running.Exists(run => run.Key == key && run.Node.IsAwake && !run.Cancelled.IsCancellationRequested),
             $"{key} begins on {node}, and another node that is awake has not cancelled it.");
         _newest[key] = (token, node);
@@ -82,36 +44,36 @@ internal sealed class KeyScenario(World world)
     /// <summary>Decides about a commit as the stores do, by the fence that the product has given to the task.</summary>
     internal void Commit(string key, long token, KeyFence? fence)
     {
-        if (fence is not null && _fences.GetValueOrDefault(fence.Key) != fence.Token)
+        if (fence is not null && !Accepts(fence))
         {
             Refused++;
-            world.Note($"The commit of {key} with the token {token} is refused");
+            World.Note($"The commit of {key} with the token {token} is refused");
             return;
         }
 
-        world.Require(_newest[key].Token == token, $"A commit of {key} with the former token {token} was accepted.");
+        World.Require(_newest[key].Token == token, $"A commit of {key} with the former token {token} was accepted.");
     }
 
-    private async Task PlayAsync()
+    protected override async Task PlayAsync()
     {
-        _isOperated = world.Chance(0.5);
-        ChangeKeys(added: 3 + world.Next(30), removed: 0);
+        _isOperated = World.Chance(0.5);
+        ChangeKeys(added: 3 + World.Next(30), removed: 0);
         for (int count = 0; count < 3; count++)
             Add($"node{++_names}");
         Elect();
-        (world.Slowness, world.Failures) = (world.Choose(0, 0.01, 0.05), world.Choose(0, 0.01, 0.05));
+        (World.Slowness, World.Failures) = (World.Choose(0, 0.01, 0.05), World.Choose(0, 0.01, 0.05));
         for (int fault = 0; fault < Faults; fault++)
         {
-            await world.PassAsync(world.UpTo(world.Choose(1, 5, 15)));
-            Disturb(world.Choose([.. Alive]));
-            if (_isOperated && world.Choose([.. Alive]) is { IsAwake: true, IsStopping: false } node)
+            await World.PassAsync(World.UpTo(World.Choose(1, 5, 15)));
+            Disturb(World.Choose([.. Alive]));
+            if (_isOperated && World.Choose([.. Alive]) is { IsAwake: true, IsStopping: false } node)
                 Operate(node);
         }
 
-        world.Note("The faults end");
-        (world.Slowness, world.Failures) = (0, 0);
+        World.Note("The faults end");
+        (World.Slowness, World.Failures) = (0, 0);
         Add($"node{++_names}", hasTask: true);
-        await world.PassAsync(TimeSpan.FromSeconds(90));
+        await World.PassAsync(TimeSpan.FromSeconds(90));
         if (_isOperated)
             await EndPausesAsync();
         CheckRest();
@@ -119,16 +81,16 @@ internal sealed class KeyScenario(World world)
 
     private void Operate(KeyNode node)
     {
-        switch (world.Next(6))
+        switch (World.Next(6))
         {
             case 0:
                 node.Drain(!node.IsDrained);
                 break;
             case 1:
-                node.Claim($"key{world.Next(40)}");
+                node.Claim($"key{World.Next(40)}");
                 break;
             case 2 or 3:
-                node.PauseKeys(isPaused: world.Chance(0.6), most: 2);
+                node.PauseKeys(isPaused: World.Chance(0.6), most: 2);
                 break;
         }
     }
@@ -137,33 +99,31 @@ internal sealed class KeyScenario(World world)
     {
         foreach (KeyNode node in Alive)
             node.PauseKeys(isPaused: false, most: int.MaxValue);
-        await world.PassAsync(TimeSpan.FromSeconds(90));
+        await World.PassAsync(TimeSpan.FromSeconds(90));
 
         // A node retries one failed key every five minutes, which takes a few starts. Nothing else may move.
         long starts = _starts;
-        await world.PassAsync(TimeSpan.FromSeconds(30));
-        world.Require(_starts - starts <= 6 * Alive.Count(), $"After the faults, tasks have started {_starts - starts} times.");
+        await World.PassAsync(TimeSpan.FromSeconds(30));
+        World.Require(_starts - starts <= 6 * Alive.Count(), $"After the faults, tasks have started {_starts - starts} times.");
         for (int second = 0; second < 60 && _running.Count(run => !run.Node.IsDead) < Keys.Count; second++)
-            await world.PassAsync(TimeSpan.FromSeconds(1));
+            await World.PassAsync(TimeSpan.FromSeconds(1));
     }
 
     private void Disturb(KeyNode node)
     {
         bool canSpare = Alive.Count(each => !each.IsStopping) > 1 && !node.IsStopping;
-        switch (world.Next(8))
+        switch (World.Next(8))
         {
             case 0 when canSpare:
                 Kill(node);
-                if (world.Chance(0.5))
+                if (World.Chance(0.5))
                     Add(node.Name);
                 break;
             case 1 when canSpare && node.IsAwake:
                 _ = StopAsync(node);
                 break;
             case 2 or 3 when node.IsAwake:
-                node.Pause(world.UpTo(world.Choose(2, 20)));
-                if (node == Leader)
-                    _ = ReplaceLeaderAsync();
+                Pause(node);
                 break;
             case 4 when Alive.Count() < MostNodes:
                 Add($"node{++_names}");
@@ -172,85 +132,49 @@ internal sealed class KeyScenario(World world)
                 _ = ReplaceLeaderAsync();
                 break;
             case 6:
-                node.Separate(world.UpTo(15));
+                node.Separate(World.UpTo(15));
                 break;
             default:
-                ChangeKeys(added: world.Next(8), removed: world.Next(8));
+                ChangeKeys(added: World.Next(8), removed: World.Next(8));
                 break;
         }
     }
 
     private void Add(string name, bool? hasTask = null)
     {
-        bool has = hasTask ?? world.Chance(0.85);
-        _nodes.Add(new(this, name, has, isEarlierRelease: !has && world.Chance(0.5))
+        bool has = hasTask ?? World.Chance(0.85);
+        Nodes.Add(new(this, name, has, isEarlierRelease: !has && World.Chance(0.5))
         {
-            IsBroken = _isOperated && hasTask is null && world.Chance(0.2),
+            IsBroken = _isOperated && hasTask is null && World.Chance(0.2),
         });
-    }
-
-    private void Kill(KeyNode node)
-    {
-        node.Kill();
-        if (node == Leader)
-            _ = ReplaceLeaderAsync();
-    }
-
-    private async Task StopAsync(KeyNode node)
-    {
-        await node.StopAsync();
-        Kill(node);
-    }
-
-    private async Task ReplaceLeaderAsync()
-    {
-        if (Leader is not { } former)
-            return;
-
-        Leader = null;
-        former.EndLeadership();
-        while (Leader is null)
-        {
-            await world.PassAsync(world.UpTo(world.Choose(0.5, 0.5, 6)));
-            Elect();
-        }
-    }
-
-    private void Elect()
-    {
-        if (Alive.Where(node => node.IsAwake).ToArray() is not { Length: > 0 } candidates)
-            return;
-
-        Leader = world.Choose(candidates);
-        Leader.BeginLeadership(++_term);
     }
 
     // Few names, so that removed keys come back.
     private void ChangeKeys(int added, int removed)
     {
         for (int count = 0; count < removed; count++)
-            Keys.Remove($"key{world.Next(40)}");
+            Keys.Remove($"key{World.Next(40)}");
         for (int count = 0; count < added; count++)
-            Keys.Add($"key{world.Next(40)}");
-        world.Note($"The keys are {string.Join(' ', Keys)}");
+            Keys.Add($"key{World.Next(40)}");
+        World.Note($"The keys are {string.Join(' ', Keys)}");
     }
 
     private void CheckRest()
     {
         (string Key, KeyNode Node, CancellationToken)[] running = [.. _running.Where(run => !run.Node.IsDead)];
         string[] keys = [.. running.Select(run => run.Key).Order(StringComparer.Ordinal)];
-        world.Require(keys.SequenceEqual(Keys), $"After the faults, these keys run: {string.Join(' ', keys)}.");
-        world.Require(!running.Any(run => run.Node.IsDrained), "After the faults, a drained node runs a key.");
+        World.Require(keys.SequenceEqual(Keys), $"After the faults, these keys run: {string.Join(' ', keys)}.");
+        World.Require(!running.Any(run => run.Node.IsDrained), "After the faults, a drained node runs a key.");
 
         // Claims and failures can keep the nodes uneven.
         if (_isOperated)
             return;
 
         int[] counts = [.. Alive.Where(node => node.HasTask).Select(node => running.Count(run => run.Node == node))];
-        world.Require(
+        World.Require(
             counts.Max() - counts.Min() <= int.Max(1, Keys.Count / counts.Length / 10),
             $"After the faults, the nodes have {string.Join(", ", counts)} keys.");
         foreach (string problem in Alive.SelectMany(node => node.Problems))
-            world.Require(false, $"After the faults, a health check says: {problem}");
+            World.Require(false, $"After the faults, a health check says: {problem}");
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Catga.TestKit.Processes;
 
 namespace Catga.Jobs.Tests.Simulation.Keys;
 
@@ -11,7 +10,7 @@ public sealed partial class KeySimulationTests
     [InlineData(1_000, Explicit = true)]
     public async Task No_commit_of_a_former_holder_is_accepted_and_each_key_runs_again_after_the_faults(int seeds)
     {
-        string output = await SimulateAsync("--seeds", $"{seeds}");
+        string output = await Simulator.RunAsync("keys", "--seeds", $"{seeds}");
 
         // Without former holders that try to commit, the histories would prove nothing.
         Assert.Contains($"{seeds} seeds, 0 with", output, StringComparison.Ordinal);
@@ -21,20 +20,12 @@ public sealed partial class KeySimulationTests
     [Fact]
     public async Task A_seed_of_keyed_tasks_has_the_same_history_each_time()
     {
-        string history = await SimulateAsync("--seed", "7");
+        string history = await Simulator.RunAsync("keys", "--seed", "7");
 
         Assert.Contains("begins", history, StringComparison.Ordinal);
-        Assert.Equal(history, await SimulateAsync("--seed", "7"));
+        Assert.Equal(history, await Simulator.RunAsync("keys", "--seed", "7"));
     }
 
     [GeneratedRegex(@"\d+(?= commits)", RegexOptions.None, matchTimeoutMilliseconds: 1_000)]
     private static partial Regex Refusals { get; }
-
-    private static async Task<string> SimulateAsync(params string[] options)
-    {
-        (int exitCode, string output) = await Command.TryLongAsync(
-            "dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", "--subject", "keys", .. options]);
-        Assert.True(exitCode == 0, output);
-        return output;
-    }
 }

@@ -1,0 +1,28 @@
+using Catga.Cluster;
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Clusters;
+
+/// <summary>Carries the fences of one node to the store.</summary>
+internal sealed class StoredFences(ClusterModel cluster, ClusterNode sender) : IKeyFences
+{
+    private World World => cluster.World;
+
+    public Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeAsync(
+        () => cluster.Raise(fence)).WaitAsync(cancellationToken);
+
+    public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => ChangeAsync(() =>
+    {
+        cluster.Remove(fence);
+        return null;
+    }).WaitAsync(cancellationToken);
+
+    private async Task<CatgaError?> ChangeAsync(Func<CatgaError?> change)
+    {
+        // A slow store gives former holders the time to commit, if a task does not wait for its fence.
+        await World.PassAsync(World.UpTo(World.Chance(World.Slowness * 10) ? 8 : 0.01));
+        CatgaError? refusal = change();
+        await sender.ReachAsync();
+        return World.Chance(World.Failures) ? throw new IOException("The answer of the store is lost.") : refusal;
+    }
+}

@@ -1,0 +1,137 @@
+using System.Globalization;
+using Catga.Cluster;
+using Catga.Execution;
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Owners;
+
+/// <summary>Records the owners, the sends and their effects, and checks the safety rules at each step.</summary>
+internal sealed class Ledger(World world, Tally tally)
+{
+    // A resent command must have the same body, so a header tells its sends apart.
+    private const string Header = "send";
+
+    private readonly List<Send> _sends = [];
+    private readonly List<Owner> _owners = [];
+    private readonly Dictionary<string, Owner> _newest = [];
+    private readonly Dictionary<Guid, Send> _commits = [];
+
+    internal IEnumerable<Send> Unanswered => _sends.Where(send => !send.IsAnswered && !send.Node.IsDead);
+
+    internal Owner? NewestOf(string key) => _newest.GetValueOrDefault(key);
+
+    internal Send FindSend(CommandScope commands) => _sends[int.Parse(commands.Headers[Header], CultureInfo.InvariantCulture)];
+
+    internal void Begin(Owner owner)
+    {
+        world.Note($"{owner} begins");
+        Owner? former = NewestOf(owner.Key);
+        world.Require(
+            former is null || owner.Token > former.Token || (owner is Feed && (owner.Token, owner.Node) == (former.Token, former.Node)),
+            $"The token of {owner.Key} has not risen.");
+        _owners.RemoveAll(each => each.Lost.IsCancellationRequested || each.Node.IsDead);
+        if (_owners.Find(each => each.Key == owner.Key && each.Node.IsAwake) is { } rival)
+            world.Require(false, $"{owner} begins, but {rival} is awake and not canceled.");
+        if (owner is Connection { IsTakeover: true })
+            tally.Add(Counted.Takeovers);
+        if (owner is Feed && former is not null && former.Node != owner.Node)
+            tally.Add(Counted.Moves);
+        _owners.Add(_newest[owner.Key] = owner);
+    }
+
+    /// <summary>Takes note that a handler or its transaction starts.</summary>
+    internal void Admit(RunningCommand command, OwnerNode node)
+    {
+        if (command.Owner is not { State: Owner owner, IsOver: false } || owner.Node != node || IsFormer(owner))
+            world.Require(false, $"A handler starts on {node} without a valid lock.");
+    }
+
+    /// <summary>Takes note that a transaction is committed, or that a handler without a transaction runs.</summary>
+    internal void TakeEffect(Send send, Owner owner)
+    {
+        world.Note($"    {send} takes effect: {owner}");
+        world.Require(send.Key == owner.Key, $"{send} has reached {owner}.");
+        world.Require(!send.IsRefused, $"{send} takes effect after its sender has learned that nothing was done.");
+        world.Require(send.Effect is null && (send.Id is not { } id || _commits.TryAdd(id, send)), $"{send} takes effect twice.");
+        world.Require(!IsFormer(owner), $"{send} takes effect with the former owner {owner}.");
+        world.Require(send.From is null || !IsFormer(send.From), $"{send} is committed for the former owner {send.From}.");
+        send.Effect = owner.Token;
+    }
+
+    /// <summary>Sends a command with the mediator, and compares the result with what has happened.</summary>
+    internal async Task<CatgaResult<long>> SendAsync(Send send)
+    {
+        send.Number = _sends.Count;
+        _sends.Add(send);
+        world.Note($"    {send} is sent on {send.Node}");
+        send.Node.Services.GetRequiredService<CommandScope>().Headers =
+            new Dictionary<string, string> { [Header] = send.Number.ToString(CultureInfo.InvariantCulture) };
+        CatgaResult<long> result;
+        try
+        {
+            result = await send.Node.Services.GetRequiredService<IMediator>().SendAsync(OwnerCommands.Create(send.Key, send.Id));
+        }
+        catch (Exception failure)
+        {
+            result = new CatgaError("exception", failure.ToString());
+        }
+
+        send.IsAnswered = true;
+        world.Note($"    {send} returns {(result.IsSuccess ? $"{result.Value}" : result.Error.Code)}");
+        Check(send, result);
+        return result;
+    }
+
+    private bool IsFormer(Owner owner) => NewestOf(owner.Key)?.Token > owner.Token;
+
+    private void Check(Send send, CatgaResult<long> result)
+    {
+        switch (result.Error?.Code)
+        {
+            case null:
+                tally.Add(Counted.Successes);
+                Send? cause = send.Id is { } id ? _commits.GetValueOrDefault(id) : send;
+                world.Require(cause?.Effect == result.Value, $"{send} has succeeded without the effect that it reports.");
+                break;
+            case ClusterErrorCodes.OutcomeUnknown:
+                tally.Add(Counted.UnknownOutcomes);
+                break;
+            case ClusterErrorCodes.NoOwner or ClusterErrorCodes.NoLeader or CatgaErrorCodes.Unavailable:
+            case CatgaErrorCodes.Fenced when send.From is not null:
+                tally.Add(Counted.Refusals);
+                send.IsRefused = true;
+                world.Require(send.Effect is null, $"{send} has taken effect, but fails with {result.Error}");
+                break;
+            default:
+                world.Require(false, $"{send} fails with the unexpected error {result.Error}");
+                break;
+        }
+    }
+}
+
+/// <summary>One call of the mediator.</summary>
+/// <param name="node">The node that sends.</param>
+/// <param name="key">The key of the command.</param>
+/// <param name="id">The ID of a transactional command; null for a command without a transaction.</param>
+/// <param name="from">The keyed task that sends; null for a client.</param>
+internal sealed class Send(OwnerNode node, string key, Guid? id, Owner? from = null)
+{
+    internal OwnerNode Node => node;
+
+    internal string Key => key;
+
+    internal Guid? Id => id;
+
+    internal Owner? From => from;
+
+    internal int Number { get; set; }
+
+    /// <summary>The token of the owner that has committed or run the command for this send.</summary>
+    internal long? Effect { get; set; }
+
+    internal bool IsAnswered { get; set; }
+
+    internal bool IsRefused { get; set; }
+
+    public override string ToString() => $"#{Number} ({(id is null ? "ping" : $"write {id.ToString()![..8]}")} for {key})";
+}

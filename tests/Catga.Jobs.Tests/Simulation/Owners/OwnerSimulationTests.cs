@@ -1,0 +1,28 @@
+using System.Globalization;
+
+namespace Catga.Jobs.Tests.Simulation.Owners;
+
+public sealed class OwnerSimulationTests
+{
+    [Theory]
+    [InlineData(5)]
+    [InlineData(1_000, Explicit = true)]
+    public async Task No_command_takes_effect_twice_or_with_a_former_owner_and_all_succeed_after_the_faults(int seeds)
+    {
+        string output = await Simulator.RunAsync("owners", "--seeds", $"{seeds}");
+
+        // Without these situations, the histories would prove nothing.
+        Assert.Contains($"{seeds} seeds, 0 with", output, StringComparison.Ordinal);
+        Assert.All(Enum.GetValues<Counted>(), counted => Assert.True(
+            int.Parse(output.Split($"{counted}: ")[1].Split('\n')[0], CultureInfo.InvariantCulture) > seeds, output));
+    }
+
+    [Fact]
+    public async Task A_seed_of_commands_for_owners_has_the_same_history_each_time()
+    {
+        string history = await Simulator.RunAsync("owners", "--seed", "7");
+
+        Assert.Contains("takes effect", history, StringComparison.Ordinal);
+        Assert.Equal(history, await Simulator.RunAsync("owners", "--seed", "7"));
+    }
+}
