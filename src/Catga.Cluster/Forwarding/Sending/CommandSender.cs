@@ -5,7 +5,7 @@ using Polly.Retry;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
-/// <summary>Sends a command to the leader or to the owner of its key, and again while that is safe and may help.</summary>
+/// <summary>Sends a command to the leader or to an owner, and again while that is safe and may help.</summary>
 internal sealed class CommandSender(
     IClusterCoordinator coordinator,
     LeaderQueue queue,

@@ -122,7 +122,8 @@ internal sealed class CommandSerializer(
         catch (JsonException failure)
         {
             ForwardingLog.AnswerUnreadable(logger, failure, command.Message, command.CommandId);
-            return ClusterErrors.OutcomeUnknown(command.CommandId, $"The {command.Receiver}'s response cannot be read.");
+            return ClusterErrors.OutcomeUnknown(
+                command.CommandId, $"The {command.Receiver}'s response cannot be read.");
         }
     }
 
