@@ -85,5 +85,6 @@ internal sealed class OwnedKey<TOwner>(CommandScope commands) : IOwnedKey<TOwner
         ? owner
         : throw new InvalidOperationException(
             $"IOwnedKey<{typeof(TOwner).Name}> has a value only while a handler with "
-            + $"[ForwardToOwner<{typeof(TOwner).Name}>] runs. Read it in HandleAsync, not in a constructor.");
+            + $"[ForwardToOwner<{typeof(TOwner).Name}>] runs. Check that the handler has this attribute, and "
+            + "does not read the value in its constructor.");
 }

@@ -56,7 +56,10 @@ internal sealed class OwnerRules(
         KeyedTaskDefinition[] named = [.. tasks.Where(each => each.Type == owner)];
         return named.Where(each => (attribute.TaskName ?? each.Name) == each.Name).ToArray() switch
         {
-            [] => new(owner, attribute.TaskName ?? owner.Name, member),
+            [] => new(owner, attribute.TaskName ?? throw new InvalidOperationException(
+                $"{handler} has [ForwardToOwner<{owner.Name}>], but the application does not call "
+                + $"AddSingletonTasks<{owner.Name}>(). Add this call, or set TaskName on the attribute if only other "
+                + "nodes run the task."), member),
             [var only] => new(owner, only.Name, member) { FixedKeys = only.FixedKeys, CanOwnHere = true },
             _ => throw new InvalidOperationException(
                 $"{handler} has [ForwardToOwner<{owner.Name}>], but this task is registered under several names: "

@@ -27,6 +27,7 @@ internal sealed class OwnershipCheck(
         {
             CheckInterceptors(report, own);
             CheckPositions(report, own);
+            CheckKeyOwners(report, own);
             if (scope.ServiceProvider.GetType().Assembly.GetName().Name != "Microsoft.Extensions.DependencyInjection")
                 CheckOtherContainer(report, parts, scope.ServiceProvider, own);
             if (rules.Options.SharesTransaction && own.Database.IsRelational())
@@ -42,6 +43,25 @@ internal sealed class OwnershipCheck(
         CheckConnections(report, unmarked);
         CheckCookies(report);
         CheckBehaviors(report, unmarked);
+    }
+
+    private void CheckKeyOwners(StartReport report, DbContext own)
+    {
+        string[] commands = own.Dialect().HasOneWriter
+            ? [.. catalog.Routes.OfType<HandlerRoute>()
+                .Where(route => catalog.Has(route, typeof(Cluster.ForwardToOwnerBehavior<,>))
+                    && catalog.Has(route, typeof(TransactionalBehavior<,>)))
+                .Select(route => route.MessageType.Name)]
+            : [];
+        if (commands.Length > 0)
+        {
+            report.Warn(
+                WarningCode.OwnerBlocksSqlite,
+                "These [ForwardToOwner] commands hold SQLite's only write lock while they run: "
+                + $"{StartReport.List(commands)}. If one waits several seconds, for example for a device, this node "
+                + "cannot renew its lease and loses all its keys. Make such a handler [NotTransactional], and let it "
+                + "send another command for its writes.");
+        }
     }
 
     private static void CheckPositions(StartReport report, DbContext own)

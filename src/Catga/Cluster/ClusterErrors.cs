@@ -18,7 +18,8 @@ public static class ClusterErrors
     /// <summary>No node owns the key of the request. Nothing was done.</summary>
     /// <param name="why">The reason, as a complete sentence.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.NoOwner"/>.</returns>
-    public static CatgaError NoOwner(string why) => new(ClusterErrorCodes.NoOwner, $"{why} Nothing was done.");
+    public static CatgaError NoOwner(string why) =>
+        new(ClusterErrorCodes.NoOwner, $"{why} The handler did not run.");
 
     /// <summary>The command may or may not have been executed.</summary>
     /// <param name="commandId">The ID of the command.</param>

@@ -35,6 +35,7 @@ public abstract class ForwardToOwnerAttribute : Attribute
 /// <typeparam name="TOwner">A keyed task, or a type that is registered with <c>AddKeyClaims</c>.</typeparam>
 /// <param name="member">
 /// The public property of the request that contains the key: a string, an integer, an enum or a <see cref="Guid"/>.
+/// Its <c>ToString()</c> must match the owner's key exactly, so a <see cref="Guid"/> is lowercase with hyphens.
 /// </param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 [PipelineBehavior(typeof(ForwardToOwnerBehavior<,>), Order = BehaviorOrder.ForwardToOwner)]

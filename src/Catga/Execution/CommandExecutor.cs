@@ -157,8 +157,9 @@ internal sealed class CommandExecutor(
         error is not null && command is { Owner.IsOver: true, Progress: CommandProgress.InTransaction }
         && error.Details?.ContainsKey(Inbox.FinalReplies.FormerHolder) == true;
 
+    // No rollback undoes what a handler has done with its owner, such as sending to a device.
     private static CommandOutcome<T> RoleLost<T>(RunningCommand command) =>
-        command.Progress == CommandProgress.InTransaction
+        command is { Progress: CommandProgress.InTransaction, Owner: null }
             ? new(CommandEnd.NothingDone, RunningCommand.LeaderChanged)
             : new(CommandEnd.Unknown, ClusterErrors.OutcomeUnknown(
                 command.Context.CommandId,

@@ -209,6 +209,9 @@ internal enum WarningCode
     /// <summary>The server ended an idle transaction.</summary>
     IdleTransactionEnded = 7415,
 
+    /// <summary>The transaction of an owner's handler blocks the lease renewals in SQLite.</summary>
+    OwnerBlocksSqlite = 7416,
+
     // HTTP
 
     /// <summary>A member of a mapped request has no setter.</summary>

@@ -45,7 +45,7 @@ public sealed class ClaimTests
 
         await claim.DisposeAsync();
 
-        Assert.Equal(new(ClusterErrorCodes.NoOwner, "No node has claimed the key 'a' of Charger. Nothing was done."), before);
+        Assert.Equal(new(ClusterErrorCodes.NoOwner, "No node has claimed the key 'a' of Charger. The handler did not run."), before);
         Assert.Equal(before, (await sender.SendAsync(new Unlock("a"), Canceled)).Error);
         Assert.True(claim.Lost.IsCancellationRequested);
     }

@@ -46,6 +46,25 @@ public sealed class OwnerMistakeTests
         services => services.AddForOwner<ReadMeter, UnknownOwner>(), "call AddKeyClaims<Uri>()");
 
     [Fact]
+    public Task Startup_names_a_task_that_is_not_registered() => AssertRefusedAsync(
+        services => services.AddForOwner<ReadMeter, UnknownTask>(), "does not call AddSingletonTasks<Reader>()");
+
+    [Fact]
+    public async Task A_node_without_the_task_finds_it_by_the_name_in_the_attribute()
+    {
+        int started = 0;
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            services => (started++ == 0 ? services : services.AddSingletonTasks<Meter>(["north"], "Renamed"))
+                .AddForOwner<ReadMeter, NamedTask>(),
+            cancellationToken: TestContext.Current.CancellationToken);
+        TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
+
+        CatgaResult<string> place = await cluster.Nodes[0].SendAsync(new ReadMeter("north"), TestContext.Current.CancellationToken);
+
+        Assert.Equal($"north on {owner.Name}", place.Value);
+    }
+
+    [Fact]
     public Task Startup_names_a_transaction_in_the_replicated_store() => AssertRefusedAsync(
         services => services.AddPipelineBehavior<Unlock, string, TransactionalBehavior<Unlock, string>>(BehaviorOrder.Transaction),
         "UnlockHandler has [ForwardToOwner], but only the leader can write to the replicated store.");
@@ -103,6 +122,20 @@ public sealed class OwnerMistakeTests
     private sealed class UnknownOwner : IRequestHandler<ReadMeter, string>
     {
         public ValueTask<CatgaResult<string>> HandleAsync(ReadMeter request, CancellationToken cancellationToken) => new("");
+    }
+
+    [NotRegistered]
+    [ForwardToOwner<Testing.Reader>(nameof(ReadMeter.Site))]
+    private sealed class UnknownTask : IRequestHandler<ReadMeter, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(ReadMeter request, CancellationToken cancellationToken) => new("");
+    }
+
+    [NotRegistered]
+    [ForwardToOwner<Meter>(nameof(ReadMeter.Site), TaskName = "Renamed")]
+    private sealed class NamedTask(IOwnedKey<Meter> meter) : IRequestHandler<ReadMeter, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(ReadMeter request, CancellationToken cancellationToken) => new(meter.State.Place!);
     }
 
     [NotRegistered]

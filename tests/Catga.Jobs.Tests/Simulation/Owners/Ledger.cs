@@ -101,6 +101,9 @@ internal sealed class Ledger(World world, Tally tally)
                 tally.Add(Counted.Refusals);
                 send.IsRefused = true;
                 world.Require(send.Effect is null, $"{send} has taken effect, but fails with {result.Error}");
+                world.Require(
+                    !send.HasStarted || result.Error.Code == CatgaErrorCodes.Fenced,
+                    $"The handler of {send} may have reached its device, but it fails with {result.Error}");
                 break;
             default:
                 world.Require(false, $"{send} fails with the unexpected error {result.Error}");
@@ -128,6 +131,8 @@ internal sealed class Send(OwnerNode node, string key, Guid? id, Owner? from = n
 
     /// <summary>The token of the owner that has committed or run the command for this send.</summary>
     internal long? Effect { get; set; }
+
+    internal bool HasStarted { get; set; }
 
     internal bool IsAnswered { get; set; }
 

@@ -80,6 +80,7 @@ internal abstract class OwnerHandler<TOwner>(IOwnedKey<TOwner> owned, OwnerScena
     protected async ValueTask<CatgaResult<long>> WorkAsync(CancellationToken cancellationToken)
     {
         World world = scenario.World;
+        scenario.Ledger.FindSend(commands).HasStarted = true;
         await owned.State.Node.Clock.PassAsync(
             world.UpTo(scenario.HasFaults ? world.Choose(0.01, 0.01, 0.5, 8) : 0.01),
             world.Chance(0.5) ? cancellationToken : CancellationToken.None);
