@@ -1,0 +1,208 @@
+using System.Collections.Concurrent;
+using Catga.Cluster.Database.Tests.Notes;
+using Catga.Cluster.DependencyInjection;
+using Catga.EntityFrameworkCore;
+using Catga.Jobs;
+using Catga.Testing;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Database.Tests.Owners;
+
+/// <summary>A killed node of a test still reaches its database, so its owners are like those of a paused process.</summary>
+public sealed class FencedOwners(TestServers servers)
+{
+    private readonly Journal _journal = new();
+    private DatabaseKind _kind;
+    private string _connection = "";
+
+    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task The_next_owner_returns_the_lost_reply_without_running_the_command_again(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind);
+        TestNode owner = (await cluster.SpreadKeysAsync<Tenant>())["a"];
+        TestNode sender = cluster.Nodes.First(node => node != owner);
+        cluster.KillOwnerBeforeReplyTo<Bill>();
+
+        Task<CatgaResult<string>> reply = sender.SendAsync(new Bill("a"), Canceled);
+        await Poll.UntilAsync("the owner is killed", () => Task.FromResult(!owner.IsRunning));
+        await cluster.SpreadKeysAsync<Tenant>();
+
+        Assert.Equal(NameOf(owner), (await reply).GetValueOrThrow());
+        Assert.Equal([NameOf(owner)], _journal.Handled);
+        Assert.Equal([NameOf(owner)], await ReadNotesAsync());
+    }
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task An_enqueued_command_runs_once_on_the_owner_of_its_key(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind);
+        IReadOnlyDictionary<string, TestNode> owners = await cluster.SpreadKeysAsync<Tenant>();
+        await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
+        IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
+
+        foreach (string key in owners.Keys)
+        {
+            Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: Canceled)).GetValueOrThrow();
+            JobRun run = await Poll.UntilAsync("the run has ended", async () =>
+                (await jobs.FindRunAsync(id, Canceled)).Value is { State: JobRunState.Succeeded or JobRunState.Failed } ended
+                    ? ended
+                    : null);
+            Assert.Equal(JobRunState.Succeeded, run.State);
+        }
+
+        Assert.Equal(owners.Values.Select(NameOf), _journal.Handled);
+        Assert.Equal(owners.Values.Select(NameOf), await ReadNotesAsync());
+    }
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task The_command_of_a_former_keyed_task_is_refused_by_another_owner(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind);
+        IReadOnlyDictionary<string, TestNode> owners = await cluster.SpreadKeysAsync<Tenant>();
+        Tenant former = _journal.Tenants["a"];
+        (await former.SendAsync(new Bill("b"))).GetValueOrThrow();
+
+        // A killed node could not send anything, so the key moves instead.
+        IClusterControl control = cluster.Leader.Services.GetRequiredService<IClusterControl>();
+        (await control.MoveKeyAsync(nameof(Tenant), "a", NameOf(owners["c"]), Canceled)).GetValueOrThrow();
+        await Poll.UntilAsync("the key has moved", async () => (await cluster.SpreadKeysAsync<Tenant>())["a"] != owners["a"]);
+        CatgaResult<string> late = await former.SendAsync(new Bill("b"));
+
+        Assert.Equal(CatgaErrorCodes.Fenced, late.Error?.Code);
+        Assert.Single(await ReadNotesAsync());
+        (await _journal.Tenants["a"].SendAsync(new Bill("b"))).GetValueOrThrow();
+    }
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task A_fenced_scope_saves_only_while_its_claim_is_the_newest(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind);
+        (TestNode first, TestNode second) = (cluster.Followers[0], cluster.Followers[1]);
+        await using KeyClaim former = await ClaimAsync(first);
+        await SaveAsync(first, former);
+
+        await using KeyClaim newest = await ClaimAsync(second);
+        CatgaException replaced = await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(first, former));
+        await SaveAsync(second, newest);
+        await newest.DisposeAsync();
+        CatgaException released = await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(second, newest));
+
+        Assert.Equal((CatgaErrorCodes.Fenced, CatgaErrorCodes.Fenced), (replaced.Error.Code, released.Error.Code));
+        Assert.Equal([NameOf(first), NameOf(second)], await ReadNotesAsync());
+
+        Task<KeyClaim> ClaimAsync(TestNode node) =>
+            node.Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, Canceled);
+    }
+
+    private static string NameOf(TestNode node) => node.Services.GetRequiredService<IClusterCoordinator>().NodeId;
+
+    private static async Task SaveAsync(TestNode node, KeyClaim claim)
+    {
+        await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
+        NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
+        database.Notes.Add(new Note { Text = NameOf(node), Term = 0 });
+        using (claim.BeginFencedScope())
+            await database.SaveChangesAsync(Canceled);
+    }
+
+    private async Task<string[]> ReadNotesAsync()
+    {
+        await using NoteContext database = NoteContext.Open(_kind, _connection);
+        return await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(Canceled);
+    }
+
+    private async Task<TestCluster> StartAsync(DatabaseKind kind)
+    {
+        (_kind, _connection) = (kind, NoteContext.NewConnection(servers, kind));
+        DbContextOptionsBuilder<NoteContext> options = new();
+        Connect(options);
+        await using (NoteContext database = new(options.Options))
+            await database.Database.EnsureCreatedAsync(Canceled);
+        return await TestCluster.StartAsync(
+            services => services
+                .AddDbContext<NoteContext>(Connect)
+                .AddCatga()
+                .AddCatgaEntityFramework<NoteContext>()
+                .AddOutboxProcessor()
+                .AddJobs()
+                .AddSingleton(_journal)
+                .AddSingletonTasks<Tenant>(keys: ["a", "b", "c"])
+                .AddKeyClaims<Journal>()
+                .AddRequestHandler<Bill, string, BillHandler>()
+                .AddPipelineBehavior<Bill, string, ForwardToOwnerBehavior<Bill, string>>(BehaviorOrder.ForwardToOwner)
+                .AddPipelineBehavior<Bill, string, TransactionalBehavior<Bill, string>>(BehaviorOrder.Transaction),
+            cancellationToken: Canceled);
+    }
+
+    private void Connect(DbContextOptionsBuilder options) =>
+        NoteContext.Connect(options.ReplaceService<IModelCustomizer, WithQueues>(), _kind, _connection, retries: false);
+
+    internal sealed record Bill(string Tenant) : ICommand<string>;
+
+    private sealed class WithQueues(ModelCustomizerDependencies dependencies) : RelationalModelCustomizer(dependencies)
+    {
+        public override void Customize(ModelBuilder modelBuilder, DbContext context)
+        {
+            base.Customize(modelBuilder, context);
+            modelBuilder.AddCatgaWork();
+        }
+    }
+
+    private sealed class Journal
+    {
+        /// <summary>The task that has started last for each key.</summary>
+        public ConcurrentDictionary<string, Tenant> Tenants { get; } = new();
+
+        /// <summary>The node of each call of the handler, even if its transaction is rolled back.</summary>
+        public ConcurrentQueue<string> Handled { get; } = new();
+    }
+
+    /// <summary>Sends commands in the execution context of its task, even after its cancellation.</summary>
+    private sealed class Tenant(Journal journal, IServiceScopeFactory scopes) : IKeyedTask
+    {
+        private ExecutionContext? _context;
+
+        public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
+        {
+            _context = ExecutionContext.Capture();
+            journal.Tenants[key] = this;
+            return new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+        }
+
+        public async Task<CatgaResult<string>> SendAsync(Bill command)
+        {
+            ExecutionContext.Restore(_context!);
+            await using AsyncServiceScope scope = scopes.CreateAsyncScope();
+            return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(command);
+        }
+    }
+
+    // It is registered manually, so that the other tests run applications without such a handler.
+    [NotRegistered]
+    [ForwardToOwner<Tenant>(nameof(Bill.Tenant))]
+    [Background(MaxAttempts = 1)]
+    private sealed class BillHandler(NoteContext database, IClusterCoordinator cluster, Journal journal)
+        : IRequestHandler<Bill, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(Bill request, CancellationToken cancellationToken)
+        {
+            journal.Handled.Enqueue(cluster.NodeId);
+            database.Notes.Add(new Note { Text = cluster.NodeId, Term = 0 });
+            return new(cluster.NodeId);
+        }
+    }
+}
