@@ -17,6 +17,7 @@ internal sealed class ClaimHost(
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<ClaimRun>> _runs = new(StringComparer.Ordinal);
+    private readonly ClaimLocks _locks = new(parts.Locks);
     private readonly CancellationTokenSource _disposed = new();
     private bool _isRenewing;
     private bool _isStopping;
@@ -30,7 +31,7 @@ internal sealed class ClaimHost(
 
     public async Task<KeyClaim> ClaimAsync(string name, string key, object state, CancellationToken cancellationToken)
     {
-        ClaimRun run = new(name, key, state, parts, messenger, logger);
+        ClaimRun run = new(name, key, state, parts, _locks, messenger, logger);
         Start(run);
         try
         {

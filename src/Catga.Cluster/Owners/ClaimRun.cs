@@ -7,7 +7,13 @@ namespace Catga.Cluster.Owners;
 /// <summary>Takes the lock of one claim, stores its fence, and owns the key until the claim ends.</summary>
 #pragma warning disable CA1001 // A token source without a timer holds nothing that has to be released.
 internal sealed class ClaimRun(
-    string name, string key, object state, KeyedTaskParts parts, IClusterMessenger messenger, ILogger logger)
+    string name,
+    string key,
+    object state,
+    KeyedTaskParts parts,
+    ClaimLocks locks,
+    IClusterMessenger messenger,
+    ILogger logger)
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(10);
@@ -20,6 +26,7 @@ internal sealed class ClaimRun(
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Ownership? _owner;
+    private bool _isInGracePeriod;
     private string _obstacle = "The leader has not granted its lock.";
 
     public Guid Id { get; } = Guid.NewGuid();
@@ -110,10 +117,11 @@ internal sealed class ClaimRun(
             if (mayBeFree && await TryTakeAsync(limit.Token).ConfigureAwait(false) is { } held)
                 return held;
 
+            bool hasFailedAgain = mayBeFree && delay > FirstDelay;
             mayBeFree = !IsEnding && await MakeFreeAsync(limit.Token).ConfigureAwait(false);
-            if (!mayBeFree || delay > FirstDelay)
+            if (!mayBeFree || hasFailedAgain)
             {
-                await Task.Delay(delay, parts.Clock, limit.Token)
+                await Task.Delay(_isInGracePeriod ? parts.Round : delay, parts.Clock, limit.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -123,12 +131,8 @@ internal sealed class ClaimRun(
 
     private async Task<DistributedLock?> TryTakeAsync(CancellationToken cancellationToken)
     {
-        // Without an answer, the lock is released again, which a cancellation would prevent.
-        if ((await parts.Locks.TryTakeAsync([Resource], CancellationToken.None).ConfigureAwait(false))[0]
-            is not { } held)
-        {
+        if (await locks.TryTakeAsync(Resource).ConfigureAwait(false) is not { } held)
             return null;
-        }
 
         string? refusal = null;
         try
@@ -150,8 +154,13 @@ internal sealed class ClaimRun(
             return held;
 
         // The next attempt has a new token, so a write that arrives late cannot reopen the fence of a former owner.
-        if (refusal is not null && !cancellationToken.IsCancellationRequested)
-            _obstacle = $"The store has not accepted its fencing token. {refusal}";
+        if (refusal is not null)
+        {
+            _obstacle = cancellationToken.IsCancellationRequested
+                ? "The store has not accepted its fencing token in time."
+                : $"The store has not accepted its fencing token. {refusal}";
+        }
+
         await ReleaseAsync(held).ConfigureAwait(false);
         return null;
     }
@@ -169,6 +178,7 @@ internal sealed class ClaimRun(
             return error.Code == ClusterErrorCodes.UnknownMessage;
         }
 
+        _isInGracePeriod = holder.IsInGracePeriod;
         if (holder.Node is not { } node)
             return !holder.IsInGracePeriod;
 

@@ -45,6 +45,10 @@ public sealed class ForwardToOwnerAttribute<TOwner>(string member) : ForwardToOw
 /// <summary>
 /// Sends a request to the owner of its key. <see cref="ForwardToOwnerAttribute{TOwner}"/> adds this behavior.
 /// </summary>
+/// <remarks>
+/// For a handler that you register with <c>AddRequestHandler</c>, also add this behavior with
+/// <c>AddPipelineBehavior</c> and <see cref="BehaviorOrder.ForwardToOwner"/>.
+/// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="services">The application's services.</param>

@@ -5,21 +5,46 @@ using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Testing;
 using Catga.TestKit.Databases;
+using Catga.TestKit.Logs;
 using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Database.Tests.Owners;
 
 /// <summary>A killed node of a test still reaches its database, so its owners are like those of a paused process.</summary>
-public sealed class FencedOwners(TestServers servers)
+public sealed class FencedOwners(TestServers servers) : IDisposable
 {
+    private readonly LogLines _log = new();
     private readonly Journal _journal = new();
     private DatabaseKind _kind;
     private string _connection = "";
 
     private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _log.Dispose();
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task Warnings_name_the_write_lock_of_SQLite_and_a_command_that_a_transaction_sends(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind);
+        await cluster.Leader.SendAsync(new Bill("unknown"), Canceled);
+        Assert.DoesNotContain(_log.Lines, line => line.Contains("CATGA7905", StringComparison.Ordinal));
+
+        await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
+        await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync(
+            typeof(FencedOwners),
+            static (mediator, token) => mediator.SendAsync(new Bill("unknown"), token),
+            scope.ServiceProvider.GetRequiredService<IMediator>(),
+            Canceled);
+
+        Assert.Single(_log.Lines, line => line.Contains("CATGA7905: A transaction sends Bill", StringComparison.Ordinal));
+        Assert.Equal(kind == DatabaseKind.Sqlite, _log.Lines.Any(line => line.Contains("CATGA7416", StringComparison.Ordinal)));
+    }
 
     [Theory]
     [InlineData(DatabaseKind.Sqlite)]
@@ -135,6 +160,7 @@ public sealed class FencedOwners(TestServers servers)
         return await TestCluster.StartAsync(
             services => services
                 .AddDbContext<NoteContext>(Connect)
+                .AddLogging(logging => logging.AddProvider(_log))
                 .AddCatga()
                 .AddCatgaEntityFramework<NoteContext>()
                 .AddOutboxProcessor()
