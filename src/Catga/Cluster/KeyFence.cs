@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Catga.Cluster;
 
@@ -24,6 +25,7 @@ internal sealed record KeyFence(string Task, string Key, long Token)
     };
 
     /// <summary>The fence of the owner that has sent the command to this one. A commit must pass both.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public KeyFence? Sender { get; init; }
 
     /// <summary>Lists this fence and those of its senders.</summary>

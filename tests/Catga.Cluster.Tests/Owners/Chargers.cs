@@ -17,19 +17,17 @@ internal static class Chargers
             {
                 services.AddCatga().AddReplicatedStore().AddKeyClaims<Charger>()
                     .AddSingletonTasks<Meter>(["north", "south", "east"])
-                    .AddForOwner<Unlock, UnlockHandler>()
-                    .AddForOwner<ReadMeter, ReadMeterHandler>();
+                    .AddRequestHandler<Unlock, string, UnlockHandler>().AddOwnerBehavior<Unlock>()
+                    .AddRequestHandler<ReadMeter, string, ReadMeterHandler>().AddOwnerBehavior<ReadMeter>();
                 configure?.Invoke(services);
             },
             nodes,
             TestContext.Current.CancellationToken);
 
     // By hand, because each cluster of this project would otherwise need the claims. The order system has a generated chain.
-    public static IServiceCollection AddForOwner<TRequest, THandler>(this IServiceCollection services)
-        where TRequest : IRequest<string>
-        where THandler : class, IRequestHandler<TRequest, string> =>
-        services.AddRequestHandler<TRequest, string, THandler>()
-            .AddPipelineBehavior<TRequest, string, ForwardToOwnerBehavior<TRequest, string>>(BehaviorOrder.ForwardToOwner);
+    public static IServiceCollection AddOwnerBehavior<TRequest>(this IServiceCollection services)
+        where TRequest : IRequest<string> =>
+        services.AddPipelineBehavior<TRequest, string, ForwardToOwnerBehavior<TRequest, string>>(BehaviorOrder.ForwardToOwner);
 
     public static Task<KeyClaim> ClaimAsync(this TestNode node, string key, Charger charger) =>
         node.Services.GetRequiredService<IKeyClaims<Charger>>().ClaimAsync(key, charger, TestContext.Current.CancellationToken);

@@ -126,7 +126,7 @@ public sealed class ClaimTests
         await busy.Reached.Task.WaitAsync(Canceled);
 
         Task stopping = cluster.StopAsync(owner);
-        await new TaskCompletionSource().Task.WaitAsync(idle.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new TaskCompletionSource().Task.WaitAsync(idle.Lost));
         Assert.True((await owner.ClaimAsync("c", new("late"))).Lost.IsCancellationRequested);
         Assert.False(claim.Lost.IsCancellationRequested);
         reply.SetResult("done");
@@ -146,7 +146,7 @@ public sealed class ClaimTests
         cluster.KillOwnerBeforeReplyTo<Unlock>();
 
         Task<CatgaResult<string>> lost = sender.SendAsync(new Unlock("a"), Canceled);
-        await new TaskCompletionSource().Task.WaitAsync(claim.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new TaskCompletionSource().Task.WaitAsync(claim.Lost));
         await next.ClaimAsync("a", second);
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await lost).Error?.Code);

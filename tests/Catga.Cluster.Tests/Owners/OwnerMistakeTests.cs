@@ -43,11 +43,11 @@ public sealed class OwnerMistakeTests
 
     [Fact]
     public Task Startup_names_a_type_that_is_not_registered() => AssertRefusedAsync(
-        services => services.AddForOwner<ReadMeter, UnknownOwner>(), "call AddKeyClaims<Uri>()");
+        services => services.AddRequestHandler<ReadMeter, string, UnknownOwner>(), "call AddKeyClaims<Uri>()");
 
     [Fact]
     public Task Startup_names_a_task_that_is_not_registered() => AssertRefusedAsync(
-        services => services.AddForOwner<ReadMeter, UnknownTask>(), "does not call AddSingletonTasks<Reader>()");
+        services => services.AddRequestHandler<ReadMeter, string, UnknownTask>(), "does not call AddSingletonTasks<Reader>()");
 
     [Fact]
     public async Task A_node_without_the_task_finds_it_by_the_name_in_the_attribute()
@@ -55,7 +55,7 @@ public sealed class OwnerMistakeTests
         int started = 0;
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => (started++ == 0 ? services : services.AddSingletonTasks<Meter>(["north"], "Renamed"))
-                .AddForOwner<ReadMeter, NamedTask>(),
+                .AddRequestHandler<ReadMeter, string, NamedTask>().AddOwnerBehavior<ReadMeter>(),
             cancellationToken: TestContext.Current.CancellationToken);
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
 
@@ -75,7 +75,7 @@ public sealed class OwnerMistakeTests
 
     [Fact]
     public Task Startup_names_attributes_and_services_that_contradict_the_owner() => AssertRefusedAsync(
-        services => services.AddForOwner<ReadMeter, Contradicting>(),
+        services => services.AddRequestHandler<ReadMeter, string, Contradicting>(),
         "also [ForwardToLeader] or [LeaderOnly]",
         "it injects IOwnedKey<Charger>. Use IOwnedKey<Meter>.");
 
@@ -97,7 +97,7 @@ public sealed class OwnerMistakeTests
         int started = 0;
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => _ = started++ == 0
-                ? services.AddKeyClaims<Charger>().AddForOwner<Unlock, UnlockHandler>()
+                ? services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>().AddOwnerBehavior<Unlock>()
                 : services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>(),
             cancellationToken: TestContext.Current.CancellationToken);
         Charger charger = new("a");
