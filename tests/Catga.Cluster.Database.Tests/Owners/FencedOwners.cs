@@ -133,6 +133,23 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
             node.Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, Canceled);
     }
 
+    [Fact]
+    public async Task A_next_owner_whose_version_has_no_transaction_does_not_repeat_a_command_with_a_lost_reply()
+    {
+        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, isFirstTransactional: false);
+        (TestNode sender, TestNode owner) = (cluster.Nodes[1], cluster.Nodes[2]);
+        cluster.Clock.Advance(TimeSpan.FromMinutes(1)); // A node that has just started repeats nothing anyway.
+        string key = (await cluster.SpreadKeysAsync<Tenant>()).Single(each => each.Value == owner).Key;
+        Assert.True((await sender.Services.GetRequiredService<IClusterControl>().DrainNodeAsync(sender.Name, Canceled)).IsSuccess);
+        cluster.KillOwnerBeforeReplyTo<Bill>();
+
+        CatgaResult<string> result = await sender.SendAsync(new Bill(key), Canceled);
+
+        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, result.Error?.Code);
+        Assert.Contains("does not record replies", result.Error?.Message);
+        Assert.Equal([owner.Name], _journal.Handled);
+    }
+
     private static string NameOf(TestNode node) => node.Services.GetRequiredService<IClusterCoordinator>().NodeId;
 
     private static async Task SaveAsync(TestNode node, KeyClaim claim)
@@ -150,15 +167,18 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         return await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(Canceled);
     }
 
-    private async Task<TestCluster> StartAsync(DatabaseKind kind)
+    private async Task<TestCluster> StartAsync(DatabaseKind kind, bool isFirstTransactional = true)
     {
+        int started = 0;
         (_kind, _connection) = (kind, NoteContext.NewConnection(servers, kind));
         DbContextOptionsBuilder<NoteContext> options = new();
         Connect(options);
         await using (NoteContext database = new(options.Options))
             await database.Database.EnsureCreatedAsync(Canceled);
         return await TestCluster.StartAsync(
-            services => services
+            services => (started++ > 0 || isFirstTransactional
+                    ? services.AddPipelineBehavior<Bill, string, TransactionalBehavior<Bill, string>>(BehaviorOrder.Transaction)
+                    : services)
                 .AddDbContext<NoteContext>(Connect)
                 .AddLogging(logging => logging.AddProvider(_log))
                 .AddCatga()
@@ -169,8 +189,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
                 .AddSingletonTasks<Tenant>(keys: ["a", "b", "c"])
                 .AddKeyClaims<Journal>()
                 .AddRequestHandler<Bill, string, BillHandler>()
-                .AddPipelineBehavior<Bill, string, ForwardToOwnerBehavior<Bill, string>>(BehaviorOrder.ForwardToOwner)
-                .AddPipelineBehavior<Bill, string, TransactionalBehavior<Bill, string>>(BehaviorOrder.Transaction),
+                .AddPipelineBehavior<Bill, string, ForwardToOwnerBehavior<Bill, string>>(BehaviorOrder.ForwardToOwner),
             cancellationToken: Canceled);
     }
 

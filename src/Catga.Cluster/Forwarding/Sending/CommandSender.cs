@@ -139,6 +139,8 @@ internal sealed class CommandSender(
             : await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
         if (answer.Node is null)
             route.Forget();
+        if (answer.Outcome == ForwardedOutcome.NotRecordable && command.BegunTerm is not null)
+            answer = ForwardedAnswer.NotExecuted(CatgaError.Unavailable("The next owner does not record replies."));
         if (answer.Error is { Code: ClusterErrorCodes.NoLeader } unreachable && answer.Failure is not null)
             answer = answer with { Error = unreachable with { Code = CatgaErrorCodes.Unavailable } };
 
