@@ -27,7 +27,7 @@ internal static class StreamUpgrade
             requests.MinDataRate = null;
         if (context.Features.Get<IHttpMinResponseDataRateFeature>() is { } responses)
             responses.MinDataRate = null;
-        context.Features.Get<IConnectionSocketFeature>()?.Socket.Tune();
+        TuneSocket(context.Features);
         HideFromTelemetry(context.Features);
         if (context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true } connect)
         {
@@ -39,6 +39,18 @@ internal static class StreamUpgrade
         context.Response.Headers.Upgrade = protocol;
         IHttpUpgradeFeature upgrade = context.Features.GetRequiredFeature<IHttpUpgradeFeature>();
         return await upgrade.UpgradeAsync().ConfigureAwait(false);
+    }
+
+    private static void TuneSocket(IFeatureCollection features)
+    {
+        try
+        {
+            features.Get<IConnectionSocketFeature>()?.Socket.Tune();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The caller has given up, for example while this process was paused. The first read reports that.
+        }
     }
 
     // The stream can last for months. As a request, it would spoil the durations of the application's requests.
