@@ -34,8 +34,21 @@ internal sealed class OwnerCheck(
             }
         }
 
+        foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>().Except(routes).Where(AsksForOwner))
+        {
+            report.Refuse(
+                $"{route.Handler.Type.Name} has [ForwardToOwner], but the pipeline of {route.MessageType.Name} has no "
+                + "ForwardToOwnerBehavior, so it would run on any node. After AddRequestHandler, add this behavior "
+                + "with AddPipelineBehavior and BehaviorOrder.ForwardToOwner.");
+        }
+
         return default;
     }
+
+    // A class can also handle streams, to which the attribute does not apply.
+    private static bool AsksForOwner(HandlerRoute route) =>
+        route.BehaviorInterface.GetGenericTypeDefinition() == typeof(IPipelineBehavior<,>)
+        && route.Handler.Find<ForwardToOwnerAttribute>() is not null;
 
     private IEnumerable<string> FindMistakes(HandlerRoute route, OwnerRule rule, bool hasDefaults)
     {

@@ -80,6 +80,17 @@ public sealed class OwnerMistakeTests
         "it injects IOwnedKey<Charger>. Use IOwnedKey<Meter>.");
 
     [Fact]
+    public async Task Startup_names_a_handler_that_is_registered_without_the_behavior()
+    {
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => TestCluster.StartAsync(
+            services => services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>(),
+            nodes: 1,
+            TestContext.Current.CancellationToken));
+
+        Assert.Contains("UnlockHandler has [ForwardToOwner], but the pipeline of Unlock has no ForwardToOwnerBehavior", failure.Message);
+    }
+
+    [Fact]
     public async Task Claims_without_a_cluster_fail_startup()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -98,16 +109,14 @@ public sealed class OwnerMistakeTests
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => _ = started++ == 0
                 ? services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>().AddOwnerBehavior<Unlock>()
-                : services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>(),
+                : services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockAnywhere>(),
             cancellationToken: TestContext.Current.CancellationToken);
-        Charger charger = new("a");
-        await cluster.Nodes[1].ClaimAsync("a", charger);
+        await cluster.Nodes[1].ClaimAsync("a", new("a"));
 
         CatgaError? error = (await cluster.Nodes[0].SendAsync(new Unlock("a"), TestContext.Current.CancellationToken)).Error;
 
         Assert.Equal(ClusterErrorCodes.UnknownMessage, error?.Code);
         Assert.Contains("the owner runs a version of Catga or of the application without it", error?.Message);
-        Assert.Empty(charger.Users);
     }
 
     private static async Task AssertRefusedAsync(Action<IServiceCollection> configure, params string[] expected)
@@ -115,6 +124,12 @@ public sealed class OwnerMistakeTests
         Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => Chargers.StartAsync(nodes: 1, configure));
 
         Assert.All(expected, text => Assert.Contains(text, failure.Message));
+    }
+
+    [NotRegistered]
+    private sealed class UnlockAnywhere : IRequestHandler<Unlock, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(Unlock request, CancellationToken cancellationToken) => new("unlocked");
     }
 
     [NotRegistered]
