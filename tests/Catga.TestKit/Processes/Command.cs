@@ -25,11 +25,16 @@ public static class Command
     /// <summary>Runs a command that may fail.</summary>
     /// <returns>Its exit code, and all that it said.</returns>
     public static Task<(int ExitCode, string Output)> TryAsync(string command, params string[] arguments) =>
-        TryAsync(Deadline, command, arguments);
+        TryAsync(Deadline, new ProcessStartInfo(command, arguments));
 
     /// <summary>Runs a command that computes for long, and shares the cores with other tests.</summary>
-    public static Task<(int ExitCode, string Output)> TryLongAsync(string command, params string[] arguments) =>
-        TryAsync(Deadline * 10, command, arguments);
+    public static Task<(int ExitCode, string Output)> TryLongAsync(string command, params string[] arguments)
+    {
+        // The test scripts keep the runtime from optimizing code, which doubles the time of a long computation.
+        ProcessStartInfo start = new(command, arguments);
+        start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
+        return TryAsync(Deadline * 10, start);
+    }
 
     /// <summary>Runs a command without a deadline, such as a build, and fails with all its output when it fails.</summary>
     /// <returns>Its standard output.</returns>
@@ -46,15 +51,11 @@ public static class Command
             : throw new InvalidOperationException($"{start.FileName} failed: {string.Concat(printed)}");
     }
 
-    private static async Task<(int ExitCode, string Output)> TryAsync(TimeSpan longest, string command, string[] arguments)
+    private static async Task<(int ExitCode, string Output)> TryAsync(TimeSpan longest, ProcessStartInfo start)
     {
         using CancellationTokenSource deadline = new(longest);
-        using Process process = Process.Start(new ProcessStartInfo(command, arguments)
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        using Process process = Process.Start(start)!;
         try
         {
             Task<string> output = process.StandardOutput.ReadToEndAsync(deadline.Token);
