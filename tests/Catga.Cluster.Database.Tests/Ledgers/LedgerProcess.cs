@@ -27,6 +27,9 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
 
     public void Start()
     {
+        // A test can read the log before the shell has opened it.
+        File.AppendAllText(log, "");
+
         // The shell replaces itself with the program, so the process id is that of the node.
         ProcessStartInfo start = new("/bin/sh",
         [
