@@ -20,7 +20,10 @@ public sealed class UpgradeTests
         server.Run(async context =>
         {
             context.Abort();
-            accepted.TrySetResult(await Record.ExceptionAsync(() => StreamUpgrade.AcceptAsync(context, RaftTransportOptions.Protocol)));
+            accepted.TrySetResult(await Record.ExceptionAsync(async () =>
+            {
+                await using Stream stream = await StreamUpgrade.AcceptAsync(context, RaftTransportOptions.Protocol);
+            }));
         });
         await server.StartAsync(cancellationToken);
         using HttpClient client = new(new SocketsHttpHandler { UseProxy = false });
