@@ -30,7 +30,7 @@ jobs:
       name: faults
       # With CI=true, the contracts on a server that this machine lacks would count as failures.
       command: eng/install servers && eng/install kubernetes && CI=false eng/faults
-      minutes: 300
+      minutes: 360
 
   simulations:
     name: Simulations
