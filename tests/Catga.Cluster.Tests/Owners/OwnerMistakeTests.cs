@@ -106,17 +106,19 @@ public sealed class OwnerMistakeTests
     public async Task An_owner_without_the_attribute_refuses_the_command()
     {
         int started = 0;
+        Charger charger = new("a");
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => _ = started++ == 0
                 ? services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockHandler>().AddOwnerBehavior<Unlock>()
-                : services.AddKeyClaims<Charger>().AddRequestHandler<Unlock, string, UnlockAnywhere>(),
+                : services.AddKeyClaims<Charger>().AddSingleton(charger).AddRequestHandler<Unlock, string, UnlockAnywhere>(),
             cancellationToken: TestContext.Current.CancellationToken);
-        await cluster.Nodes[1].ClaimAsync("a", new("a"));
+        await cluster.Nodes[1].ClaimAsync("a", charger);
 
         CatgaError? error = (await cluster.Nodes[0].SendAsync(new Unlock("a"), TestContext.Current.CancellationToken)).Error;
 
         Assert.Equal(ClusterErrorCodes.UnknownMessage, error?.Code);
         Assert.Contains("the owner runs a version of Catga or of the application without it", error?.Message);
+        Assert.Empty(charger.Users);
     }
 
     private static async Task AssertRefusedAsync(Action<IServiceCollection> configure, params string[] expected)
@@ -127,9 +129,10 @@ public sealed class OwnerMistakeTests
     }
 
     [NotRegistered]
-    private sealed class UnlockAnywhere : IRequestHandler<Unlock, string>
+    private sealed class UnlockAnywhere(Charger charger, IMediator mediator) : IRequestHandler<Unlock, string>
     {
-        public ValueTask<CatgaResult<string>> HandleAsync(Unlock request, CancellationToken cancellationToken) => new("unlocked");
+        public ValueTask<CatgaResult<string>> HandleAsync(Unlock request, CancellationToken cancellationToken) =>
+            new(charger.UnlockAsync(user: null, mediator, cancellationToken));
     }
 
     [NotRegistered]
