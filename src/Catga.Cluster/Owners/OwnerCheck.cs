@@ -47,8 +47,7 @@ internal sealed class OwnerCheck(
 
     // A class can also handle streams, to which the attribute does not apply.
     private static bool AsksForOwner(HandlerRoute route) =>
-        route.BehaviorInterface.GetGenericTypeDefinition() == typeof(IPipelineBehavior<,>)
-        && route.Handler.Find<ForwardToOwnerAttribute>() is not null;
+        !route.IsStream && route.Handler.Find<ForwardToOwnerAttribute>() is not null;
 
     private IEnumerable<string> FindMistakes(HandlerRoute route, OwnerRule rule, bool hasDefaults)
     {

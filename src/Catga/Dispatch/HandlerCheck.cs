@@ -210,7 +210,7 @@ internal sealed class HandlerCheck(
     /// <param name="names">Parts of the behavior's name. Nothing else gives one of the application away.</param>
     private IEnumerable<HandlerRoute> FindWithout<TOptOut>(params string[] names) =>
         from route in catalog.Routes.OfType<HandlerRoute>()
-        where !route.IsInternal && route.BehaviorInterface.GetGenericTypeDefinition() == typeof(IPipelineBehavior<,>)
+        where !route.IsInternal && !route.IsStream
         where !Array.Exists(
             catalog.BehaviorsOf(route),
             part => Array.Exists(names, name => part.Type.Name.Contains(name, StringComparison.Ordinal)))
