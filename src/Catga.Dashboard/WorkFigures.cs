@@ -11,22 +11,27 @@ namespace Catga.Dashboard;
 /// <remarks>Those that the application does not have are null.</remarks>
 internal sealed class WorkFigures
 {
-    public WorkFigures(IServiceProvider services, NodeQuestions questions, TimeProvider clock)
+    public WorkFigures(
+        IServiceProvider services, NodeQuestions questions, TimeProvider clock, IHostApplicationLifetime lifetime)
     {
+        // A database client can block while it cancels a statement, and that must not delay the shutdown.
+        CancellationTokenSource reads = new();
+        lifetime.ApplicationStopping.Register(() => _ = reads.CancelAsync());
+        CancellationToken stopping = reads.Token;
         if (services.GetService<IJobScheduler>() is { } scheduler)
         {
             JobReader jobs = new(scheduler, services);
-            Jobs = new(questions, clock, jobs.ReadAsync);
-            Queues = new(questions, clock, jobs.ReadQueuesAsync);
+            Jobs = new(questions, clock, jobs.ReadAsync, stopping);
+            Queues = new(questions, clock, jobs.ReadQueuesAsync, stopping);
         }
 
         IOutboxOperations? operations = services.GetService<IOutboxOperations>();
         if (DeadLetterList.Choose(operations, services.GetService<IOutboxDeadLetters>()) is { } list)
-            Outbox = new(questions, clock, new OutboxReader(list, operations).ReadAsync);
+            Outbox = new(questions, clock, new OutboxReader(list, operations).ReadAsync, stopping);
         if (services.GetService<IFailedDeliveries>() is { } deliveries
             && services.GetService<IMessageReceiver>() is not { Messages.Count: 0 })
         {
-            Received = new(questions, clock, new ReceivedReader(deliveries).ReadAsync);
+            Received = new(questions, clock, new ReceivedReader(deliveries).ReadAsync, stopping);
         }
     }
 

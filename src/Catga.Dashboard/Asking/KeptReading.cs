@@ -5,7 +5,10 @@ namespace Catga.Dashboard.Asking;
 /// To count a million rows can take longer than a page waits. The read goes on, and a later snapshot has it.
 /// </remarks>
 internal sealed class KeptReading<T>(
-    NodeQuestions questions, TimeProvider clock, Func<CancellationToken, ValueTask<CatgaResult<T>>> read)
+    NodeQuestions questions,
+    TimeProvider clock,
+    Func<CancellationToken, ValueTask<CatgaResult<T>>> read,
+    CancellationToken stopping)
     where T : class
 {
     private const int KeptTimesAsLong = 10;
@@ -85,8 +88,17 @@ internal sealed class KeptReading<T>(
     private async Task ReadAsync()
     {
         long began = clock.GetTimestamp();
-        CatgaResult<T> result =
-            await questions.TryAsync(read, LongestRead, CancellationToken.None).ConfigureAwait(false);
+        CatgaResult<T> result;
+        try
+        {
+            result = await questions.TryAsync(read, LongestRead, stopping).ConfigureAwait(false);
+        }
+        catch (Exception) when (stopping.IsCancellationRequested)
+        {
+            // No page gets another snapshot.
+            return;
+        }
+
         lock (_lock)
         {
             (_endedAt, _error, _keeping) = (clock.GetTimestamp(), result.Error, ShortestKeeping);

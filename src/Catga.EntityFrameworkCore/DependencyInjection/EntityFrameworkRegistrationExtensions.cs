@@ -50,6 +50,7 @@ public static class EntityFrameworkRegistrationExtensions
         RequireNoOtherStore(services);
         services.AddOutbox();
         services.AddCommandExecutor();
+        services.AddSingleton<DatabaseScopes>();
         services.AddSingleton(static provider =>
             ActivatorUtilities.CreateInstance<ApplicationDatabase>(provider, typeof(TDbContext)));
         services.AddSingleton<ProcessMark>();

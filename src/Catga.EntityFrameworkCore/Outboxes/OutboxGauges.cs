@@ -11,6 +11,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// </remarks>
 internal sealed class OutboxGauges(DatabaseOutbox outbox) : IHostedService, IDisposable
 {
+    private readonly CancellationTokenSource _stopped = new();
     private Meter? _meter;
     private Task _counting = Task.CompletedTask;
     private volatile OutboxStatus? _latest;
@@ -37,7 +38,11 @@ internal sealed class OutboxGauges(DatabaseOutbox outbox) : IHostedService, IDis
         return Task.CompletedTask;
     }
 
-    public void Dispose() => _meter?.Dispose();
+    public void Dispose()
+    {
+        _meter?.Dispose();
+        _ = _stopped.CancelAsync();
+    }
 
     private IEnumerable<Measurement<long>> Measure(Func<OutboxStatus, long> select)
     {
@@ -51,7 +56,7 @@ internal sealed class OutboxGauges(DatabaseOutbox outbox) : IHostedService, IDis
     {
         try
         {
-            _latest = await outbox.GetStatusAsync().ConfigureAwait(false);
+            _latest = await outbox.GetStatusAsync(_stopped.Token).ConfigureAwait(false);
         }
         catch (Exception)
         {

@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <param name="mark">Marks the transactions of this process.</param>
 /// <param name="options">Say how long this process may be silent.</param>
 internal sealed class ApplicationDatabase(
-    IServiceScopeFactory scopes, Type contextType, ProcessMark mark, IOptions<EntityFrameworkOptions> options)
+    DatabaseScopes scopes, Type contextType, ProcessMark mark, IOptions<EntityFrameworkOptions> options)
 {
     private readonly ReadOnlySessions _readOnly = new();
     private readonly AsyncLocal<bool> _isAtWork = new();
@@ -30,14 +30,7 @@ internal sealed class ApplicationDatabase(
     internal TimeSpan? IdleLimit { get; set; }
 
     /// <summary>Creates a context that the caller keeps. Disposing the scope also disposes the context.</summary>
-    internal AsyncServiceScope Open(out DbContext context)
-    {
-        AsyncServiceScope scope = scopes.CreateAsyncScope();
-        context = (DbContext?)scope.ServiceProvider.GetService(contextType) ?? throw new InvalidOperationException(
-            $"The context {contextType.Name} is not registered. Call AddDbContext<{contextType.Name}>() when you "
-            + "register services.");
-        return scope;
-    }
+    internal AsyncServiceScope Open(out DbContext context) => scopes.Open(contextType, out context);
 
     /// <summary>Runs a single statement, or work that only reads.</summary>
     internal async Task<T> RunAsync<T>(

@@ -1,6 +1,6 @@
 namespace Catga.Cluster;
 
-/// <summary>Counts the running work of a leader or of a key's owner, so that a hand-over can wait for it.</summary>
+/// <summary>Counts running work, such as that of a leader, so that a hand-over or a shutdown can wait for it.</summary>
 internal sealed class AdmittedWork
 {
     private readonly Lock _lock = new();

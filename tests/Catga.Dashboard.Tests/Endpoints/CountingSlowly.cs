@@ -42,7 +42,7 @@ public sealed class CountingSlowly : IAsyncLifetime
     [Fact]
     public async Task All_pages_share_a_count_for_ten_times_as_long_as_it_took_and_a_button_ends_that()
     {
-        _outbox.Counting = () =>
+        _outbox.Counting = _ =>
         {
             _clock.Advance(TimeSpan.FromMilliseconds(400));
             return Task.CompletedTask;
@@ -65,7 +65,7 @@ public sealed class CountingSlowly : IAsyncLifetime
     public async Task A_count_that_does_not_end_is_first_unknown_and_then_a_failure()
     {
         TaskCompletionSource answer = new();
-        _outbox.Counting = () => answer.Task;
+        _outbox.Counting = _ => answer.Task;
 
         JsonNode first = await ReadWhileTimePassesAsync();
         _clock.Advance(TimeSpan.FromSeconds(10));
@@ -75,6 +75,25 @@ public sealed class CountingSlowly : IAsyncLifetime
         Assert.Equal("outbox", (string?)Assert.Single(first["unknown"]!.AsArray()));
         Assert.Null(first["outbox"]);
         Assert.Contains("No response", (string?)later["outboxFailure"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_count_is_canceled_when_the_application_stops()
+    {
+        TaskCompletionSource<CancellationToken> counting = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _outbox.Counting = token =>
+        {
+            counting.TrySetResult(token);
+            return Task.Delay(Timeout.InfiniteTimeSpan, token);
+        };
+        Task<HttpResponseMessage> page = _http.GetAsync("/catga/dashboard/events", Cancelled);
+        CancellationToken count = await counting.Task.WaitAsync(Cancelled);
+        Assert.False(count.IsCancellationRequested);
+
+        await _application.StopAsync(Cancelled);
+        (await page).Dispose();
+
+        await Poll.UntilAsync("the cancellation", () => Task.FromResult(count.IsCancellationRequested));
     }
 
     private Task AwaitCountAsync(int count) => Poll.UntilAsync(
@@ -102,11 +121,11 @@ public sealed class CountingSlowly : IAsyncLifetime
     {
         private int _counts;
 
-        public Func<Task> Counting { get; set; } = () => Task.CompletedTask;
+        public Func<CancellationToken, Task> Counting { get; set; } = _ => Task.CompletedTask;
 
         public async ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default)
         {
-            await Counting();
+            await Counting(cancellationToken);
             return new() { Pending = ++_counts, Dead = 0 };
         }
 
