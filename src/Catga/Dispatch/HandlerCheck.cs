@@ -22,6 +22,7 @@ internal sealed class HandlerCheck(
         try
         {
             CheckCalls(report);
+            CheckManualHandlers(report);
             CheckMessagesFromBus(report);
             CheckIds(report);
             CheckAnnotations(report);
@@ -82,6 +83,33 @@ internal sealed class HandlerCheck(
             bool isError = report.IsStrict
                 || (environment?.IsDevelopment() == true && missing.Any(need => need.Call.StopsDevelopment));
             report.Add(WarningCode.MissingRegistration, text, isError);
+        }
+    }
+
+    // Only the generator turns attributes into behaviors. A behavior need not fit every request of a handler.
+    private void CheckManualHandlers(StartReport report)
+    {
+        foreach (IGrouping<Type, HandlerRoute> handler in catalog.Routes.OfType<HandlerRoute>()
+            .Where(route => !route.IsInternal && catalog.HandlerByHand(route.MessageType) is not null)
+            .GroupBy(route => catalog.HandlerByHand(route.MessageType)!.Type))
+        {
+            string[] missing =
+            [
+                .. from source in handler.Key.GetCustomAttributesData().Select(each => each.AttributeType)
+                       .Prepend(handler.Key)
+                   from declared in source.GetCustomAttributes<PipelineBehaviorAttribute>(inherit: false)
+                   where !handler.SelectMany(route => catalog.BehaviorsOf(route))
+                       .Any(part => part.Type == declared.BehaviorType || part.Is(declared.BehaviorType))
+                   select $"{declared.BehaviorType.Name.Split('`')[0]} (order {declared.Order})",
+            ];
+            if (missing.Length > 0)
+            {
+                report.Warn(
+                    WarningCode.IgnoredAttribute,
+                    $"{handler.Key} is registered manually, so the behaviors that its attributes declare do not run: "
+                    + $"{string.Join(", ", missing.Distinct())}. Add them with AddPipelineBehavior<TRequest, "
+                    + "TResponse, TBehavior>(order), or let the generator register the handler.");
+            }
         }
     }
 

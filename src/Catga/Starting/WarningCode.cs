@@ -74,6 +74,9 @@ internal enum WarningCode
     /// <summary>A message handler returned normally after it was canceled.</summary>
     ReturnedAfterCancellation = 7113,
 
+    /// <summary>A manually registered handler has an attribute whose behavior does not run.</summary>
+    IgnoredAttribute = 7114,
+
     /// <summary>A hosted service is also a handler, with a separate instance.</summary>
     HostedHandler = 7801,
 
