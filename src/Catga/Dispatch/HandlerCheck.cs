@@ -108,7 +108,8 @@ internal sealed class HandlerCheck(
                     WarningCode.IgnoredAttribute,
                     $"{handler.Key} is registered manually, so the behaviors that its attributes declare do not run: "
                     + $"{string.Join(", ", missing.Distinct())}. Add them with AddPipelineBehavior<TRequest, "
-                    + "TResponse, TBehavior>(order), or let the generator register the handler.");
+                    + "TResponse, TBehavior>(order), or with AddStreamPipelineBehavior for a stream. Alternatively, "
+                    + "let the generator register the handler.");
             }
         }
     }
