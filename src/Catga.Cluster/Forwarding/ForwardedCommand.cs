@@ -24,6 +24,12 @@ internal sealed record ForwardedCommand
     public Guid CommandId { get; set; }
 
     /// <summary>
+    /// Tells the attempts of one send from a later send with the same ID, which runs the handler again after a
+    /// transient failure. If it is null, as for the leader, a later send gets any recorded answer.
+    /// </summary>
+    public Guid? SendId { get; set; }
+
+    /// <summary>
     /// Whether the message should have an id, and has none. <see cref="CommandId"/> is then not the id of the message.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -83,6 +83,9 @@ internal sealed class CommandTargets
             Box(await receiver.ReceiveAsync((IRequest<TResponse>)command, context, cancellationToken)
                 .ConfigureAwait(false));
 
+        internal override CatgaError? FindError(CatgaResult<object?> result) =>
+            result.Error ?? CatgaResult<TResponse>.Success((TResponse)result.Value!).FindError(typeof(TRequest));
+
         private static CatgaResult<object?> Box(CatgaResult<TResponse> result) =>
             result.FindError(typeof(TRequest)) ?? CatgaResult<object?>.Success(result.Value);
     }
@@ -116,6 +119,9 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
     /// <summary>Sends the command through its behaviors to its handler.</summary>
     internal abstract ValueTask<CatgaResult<object?>> SendAsync(
         IServiceProvider scope, object command, CancellationToken cancellationToken);
+
+    /// <summary>Returns the error in a result of <see cref="SendAsync"/>, even if a result type contains it.</summary>
+    internal virtual CatgaError? FindError(CatgaResult<object?> result) => result.Error;
 
     /// <summary>Gives the command to a receiver, which decides where it runs.</summary>
     internal virtual ValueTask<CatgaResult<object?>> HandInAsync(

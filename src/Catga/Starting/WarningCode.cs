@@ -335,6 +335,9 @@ internal enum WarningCode
     /// <summary>A transaction sends a command that commits separately on the owner of its key.</summary>
     OwnerCommitsSeparately = 7905,
 
+    /// <summary>A resent command gets the recorded failure of a handler without a transaction.</summary>
+    FailureRepeated = 7906,
+
     /// <summary>A command handler injects a DbContext, which the replicated store does not save.</summary>
     ContextWithReplicatedStore = 7921,
 

@@ -71,6 +71,26 @@ public sealed class ForwardingTests
         Assert.Single(nodes.Leader.Journal.Lines);
     }
 
+    [Theory]
+    [InlineData("bomb", 1)]
+    [InlineData("nothing", 0)]
+    [InlineData("tea", 0)]
+    public async Task The_leader_warns_when_it_answers_a_resend_with_a_recorded_exception(string item, int warnings)
+    {
+        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        PlaceOrder order = new(item, Guid.NewGuid());
+        CatgaResult<string> first = await nodes.Follower.Mediator.SendAsync(order);
+        Assert.DoesNotContain(nodes.Leader.Log.Lines, IsWarning);
+
+        for (int resend = 0; resend < 2; resend++)
+            Assert.Equal(first, await nodes.Follower.Mediator.SendAsync(order));
+
+        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Equal(warnings, nodes.Leader.Log.Lines.Count(IsWarning));
+
+        static bool IsWarning(string line) => line.Contains("CATGA7906: PlaceOrder", StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_same_id_for_another_command_is_refused()
     {

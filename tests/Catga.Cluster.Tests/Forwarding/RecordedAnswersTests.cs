@@ -106,6 +106,27 @@ public sealed class RecordedAnswersTests
     }
 
     [Fact]
+    public async Task A_transient_failure_stays_the_answer_to_its_sends_while_a_later_send_runs()
+    {
+        RecordedAnswers answers = Answers();
+        ForwardedCommand first = Command() with { SendId = Guid.NewGuid() };
+        ForwardedCommand joined = first with { SendId = Guid.NewGuid() };
+        ForwardedAnswer failure = new() { Outcome = ForwardedOutcome.Failed, Error = CatgaError.Unavailable("Offline.") };
+        Assert.True(TryBegin(answers, first, out RecordedAnswer? running));
+        Assert.False(TryBegin(answers, joined, out _));
+
+        answers.CompleteSends(running!, failure);
+
+        Assert.True(TryBegin(answers, first with { SendId = Guid.NewGuid() }, out RecordedAnswer? later));
+        answers.Complete(later!, new() { Outcome = ForwardedOutcome.Succeeded });
+        foreach (ForwardedCommand lateAttempt in (ForwardedCommand[])[first, first with { BegunTerm = Term }, joined])
+        {
+            Assert.False(TryBegin(answers, lateAttempt, out RecordedAnswer? record));
+            Assert.Same(failure, await record!.Answer);
+        }
+    }
+
+    [Fact]
     public void What_runs_is_never_forgotten()
     {
         RecordedAnswers answers = Answers(capacity: 1);

@@ -20,7 +20,10 @@ internal sealed class CommandReceiver(
         if (serializer.Write(command, typeof(TResponse), context, out ForwardedCommand? written) is { } refusal)
             return refusal;
 
-        ForwardedAnswer answer = targets.Find(written!.Message) is { NeedsLeader: false }
+        CommandTarget? target = targets.Find(written!.Message);
+        if (target is { NeedsOwner: true })
+            written.SendId = Guid.NewGuid();
+        ForwardedAnswer answer = target is { NeedsLeader: false }
             ? await runner.RunOwnAsync(
                 runner.DemandRecord(written, coordinator.Status) with { IsForThisNode = true }, cancellationToken)
                 .ConfigureAwait(false)

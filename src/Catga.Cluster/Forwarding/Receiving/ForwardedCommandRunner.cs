@@ -2,7 +2,9 @@ using System.Diagnostics;
 using System.Text.Json;
 using Catga.Cluster.Forwarding.Values;
 using Catga.Execution;
+using Catga.Inbox;
 using Catga.Messaging;
+using Catga.Starting;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
@@ -21,7 +23,8 @@ internal sealed class ForwardedCommandRunner(
     ValueCheck values,
     TimeProvider clock,
     ILogger<ForwardedCommandRunner> logger,
-    IRecordsAnswers? transactions = null)
+    IRecordsAnswers? transactions = null,
+    Pitfalls? pitfalls = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly JsonSerializerOptions _json = messages.Value.Json;
@@ -173,14 +176,29 @@ internal sealed class ForwardedCommandRunner(
             return ForwardedAnswer.Unknown(command, "An earlier attempt may have run; this node has no record of it.");
         else if (!record.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
             return ForwardedAnswer.NotExecuted(ClusterErrors.IdReused(command.Message));
+        else if (record is { Answer.IsCompleted: true, IsFinal: false })
+            WarnOfRepeatedFailure(command, target);
         return await record!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // Released programs can rely on the recorded answer of a leader, or of a single node.
+    private void WarnOfRepeatedFailure(ForwardedCommand command, CommandTarget target)
+    {
+        if (command is { SendId: null, BegunTerm: null, RecordedSince: null, Delivery: null } && !target.IsInternal)
+        {
+            pitfalls?.Warn(
+                WarningCode.FailureRepeated,
+                $"{target.Type.Name} was resent with the same ID after an exception or a transient error. Its handler "
+                + "has no transaction, so this node returns the recorded failure during Cluster:Forwarding:ReplyWindow "
+                + "and does not run the handler. To try again, use a new ID, or give the handler a transaction.");
+        }
     }
 
     // A node that hands over finishes its commands. Unless a transaction records an answer, no other node has it.
     private RecordedAnswer? FindBegun(ForwardedCommand command, CommandTarget target) =>
         command is { BegunTerm: not null, RecordedSince: null, IsForThisNode: false }
             ? (command.Owner is null ? Volatile.Read(ref _answers) : _answersOfOwners)
-                ?.Find(new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
+                ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
             : null;
 
     // Not cancelled with the request: the sender may have lost the connection, and ask again for the same answer.
@@ -195,7 +213,7 @@ internal sealed class ForwardedCommandRunner(
             ? new(CommandEnd.NothingDone, RunningCommand.LeaderChanged)
             : await executor.ExecuteAsync(
                 received,
-                (services, token) => SendAsync(received.Target, message, command, services, token),
+                (services, token) => SendAsync(received.Target, message, command, record, services, token),
                 CancellationToken.None).ConfigureAwait(false);
         if (outcome.End == CommandEnd.NothingDone)
         {
@@ -209,6 +227,8 @@ internal sealed class ForwardedCommandRunner(
         // A queue repeats a failed message with the same ID.
         if (message is IRepeatable || (command.IsDelivery && answer.Outcome == ForwardedOutcome.Failed))
             answers.Withdraw(record, answer);
+        else if (received.RecordedSince is null && command.SendId is not null && !record.IsFinal)
+            answers.CompleteSends(record, answer);
         else if (received.RecordedSince is null)
             answers.Complete(record, answer);
         else if (!received.MayHaveRun || outcome.IsCertain)
@@ -223,6 +243,7 @@ internal sealed class ForwardedCommandRunner(
         CommandTarget target,
         object message,
         ForwardedCommand command,
+        RecordedAnswer record,
         IServiceProvider services,
         CancellationToken cancellationToken)
     {
@@ -236,6 +257,7 @@ internal sealed class ForwardedCommandRunner(
         {
             CatgaResult<object?> result =
                 await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
+            record.IsFinal = FinalReplies.Contains(command.SendId is null ? result.Error : target.FindError(result));
 
             // A response can still need the services of its scope while it is written.
             if (!result.IsSuccess)

@@ -8,6 +8,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// </summary>
 /// <remarks>
 /// Every command that was begun is remembered, also when it failed, threw or was cancelled, so that none runs twice.
+/// An owner keeps a transient failure under the <see cref="ForwardedCommand.SendId"/> instead of the command's ID.
 /// The memory is limited. After something was forgotten early, a repeat that may be older than that gets the answer
 /// that its outcome is unknown.
 /// </remarks>
@@ -41,33 +42,30 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
         lock (_lock)
         {
             ForgetOld(now);
-            if (_byKey.TryGetValue(key, out LinkedListNode<RecordedAnswer>? known))
-            {
-                record = known.Value;
+            record = Join(command, key);
+            if (record is not null)
                 return false;
-            }
 
             // With RecordedSince set, the replicated store knows whether the command has run before, under any leader.
             if (command is { RecordedSince: null, BegunTerm: { } begun }
                 && (begun != term || IsForgotten(command.Age, now)))
             {
-                record = null;
                 return false;
             }
 
-            record = new RecordedAnswer(key, now);
-            _byKey[key] = _byAge.AddLast(record);
+            record = Add(key, now);
+            record.AddSend(command);
             MakeRoom();
             return true;
         }
     }
 
     /// <summary>Finds the record of a command with the same id and body, and makes none.</summary>
-    public RecordedAnswer? Find(InboxKey key)
+    public RecordedAnswer? Find(ForwardedCommand command, InboxKey key)
     {
         lock (_lock)
         {
-            RecordedAnswer? record = _byKey.GetValueOrDefault(key)?.Value;
+            RecordedAnswer? record = Join(command, key);
             return record?.Key.Digest.Span.SequenceEqual(key.Digest.Span) == true ? record : null;
         }
     }
@@ -85,6 +83,17 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
         record.Complete(answer);
     }
 
+    /// <summary>Keeps an answer only for the sends that have waited for it. A later send runs the command.</summary>
+    public void CompleteSends(RecordedAnswer record, ForwardedAnswer answer)
+    {
+        lock (_lock)
+        {
+            Withdraw(record, answer);
+            foreach (Guid send in record.Sends)
+                Complete(Add(record.Key with { MessageId = send }, record.BegunAt), answer);
+        }
+    }
+
     /// <summary>Removes the record of a command that was refused before it ran. Another attempt may run it.</summary>
     public void Withdraw(RecordedAnswer record, ForwardedAnswer refusal)
     {
@@ -96,6 +105,19 @@ internal sealed class RecordedAnswers(long term, ForwardingOptions options, Time
 
         record.Complete(refusal);
     }
+
+    private RecordedAnswer? Join(ForwardedCommand command, InboxKey key)
+    {
+        if (command.SendId is { } send && _byKey.GetValueOrDefault(key with { MessageId = send }) is { } own)
+            return own.Value;
+
+        RecordedAnswer? record = _byKey.GetValueOrDefault(key)?.Value;
+        record?.AddSend(command);
+        return record;
+    }
+
+    private RecordedAnswer Add(InboxKey key, long begunAt) =>
+        (_byKey[key] = _byAge.AddLast(new RecordedAnswer(key, begunAt))).Value;
 
     private bool IsForgotten(TimeSpan age, long now) =>
         _forgottenUntil != long.MinValue && age + LongestTravel >= clock.GetElapsedTime(_forgottenUntil, now);
@@ -137,6 +159,7 @@ internal sealed class RecordedAnswer(InboxKey key, long begunAt)
 {
     private readonly TaskCompletionSource<ForwardedAnswer> _answer =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private List<Guid>? _sends;
 
     public InboxKey Key => key;
 
@@ -148,7 +171,19 @@ internal sealed class RecordedAnswer(InboxKey key, long begunAt)
     /// <summary>The size of the answer.</summary>
     public int Bytes { get; set; }
 
+    /// <summary>Whether the handler has returned a success, or an error that a repeat would get again.</summary>
+    public bool IsFinal { get; set; }
+
+    /// <summary>The sends that have arrived while the command was running.</summary>
+    public IReadOnlyList<Guid> Sends => _sends ?? [];
+
     public Task<ForwardedAnswer> Answer => _answer.Task;
+
+    public void AddSend(ForwardedCommand command)
+    {
+        if (command.SendId is { } send && !Answer.IsCompleted && !(_sends ??= []).Contains(send))
+            _sends.Add(send);
+    }
 
     public void Complete(ForwardedAnswer answer) => _answer.TrySetResult(answer);
 }

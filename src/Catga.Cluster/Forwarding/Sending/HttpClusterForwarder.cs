@@ -52,8 +52,9 @@ internal sealed class HttpClusterForwarder(
         if (serializer.Write(request, typeof(TResponse), context, out ForwardedCommand? command) is { } refusal)
             return refusal;
 
-        command!.Owner = destination.Owner?.Resource;
-        using Activity? activity = ForwardTrace.Start(command.Message, ActivityKind.Client);
+        if (destination.Owner is { } route)
+            (command!.Owner, command.SendId) = (route.Resource, Guid.NewGuid());
+        using Activity? activity = ForwardTrace.Start(command!.Message, ActivityKind.Client);
         if (activity is { IdFormat: ActivityIdFormat.W3C })
             command = command with { TraceParent = activity.Id };
         long start = clock.GetTimestamp();

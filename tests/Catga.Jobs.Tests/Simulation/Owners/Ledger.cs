@@ -14,9 +14,11 @@ internal sealed class Ledger(World world, Tally tally)
     private readonly List<Send> _sends = [];
     private readonly List<Owner> _owners = [];
     private readonly Dictionary<string, Owner> _newest = [];
-    private readonly Dictionary<Guid, Send> _commits = [];
+    private readonly Dictionary<Order, List<long>> _effects = [];
 
     internal IEnumerable<Send> Unanswered => _sends.Where(send => !send.IsAnswered && !send.Node.IsDead);
+
+    internal Order[] Unconfirmed => [.. _sends.Where(send => send.IsUnknown).Select(send => send.Order).Distinct()];
 
     internal Owner? NewestOf(string key) => _newest.GetValueOrDefault(key);
 
@@ -50,12 +52,18 @@ internal sealed class Ledger(World world, Tally tally)
     internal void TakeEffect(Send send, Owner owner)
     {
         world.Note($"    {send} takes effect: {owner}");
-        world.Require(send.Key == owner.Key, $"{send} has reached {owner}.");
+        world.Require(send.Order.Key == owner.Key, $"{send} has reached {owner}.");
         world.Require(!send.IsRefused, $"{send} takes effect after its sender has learned that nothing was done.");
-        world.Require(send.Effect is null && (send.Id is not { } id || _commits.TryAdd(id, send)), $"{send} takes effect twice.");
+
+        // Without a transaction, each send of an order can take effect.
+        bool isFirst = _effects.TryAdd(send.Order, []);
+        world.Require(send.Effect is null && (isFirst || !send.Order.IsWrite), $"{send} takes effect twice.");
         world.Require(!IsFormer(owner), $"{send} takes effect with the former owner {owner}.");
         world.Require(send.From is null || !IsFormer(send.From), $"{send} is committed for the former owner {send.From}.");
         send.Effect = owner.Token;
+        _effects[send.Order].Add(owner.Token);
+        if (!isFirst)
+            tally.Add(Counted.RepeatedPings);
     }
 
     /// <summary>Sends a command with the mediator, and compares the result with what has happened.</summary>
@@ -69,7 +77,7 @@ internal sealed class Ledger(World world, Tally tally)
         CatgaResult<long> result;
         try
         {
-            result = await send.Node.Services.GetRequiredService<IMediator>().SendAsync(OwnerCommands.Create(send.Key, send.Id));
+            result = await send.Node.Services.GetRequiredService<IMediator>().SendAsync(OwnerCommands.Create(send.Order));
         }
         catch (Exception failure)
         {
@@ -90,11 +98,13 @@ internal sealed class Ledger(World world, Tally tally)
         {
             case null:
                 tally.Add(Counted.Successes);
-                Send? cause = send.Id is { } id ? _commits.GetValueOrDefault(id) : send;
-                world.Require(cause?.Effect == result.Value, $"{send} has succeeded without the effect that it reports.");
+                world.Require(
+                    _effects.GetValueOrDefault(send.Order, []).Contains(result.Value),
+                    $"{send} has succeeded without the effect that it reports.");
                 break;
             case ClusterErrorCodes.OutcomeUnknown:
                 tally.Add(Counted.UnknownOutcomes);
+                send.IsUnknown = true;
                 break;
             case ClusterErrorCodes.NoOwner or ClusterErrorCodes.NoLeader or CatgaErrorCodes.Unavailable:
             case CatgaErrorCodes.Fenced when send.From is not null:
@@ -114,16 +124,13 @@ internal sealed class Ledger(World world, Tally tally)
 
 /// <summary>One call of the mediator.</summary>
 /// <param name="node">The node that sends.</param>
-/// <param name="key">The key of the command.</param>
-/// <param name="id">The ID of a transactional command; null for a command without a transaction.</param>
+/// <param name="order">What it sends.</param>
 /// <param name="from">The keyed task that sends; null for a client.</param>
-internal sealed class Send(OwnerNode node, string key, Guid? id, Owner? from = null)
+internal sealed class Send(OwnerNode node, Order order, Owner? from = null)
 {
     internal OwnerNode Node => node;
 
-    internal string Key => key;
-
-    internal Guid? Id => id;
+    internal Order Order => order;
 
     internal Owner? From => from;
 
@@ -138,5 +145,7 @@ internal sealed class Send(OwnerNode node, string key, Guid? id, Owner? from = n
 
     internal bool IsRefused { get; set; }
 
-    public override string ToString() => $"#{Number} ({(id is null ? "ping" : $"write {id.ToString()![..8]}")} for {key})";
+    internal bool IsUnknown { get; set; }
+
+    public override string ToString() => $"#{Number} ({(order.IsWrite ? "write" : "ping")} {order.Id.ToString()[..8]} for {order.Key})";
 }

@@ -33,8 +33,9 @@ internal sealed class Feed(OwnerScenario scenario, OwnerNode node) : Owner(node)
         while (!scenario.World.Chance(scenario.World.Failures))
         {
             await Node.Clock.PassAsync(scenario.World.UpTo(10), cancellationToken);
+            Order order = new(scenario.World.Choose(scenario.Devices).Key, scenario.World.NewId(), IsWrite: true);
             if (scenario.HasFaults)
-                _ = scenario.Ledger.SendAsync(new(Node, scenario.World.Choose(scenario.Devices).Key, scenario.World.NewId(), this));
+                _ = scenario.Ledger.SendAsync(new(Node, order, this));
         }
 
         throw new IOException("The feed is down.");

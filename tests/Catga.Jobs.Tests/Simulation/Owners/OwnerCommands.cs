@@ -8,22 +8,21 @@ namespace Catga.Jobs.Tests.Simulation.Owners;
 internal static class OwnerCommands
 {
     internal static IServiceCollection AddOwnerCommands(this IServiceCollection services) => services
-        .Add<WriteFeed, FeedHandler>()
-        .Add<PingFeed, FeedHandler>()
-        .Add<WriteDevice, DeviceHandler>()
-        .Add<PingDevice, DeviceHandler>();
+        .Add<WriteFeed, FeedHandler>(isTransactional: true)
+        .Add<PingFeed, FeedHandler>(isTransactional: false)
+        .Add<WriteDevice, DeviceHandler>(isTransactional: true)
+        .Add<PingDevice, DeviceHandler>(isTransactional: false);
 
-    /// <summary>Creates a command. One with an ID has a transaction.</summary>
-    internal static ICommand<long> Create(string key, Guid? id) => (Feed.Keys.Contains(key), id) switch
+    internal static ICommand<long> Create(Order order) => (Feed.Keys.Contains(order.Key), order.IsWrite) switch
     {
-        (true, { } known) => new WriteFeed(key, known),
-        (true, null) => new PingFeed(key),
-        (false, { } known) => new WriteDevice(key, known),
-        (false, null) => new PingDevice(key),
+        (true, true) => new WriteFeed(order.Key, order.Id),
+        (true, false) => new PingFeed(order.Key, order.Id),
+        (false, true) => new WriteDevice(order.Key, order.Id),
+        (false, false) => new PingDevice(order.Key, order.Id),
     };
 
     // The route is the one that the generator writes for the attributes.
-    private static IServiceCollection Add<TCommand, THandler>(this IServiceCollection services)
+    private static IServiceCollection Add<TCommand, THandler>(this IServiceCollection services, bool isTransactional)
         where TCommand : ICommand<long>
     {
         BehaviorPart forward = new(
@@ -33,18 +32,24 @@ internal static class OwnerCommands
         RouteCatalog.Of(services).Add(new RequestRoute<TCommand, long>(
             typeof(TCommand).Name,
             new(typeof(THandler), ServiceLifetime.Singleton),
-            typeof(TCommand).IsAssignableTo(typeof(IIdentified)) ? [forward, transaction] : [forward]));
+            isTransactional ? [forward, transaction] : [forward]));
         return services;
     }
 }
 
+/// <summary>What a client wants to have done. It can send an order several times.</summary>
+/// <param name="Key">The key of the command.</param>
+/// <param name="Id">The ID of the command.</param>
+/// <param name="IsWrite">Whether the handler has a transaction.</param>
+internal sealed record Order(string Key, Guid Id, bool IsWrite);
+
 internal sealed record WriteFeed(string Key, Guid MessageId) : ICommand<long>, IIdentified;
 
-internal sealed record PingFeed(string Key) : ICommand<long>;
+internal sealed record PingFeed(string Key, Guid MessageId) : ICommand<long>, IIdentified;
 
 internal sealed record WriteDevice(string Key, Guid MessageId) : ICommand<long>, IIdentified;
 
-internal sealed record PingDevice(string Key) : ICommand<long>;
+internal sealed record PingDevice(string Key, Guid MessageId) : ICommand<long>, IIdentified;
 
 [NotRegistered]
 [ForwardToOwner<Feed>(nameof(WriteFeed.Key))]

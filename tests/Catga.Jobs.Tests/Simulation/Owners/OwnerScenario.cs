@@ -124,7 +124,7 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
     {
         while (HasFaults)
         {
-            _ = ActAsClientAsync(World.Choose(Keys), World.Chance(0.5) ? World.NewId() : null);
+            _ = ActAsClientAsync(new(World.Choose(Keys), World.NewId(), IsWrite: World.Chance(0.5)));
             if (World.Chance(0.08))
                 World.Choose(Devices).Connect();
             else if (World.Chance(0.015))
@@ -133,14 +133,14 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
         }
     }
 
-    // A client sends a command with an ID again if the outcome is unknown, or if it does not want to wait any longer.
-    private async Task ActAsClientAsync(string key, Guid? id)
+    // A client sends a command again if the outcome is unknown, or if it does not want to wait any longer.
+    private async Task ActAsClientAsync(Order order)
     {
         for (int count = 0; count < MostSends && HasFaults && ChooseAwake() is { } node; count++)
         {
-            Task<CatgaResult<long>> sending = Ledger.SendAsync(new(node, key, id));
-            if (id is null || (await Task.WhenAny(sending, World.PassAsync(World.UpTo(20))) == sending
-                && (await sending).Error?.Code != ClusterErrorCodes.OutcomeUnknown))
+            Task<CatgaResult<long>> sending = Ledger.SendAsync(new(node, order));
+            if (await Task.WhenAny(sending, World.PassAsync(World.UpTo(20))) == sending
+                && (await sending).Error?.Code != ClusterErrorCodes.OutcomeUnknown)
             {
                 return;
             }
@@ -161,6 +161,13 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
         int lookups = Lookups;
         await Task.WhenAll(Keys.Where(key => OwnerOf(key) is not null).Select(AskOnAllNodesAsync));
         World.Require(Lookups == lookups, $"In a steady flow, the leader was asked for {Lookups - lookups} owners.");
+
+        foreach (Order order in Ledger.Unconfirmed.Where(order => OwnerOf(order.Key) is not null))
+        {
+            Send resend = new(World.Choose([.. Alive]), order);
+            CatgaResult<long> result = await Ledger.SendAsync(resend);
+            World.Require(result.IsSuccess, $"After the faults, the resend {resend} returns {result}.");
+        }
     }
 
     private Owner? OwnerOf(string key) =>
@@ -168,7 +175,7 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
 
     private async Task AskOnAllNodesAsync(string key)
     {
-        foreach (Send send in Alive.SelectMany(node => (Send[])[new(node, key, World.NewId()), new(node, key, id: null)]))
+        foreach (Send send in Alive.SelectMany(_ => (bool[])[true, false], (node, isWrite) => new Send(node, new(key, World.NewId(), isWrite))))
         {
             TimeSpan start = World.Time.Now;
             CatgaResult<long> result = await Ledger.SendAsync(send);

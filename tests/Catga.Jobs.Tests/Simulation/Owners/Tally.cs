@@ -28,6 +28,9 @@ internal enum Counted
     /// <summary>Repeated commands that have found the reply of an earlier commit.</summary>
     RecordedReplies,
 
+    /// <summary>Resent commands without a transaction whose handler has run again.</summary>
+    RepeatedPings,
+
     /// <summary>Attempts to get the lost answer to a command that has no transaction.</summary>
     QuestionsToWitnesses,
 

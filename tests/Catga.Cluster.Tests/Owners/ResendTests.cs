@@ -1,0 +1,159 @@
+using Catga.Jobs;
+using Catga.Testing;
+using Catga.TestKit.Waiting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Cluster.Tests.Owners;
+
+/// <summary>What an owner does when it gets the ID of a command that it has run without a transaction.</summary>
+public sealed class ResendTests
+{
+    private readonly Unlock _command = new("a", Guid.NewGuid());
+
+    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_resend_reaches_a_device_that_has_returned_to_the_node_that_interrupted_its_command(int nodes)
+    {
+        await using TestCluster cluster = await Chargers.StartAsync(nodes);
+        TestNode home = cluster.Nodes[^1];
+        Charger silent = Silent();
+        await home.ClaimAsync("a", silent);
+        Task<CatgaResult<string>> interrupted = cluster.Leader.SendAsync(_command, Canceled);
+        await silent.Reached.Task.WaitAsync(Canceled);
+        await cluster.Leader.ClaimAsync("a", new("away"));
+        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await interrupted).Error?.Code);
+
+        Charger returned = new("returned");
+        await home.ClaimAsync("a", returned);
+
+        foreach (TestNode node in cluster.Nodes)
+            Assert.Equal("returned", (await node.SendAsync(_command, Canceled)).Value);
+        Assert.Single(returned.Users);
+    }
+
+    [Theory]
+    [InlineData(CatgaErrorCodes.Unavailable, 2)]
+    [InlineData(CatgaErrorCodes.TimedOut, 2)]
+    [InlineData(ClusterErrorCodes.NoLeader, 2)]
+    [InlineData(ClusterErrorCodes.OutcomeUnknown, 2)]
+    [InlineData(CatgaErrorCodes.NotFound, 1)]
+    [InlineData(CatgaErrorCodes.Conflict, 1)]
+    public async Task A_resend_runs_the_handler_again_only_after_a_transient_error(string code, int runs)
+    {
+        await using TestCluster cluster = await Chargers.StartAsync();
+        Charger charger = new("a", (_, _) => Task.FromResult<CatgaResult<string>>(new CatgaError(code, "It has failed.")));
+        await cluster.Nodes[1].ClaimAsync("a", charger);
+
+        Assert.Equal(code, (await cluster.Nodes[0].SendAsync(_command, Canceled)).Error?.Code);
+        Assert.Equal(code, (await cluster.Nodes[2].SendAsync(_command, Canceled)).Error?.Code);
+
+        Assert.Equal(runs, charger.Users.Count);
+    }
+
+    [Fact]
+    public async Task A_resend_runs_the_handler_again_after_an_exception()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync();
+        await cluster.Nodes[1].ClaimAsync("a", new("old", (_, _) => throw new IOException("The socket is closed.")));
+        Assert.Equal(CatgaErrorCodes.HandlerFailed, (await cluster.Leader.SendAsync(_command, Canceled)).Error?.Code);
+
+        await cluster.Nodes[1].ClaimAsync("a", new("new"));
+
+        Assert.Equal("new", (await cluster.Leader.SendAsync(_command, Canceled)).Value);
+    }
+
+    [Fact]
+    public async Task A_resend_runs_the_handler_again_after_the_store_has_refused_a_former_owner()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync();
+        TaskCompletionSource moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Charger stubborn = new("old", async (mediator, _) =>
+        {
+            await moved.Task;
+            return await Charger.CountAsync(mediator);
+        });
+        await cluster.Nodes[1].ClaimAsync("a", stubborn);
+        Task<CatgaResult<string>> late = cluster.Leader.SendAsync(_command, Canceled);
+        await stubborn.Reached.Task.WaitAsync(Canceled);
+        await cluster.Nodes[1].ClaimAsync("a", new("new", (mediator, _) => Charger.CountAsync(mediator)));
+        moved.SetResult();
+        Assert.Equal(CatgaErrorCodes.Fenced, (await late).Error?.Code);
+
+        Assert.Equal("1", (await cluster.Leader.SendAsync(_command, Canceled)).Value);
+    }
+
+    [Fact]
+    public async Task A_resend_runs_the_handler_again_after_a_transient_error_in_a_result_type()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync(configure: services => services
+            .AddRequestHandler<Probe, Reading, ProbeHandler>()
+            .AddPipelineBehavior<Probe, Reading, ForwardToOwnerBehavior<Probe, Reading>>(BehaviorOrder.ForwardToOwner));
+        Charger charger = new("a");
+        await cluster.Nodes[1].ClaimAsync("a", charger);
+        Probe probe = new("a", Guid.NewGuid());
+
+        foreach (int expected in (int[])[1, 2, 2])
+            Assert.Equal(new Reading(expected), (await cluster.Leader.SendAsync(probe, Canceled)).Value);
+    }
+
+    [Fact]
+    public async Task A_command_from_a_custom_source_can_be_resubmitted_when_its_device_has_connected()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync();
+        ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
+        CommandContext context = new() { CommandId = _command.MessageId, Origin = "file", Timeout = TimeSpan.FromMinutes(1) };
+        Assert.Equal(ClusterErrorCodes.NoOwner, (await receiver.ReceiveAsync(_command, context, Canceled)).Error?.Code);
+
+        await cluster.Nodes[2].ClaimAsync("a", new("connected"));
+
+        Assert.Equal("connected", (await receiver.ReceiveAsync(_command, context, Canceled)).Value);
+    }
+
+    [Fact]
+    public async Task An_interrupted_run_reaches_a_device_that_has_reconnected_to_the_same_node()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1, services => services.AddJobs());
+        Charger silent = Silent();
+        await cluster.Leader.ClaimAsync("a", silent);
+        await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
+        IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
+        Guid id = (await jobs.EnqueueAsync(_command, cancellationToken: Canceled)).GetValueOrThrow();
+        await silent.Reached.Task.WaitAsync(Canceled);
+
+        await cluster.Leader.ClaimAsync("a", new("reconnected"));
+
+        JobRun ended = await Poll.UntilAsync("the run has ended", async () =>
+        {
+            JobRun run = (await jobs.FindRunAsync(id, Canceled)).Value!;
+            if (run.State == JobRunState.Waiting && run.StartAt - cluster.Clock.GetUtcNow() is { Ticks: > 0 } delay)
+                cluster.Clock.Advance(delay);
+            return run.State is JobRunState.Succeeded or JobRunState.Failed ? run : null;
+        });
+        Assert.Equal((JobRunState.Succeeded, 2), (ended.State, ended.Starts));
+    }
+
+    private static Charger Silent() =>
+        new("silent", (_, token) => new TaskCompletionSource<CatgaResult<string>>().Task.WaitAsync(token));
+
+    internal sealed record Probe(string ChargerId, Guid MessageId) : ICommand<Reading>, IIdentified;
+
+    /// <summary>The first reading of a charger is a failure.</summary>
+    internal sealed record Reading(int Number) : IResultType
+    {
+        public CatgaError? ToError() => Number == 1 ? CatgaError.Unavailable("The charger is starting.") : null;
+    }
+
+    [NotRegistered]
+    [ForwardToOwner<Charger>(nameof(Probe.ChargerId))]
+    internal sealed class ProbeHandler(IOwnedKey<Charger> charger) : IRequestHandler<Probe, Reading>
+    {
+        public ValueTask<CatgaResult<Reading>> HandleAsync(Probe request, CancellationToken cancellationToken)
+        {
+            charger.State.Users.Enqueue(null);
+            return new(new Reading(charger.State.Users.Count));
+        }
+    }
+}
