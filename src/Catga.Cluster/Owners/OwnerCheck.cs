@@ -68,13 +68,17 @@ internal sealed class OwnerCheck(
                 + $"WebApplication, or register {rule.Name} only in processes that have a server.";
         }
 
-        if (onlyLeaderWrites is not null && (catalog.Has(route, typeof(TransactionalBehavior<,>))
-            || catalog.Has(route, typeof(InboxBehavior<,>))))
+        string[] writers =
+        [
+            .. catalog.Has(route, typeof(TransactionalBehavior<,>)) ? ["Transactional"] : (string[])[],
+            .. catalog.Has(route, typeof(InboxBehavior<,>)) ? ["HandledOnce"] : (string[])[],
+        ];
+        if (onlyLeaderWrites is not null && writers.Length > 0)
         {
             yield return "only the leader can write to the replicated store. Let the handler send another command for "
                 + "its writes, and " + (hasDefaults
-                    ? "give it [NotTransactional], plus [NotHandledOnce] if its command has an ID."
-                    : "remove [Transactional] and [HandledOnce] from it.");
+                    ? $"give it [Not{string.Join("] and [Not", writers)}]."
+                    : $"remove [{string.Join("] and [", writers)}] from it.");
         }
     }
 }

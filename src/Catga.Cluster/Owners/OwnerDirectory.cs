@@ -52,8 +52,7 @@ internal sealed class OwnerDirectory(
         if (FindMember(node) is not { Endpoint: not RaftClusterConfiguration.NoEndpoint } member)
         {
             return Refuse(
-                CatgaError.Unavailable($"{node} owns {route}, but this node knows no address of it. Nothing was done."),
-                mayRetry: true);
+                CatgaError.Unavailable($"{node} owns {route}, but this node knows no address of it."), mayRetry: true);
         }
 
         // Keys that are gone leave entries behind. Those in use cost one more request each.

@@ -171,8 +171,10 @@ internal sealed class CommandAttempt<TResponse>(
         CatgaResult<TResponse> result, CatgaError error, CancellationToken cancellationToken)
     {
         await work.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
+
+        // A run repeats its command for an owner with the same ID, and must reach the handler again.
         if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
-            || !FinalReplies.Contains(error))
+            || !FinalReplies.Contains(error) || command.Context.IsDelivery)
         {
             return result;
         }

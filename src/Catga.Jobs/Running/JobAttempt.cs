@@ -175,7 +175,7 @@ internal sealed class JobAttempt(
         return isWithdrawn || active.Cancelled.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptEnd.Interrupted)
-            : Describe(run, outcome, error) with { Result = results.Write(run, rule, error) };
+            : Describe(run, target, outcome, error) with { Result = results.Write(run, rule, error) };
     }
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.
@@ -185,7 +185,7 @@ internal sealed class JobAttempt(
             throw new OperationCanceledException(cancellationToken);
     }
 
-    private AttemptOutcome Describe(JobRun run, CommandOutcome<object?> outcome, CatgaError error)
+    private AttemptOutcome Describe(JobRun run, CommandTarget target, CommandOutcome<object?> outcome, CatgaError error)
     {
         if (outcome.Exception is { } failure)
         {
@@ -209,7 +209,9 @@ internal sealed class JobAttempt(
             CommandEnd.Answered when isFinal => AttemptEnd.Refused,
             CommandEnd.TimedOut when outcome.IsCertain => AttemptEnd.Unknown,
             CommandEnd.Answered or CommandEnd.TimedOut => AttemptEnd.Failed,
-            _ => AttemptEnd.Unknown,
+
+            // A device that disconnects is an ordinary failure, and the next attempt has the same ID.
+            _ => target.NeedsOwner ? AttemptEnd.Failed : AttemptEnd.Unknown,
         };
         return new(run, end, error.ToString());
     }

@@ -33,7 +33,8 @@ internal sealed class StoredCommands(
         MessageEnvelope? envelope = run.IsDelivery ? RunMessages.Read(run, content) : null;
         return new()
         {
-            CommandId = envelope?.Id ?? RunIds.OfCommand(run),
+            // A failed attempt may have committed on an owner, which records no failures of runs.
+            CommandId = envelope?.Id ?? (rule.Target.NeedsOwner ? RunIds.OfWork(run) : RunIds.OfCommand(run)),
             Timeout = rule.Settings.TimeLimitSeconds > 0
                 ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
                 : Timeout.InfiniteTimeSpan,

@@ -3,6 +3,9 @@ namespace Catga.Cluster;
 /// <summary>Creates cluster errors.</summary>
 public static class ClusterErrors
 {
+    private const string NothingDone = " Nothing was done; try again.";
+    private const string NotRun = " The handler did not run.";
+
     /// <summary>This node is not the leader. Nothing was done.</summary>
     /// <param name="leaderEndpoint">The address of the leader; null when no leader is known.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.NotLeader"/>.</returns>
@@ -13,13 +16,12 @@ public static class ClusterErrors
     /// <param name="why">The reason, as a complete sentence.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.NoLeader"/>.</returns>
     public static CatgaError NoLeader(string why = "No leader is elected.") =>
-        new(ClusterErrorCodes.NoLeader, $"{why} Nothing was done; try again.");
+        new(ClusterErrorCodes.NoLeader, why + NothingDone);
 
     /// <summary>No node owns the key of the request. Nothing was done.</summary>
     /// <param name="why">The reason, as a complete sentence.</param>
     /// <returns>An error with the code <see cref="ClusterErrorCodes.NoOwner"/>.</returns>
-    public static CatgaError NoOwner(string why) =>
-        new(ClusterErrorCodes.NoOwner, $"{why} The handler did not run.");
+    public static CatgaError NoOwner(string why) => new(ClusterErrorCodes.NoOwner, why + NotRun);
 
     /// <summary>The command may or may not have been executed.</summary>
     /// <param name="commandId">The ID of the command.</param>
@@ -56,6 +58,10 @@ public static class ClusterErrors
         ClusterErrorCodes.IdReused,
         $"{message} was sent before with the same ID and different content. Use a new ID for a new message. A member "
         + "whose default changes, such as DateTime.UtcNow, also causes this.");
+
+    /// <summary>Returns the reason in the message of <see cref="NoLeader"/> or <see cref="NoOwner"/>.</summary>
+    internal static string ReasonIn(string message) =>
+        message.Replace(NothingDone, "", StringComparison.Ordinal).Replace(NotRun, "", StringComparison.Ordinal);
 }
 
 /// <summary>The cluster error codes, which supplement <see cref="CatgaErrorCodes"/>. They never change.</summary>

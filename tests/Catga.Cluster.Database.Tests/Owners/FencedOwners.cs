@@ -78,15 +78,55 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         foreach (string key in owners.Keys)
         {
             Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: Canceled)).GetValueOrThrow();
-            JobRun run = await Poll.UntilAsync("the run has ended", async () =>
-                (await jobs.FindRunAsync(id, Canceled)).Value is { State: JobRunState.Succeeded or JobRunState.Failed } ended
-                    ? ended
-                    : null);
-            Assert.Equal(JobRunState.Succeeded, run.State);
+            Assert.Equal(JobRunState.Succeeded, await EndOfAsync(jobs, id));
         }
 
         Assert.Equal(owners.Values.Select(NameOf), _journal.Handled);
         Assert.Equal(owners.Values.Select(NameOf), await ReadNotesAsync());
+    }
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task A_run_that_fails_after_the_commit_on_the_owner_takes_effect_once(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind);
+        await cluster.SpreadKeysAsync<Tenant>();
+        await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
+        IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
+        _journal.AfterNextTransaction = () => throw new IOException("The audit log is down.");
+        Guid id = (await jobs.EnqueueAsync(new Bill("a"), cancellationToken: Canceled)).GetValueOrThrow();
+        Assert.Equal(JobRunState.Failed, await EndOfAsync(jobs, id));
+
+        Assert.Equal(1, (await jobs.RetryRunsAsync(new(), Canceled)).Value);
+
+        Assert.Equal(JobRunState.Succeeded, await EndOfAsync(jobs, id));
+        Assert.Single(await ReadNotesAsync());
+    }
+
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task A_run_reaches_its_handler_again_after_the_next_owner_has_refused_a_repeat(DatabaseKind kind)
+    {
+        await using TestCluster cluster = await StartAsync(kind, workers: 1);
+        TestNode worker = cluster.Nodes[0];
+        (string key, TestNode owner) = (await cluster.SpreadKeysAsync<Tenant>()).First(each => each.Value != worker);
+        await using AsyncServiceScope scope = worker.Services.CreateAsyncScope();
+        IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
+        _journal.Refusal = CatgaError.Conflict("The month is closed.");
+        _journal.AfterNextTransaction = () => cluster.Kill(owner);
+        Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: Canceled)).GetValueOrThrow();
+        await Poll.UntilAsync("the owner is killed", () => Task.FromResult(!owner.IsRunning));
+        await cluster.SpreadKeysAsync<Tenant>();
+        Assert.Equal(JobRunState.Failed, await EndOfAsync(jobs, id));
+        Assert.Equal(2, _journal.Handled.Count);
+        _journal.Refusal = null;
+
+        Assert.Equal(1, (await jobs.RetryRunsAsync(new(), Canceled)).Value);
+
+        Assert.Equal(JobRunState.Succeeded, await EndOfAsync(jobs, id));
+        Assert.Single(await ReadNotesAsync());
     }
 
     [Theory]
@@ -134,6 +174,22 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
     }
 
     [Fact]
+    public async Task An_unknown_outcome_names_the_refusal_of_its_retry_without_saying_that_the_handler_did_not_run()
+    {
+        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, configure: services => services
+            .AddRequestHandler<Print, string, PrintHandler>()
+            .AddPipelineBehavior<Print, string, ForwardToOwnerBehavior<Print, string>>(BehaviorOrder.ForwardToOwner)
+            .AddPipelineBehavior<Print, string, TransactionalBehavior<Print, string>>(BehaviorOrder.Transaction));
+        await cluster.Followers[0].Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, Canceled);
+        cluster.KillOwnerBeforeReplyTo<Print>();
+
+        CatgaError? error = (await cluster.Leader.SendAsync(new Print("printer"), Canceled)).Error;
+
+        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, error?.Code);
+        Assert.EndsWith("The last failure was: No node has claimed the key 'printer' of Journal.", error?.Message);
+    }
+
+    [Fact]
     public async Task A_next_owner_whose_version_has_no_transaction_does_not_repeat_a_command_with_a_lost_reply()
     {
         await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, isFirstTransactional: false);
@@ -152,6 +208,12 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
 
     private static string NameOf(TestNode node) => node.Services.GetRequiredService<IClusterCoordinator>().NodeId;
 
+    private static async Task<JobRunState> EndOfAsync(IJobScheduler jobs, Guid id) =>
+        (await Poll.UntilAsync("the run has ended", async () =>
+            (await jobs.FindRunAsync(id, Canceled)).Value is { State: JobRunState.Succeeded or JobRunState.Failed } ended
+                ? ended
+                : null)).State;
+
     private static async Task SaveAsync(TestNode node, KeyClaim claim)
     {
         await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
@@ -167,7 +229,8 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         return await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(Canceled);
     }
 
-    private async Task<TestCluster> StartAsync(DatabaseKind kind, bool isFirstTransactional = true)
+    private async Task<TestCluster> StartAsync(
+        DatabaseKind kind, bool isFirstTransactional = true, int workers = 3, Action<IServiceCollection>? configure = null)
     {
         int started = 0;
         (_kind, _connection) = (kind, NoteContext.NewConnection(servers, kind));
@@ -175,28 +238,35 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         Connect(options);
         await using (NoteContext database = new(options.Options))
             await database.Database.EnsureCreatedAsync(Canceled);
-        return await TestCluster.StartAsync(
-            services => (started++ > 0 || isFirstTransactional
-                    ? services.AddPipelineBehavior<Bill, string, TransactionalBehavior<Bill, string>>(BehaviorOrder.Transaction)
-                    : services)
-                .AddDbContext<NoteContext>(Connect)
+        return await TestCluster.StartAsync(Configure, cancellationToken: Canceled);
+
+        void Configure(IServiceCollection services)
+        {
+            if (++started > 1 || isFirstTransactional)
+                services.AddPipelineBehavior<Bill, string, TransactionalBehavior<Bill, string>>(BehaviorOrder.Transaction);
+            services.AddDbContext<NoteContext>(Connect)
                 .AddLogging(logging => logging.AddProvider(_log))
                 .AddCatga()
                 .AddCatgaEntityFramework<NoteContext>()
                 .AddOutboxProcessor()
-                .AddJobs()
                 .AddSingleton(_journal)
                 .AddSingletonTasks<Tenant>(keys: ["a", "b", "c"])
                 .AddKeyClaims<Journal>()
                 .AddRequestHandler<Bill, string, BillHandler>()
-                .AddPipelineBehavior<Bill, string, ForwardToOwnerBehavior<Bill, string>>(BehaviorOrder.ForwardToOwner),
-            cancellationToken: Canceled);
+                .AddPipelineBehavior<Bill, string, ForwardToOwnerBehavior<Bill, string>>(BehaviorOrder.ForwardToOwner)
+                .AddPipelineBehavior<Bill, string, AfterTransaction>(BehaviorOrder.ForwardToOwner + 1);
+            if (started <= workers)
+                services.AddJobs();
+            configure?.Invoke(services);
+        }
     }
 
     private void Connect(DbContextOptionsBuilder options) =>
         NoteContext.Connect(options.ReplaceService<IModelCustomizer, WithQueues>(), _kind, _connection, retries: false);
 
     internal sealed record Bill(string Tenant) : ICommand<string>;
+
+    internal sealed record Print(string Printer) : ICommand<string>;
 
     private sealed class WithQueues(ModelCustomizerDependencies dependencies) : RelationalModelCustomizer(dependencies)
     {
@@ -214,6 +284,22 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
 
         /// <summary>The node of each call of the handler, even if its transaction is rolled back.</summary>
         public ConcurrentQueue<string> Handled { get; } = new();
+
+        public CatgaError? Refusal { get; set; }
+
+        public Action? AfterNextTransaction { get; set; }
+    }
+
+    private sealed class AfterTransaction(Journal journal) : IPipelineBehavior<Bill, string>
+    {
+        public async ValueTask<CatgaResult<string>> HandleAsync<TNext>(Bill request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<Bill, string>
+        {
+            CatgaResult<string> result = await next.InvokeAsync(request, cancellationToken);
+            (Action? action, journal.AfterNextTransaction) = (journal.AfterNextTransaction, null);
+            action?.Invoke();
+            return result;
+        }
     }
 
     /// <summary>Sends commands in the execution context of its task, even after its cancellation.</summary>
@@ -247,7 +333,14 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         {
             journal.Handled.Enqueue(cluster.NodeId);
             database.Notes.Add(new Note { Text = cluster.NodeId, Term = 0 });
-            return new(cluster.NodeId);
+            return new(journal.Refusal ?? CatgaResult.Success(cluster.NodeId));
         }
+    }
+
+    [NotRegistered]
+    [ForwardToOwner<Journal>(nameof(Print.Printer))]
+    private sealed class PrintHandler : IRequestHandler<Print, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(Print request, CancellationToken cancellationToken) => new("printed");
     }
 }

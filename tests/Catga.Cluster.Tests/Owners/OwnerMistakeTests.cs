@@ -67,7 +67,8 @@ public sealed class OwnerMistakeTests
     [Fact]
     public Task Startup_names_a_transaction_in_the_replicated_store() => AssertRefusedAsync(
         services => services.AddPipelineBehavior<Unlock, string, TransactionalBehavior<Unlock, string>>(BehaviorOrder.Transaction),
-        "UnlockHandler has [ForwardToOwner], but only the leader can write to the replicated store.");
+        "UnlockHandler has [ForwardToOwner], but only the leader can write to the replicated store.",
+        "remove [Transactional] from it.");
 
     [Fact]
     public Task Startup_names_a_task_with_several_names() => AssertRefusedAsync(

@@ -12,6 +12,8 @@ public sealed class ResendTests
 
     private static CancellationToken Canceled => TestContext.Current.CancellationToken;
 
+    private CommandContext FromFile => new() { CommandId = _command.MessageId, Origin = "file", Timeout = TimeSpan.FromMinutes(1) };
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -57,7 +59,7 @@ public sealed class ResendTests
     public async Task A_resend_runs_the_handler_again_after_an_exception()
     {
         await using TestCluster cluster = await Chargers.StartAsync();
-        await cluster.Nodes[1].ClaimAsync("a", new("old", (_, _) => throw new IOException("The socket is closed.")));
+        await cluster.Nodes[1].ClaimAsync("a", Broken());
         Assert.Equal(CatgaErrorCodes.HandlerFailed, (await cluster.Leader.SendAsync(_command, Canceled)).Error?.Code);
 
         await cluster.Nodes[1].ClaimAsync("a", new("new"));
@@ -104,36 +106,56 @@ public sealed class ResendTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
         ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
-        CommandContext context = new() { CommandId = _command.MessageId, Origin = "file", Timeout = TimeSpan.FromMinutes(1) };
-        Assert.Equal(ClusterErrorCodes.NoOwner, (await receiver.ReceiveAsync(_command, context, Canceled)).Error?.Code);
+        Assert.Equal(ClusterErrorCodes.NoOwner, (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Error?.Code);
 
         await cluster.Nodes[2].ClaimAsync("a", new("connected"));
 
-        Assert.Equal("connected", (await receiver.ReceiveAsync(_command, context, Canceled)).Value);
+        Assert.Equal("connected", (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Value);
     }
 
     [Fact]
-    public async Task An_interrupted_run_reaches_a_device_that_has_reconnected_to_the_same_node()
+    public async Task A_command_from_a_custom_source_runs_again_after_an_exception()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync();
+        ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
+        await cluster.Nodes[2].ClaimAsync("a", Broken());
+        Assert.Equal(CatgaErrorCodes.HandlerFailed, (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Error?.Code);
+
+        await cluster.Nodes[2].ClaimAsync("a", new("new"));
+
+        Assert.Equal("new", (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Value);
+    }
+
+    [Fact]
+    public async Task Each_interrupted_attempt_of_a_run_counts_and_the_next_one_reaches_the_device_on_the_same_node()
     {
         await using TestCluster cluster = await Chargers.StartAsync(nodes: 1, services => services.AddJobs());
-        Charger silent = Silent();
-        await cluster.Leader.ClaimAsync("a", silent);
+        Charger charger = Silent();
+        await cluster.Leader.ClaimAsync("a", charger);
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
         IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
         Guid id = (await jobs.EnqueueAsync(_command, cancellationToken: Canceled)).GetValueOrThrow();
-        await silent.Reached.Task.WaitAsync(Canceled);
 
-        await cluster.Leader.ClaimAsync("a", new("reconnected"));
-
-        JobRun ended = await Poll.UntilAsync("the run has ended", async () =>
+        // Three attempts without an answer would mark the command as one that crashes its process.
+        const int Interruptions = 4;
+        for (int attempt = 1; attempt <= Interruptions; attempt++)
         {
-            JobRun run = (await jobs.FindRunAsync(id, Canceled)).Value!;
-            if (run.State == JobRunState.Waiting && run.StartAt - cluster.Clock.GetUtcNow() is { Ticks: > 0 } delay)
-                cluster.Clock.Advance(delay);
-            return run.State is JobRunState.Succeeded or JobRunState.Failed ? run : null;
-        });
-        Assert.Equal((JobRunState.Succeeded, 2), (ended.State, ended.Starts));
+            await charger.Reached.Task.WaitAsync(Canceled);
+            await cluster.Leader.ClaimAsync("a", charger = attempt < Interruptions ? Silent() : new("working"));
+            JobRun waiting = await EndOfAttemptAsync(attempt);
+            Assert.Equal((JobRunState.Waiting, attempt), (waiting.State, waiting.Failures));
+            Assert.Equal(1, (await jobs.RetryRunsAsync(new() { IsRetried = true }, Canceled)).Value);
+        }
+
+        Assert.Equal(JobRunState.Succeeded, (await EndOfAttemptAsync(Interruptions + 1)).State);
+
+        Task<JobRun> EndOfAttemptAsync(int attempt) => Poll.UntilAsync($"attempt {attempt} has ended", async () =>
+            (await jobs.FindRunAsync(id, Canceled)).Value is { State: not JobRunState.Running } run && run.Starts == attempt
+                ? run
+                : null);
     }
+
+    private static Charger Broken() => new("broken", (_, _) => throw new IOException("The socket is closed."));
 
     private static Charger Silent() =>
         new("silent", (_, token) => new TaskCompletionSource<CatgaResult<string>>().Task.WaitAsync(token));

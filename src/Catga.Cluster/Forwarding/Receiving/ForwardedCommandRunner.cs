@@ -257,7 +257,10 @@ internal sealed class ForwardedCommandRunner(
         {
             CatgaResult<object?> result =
                 await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
-            record.IsFinal = FinalReplies.Contains(command.SendId is null ? result.Error : target.FindError(result));
+
+            // The exception of a handler on an owner arrives here as an error.
+            CatgaError? error = command.SendId is null ? result.Error : target.FindError(result);
+            record.IsFinal = FinalReplies.Contains(error) && error?.Code != CatgaErrorCodes.HandlerFailed;
 
             // A response can still need the services of its scope while it is written.
             if (!result.IsSuccess)

@@ -145,6 +145,9 @@ internal sealed class Attempts(
             ? $"No response arrived within {Command.Limit}."
             : _loss ?? "An earlier attempt may have run.";
         ForwardedAnswer unknown = ForwardedAnswer.Unknown(Command, reason);
+
+        // That nothing was done is true only of the last attempt.
+        _cause = _cause is null ? null : ClusterErrors.ReasonIn(_cause);
         return reason == _cause ? unknown : unknown with { Error = AddCause(unknown.Error!) };
     }
 
