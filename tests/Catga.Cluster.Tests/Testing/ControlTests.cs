@@ -69,7 +69,6 @@ public sealed class ControlTests
 
         TestNode[] nodes = [cluster.Leader, .. cluster.Followers];
         Task<CatgaResult<Unit>>[] drains = [.. nodes.Select(node => node.Control().DrainNodeAsync(node.Name, Cancelled).AsTask())];
-        await cluster.AdvanceUntilAsync(() => drains.All(drain => drain.IsCompleted));
 
         Assert.Contains(await Task.WhenAll(drains), result => result.Error?.Code == CatgaErrorCodes.Conflict);
     }

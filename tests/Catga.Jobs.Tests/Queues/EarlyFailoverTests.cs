@@ -31,11 +31,11 @@ public sealed class EarlyFailoverTests : IAsyncDisposable
         await _site.StartAsync(replicas: 3);
         _site.Gate.SetResult();
 
-        Task<CatgaResult<Unit>> answer = _site.InScopeAsync(services =>
+        CatgaResult<Unit> answer = await _site.InScopeAsync(services =>
             services.GetRequiredService<ISender>().SendAsync(new Book("once"), Site.Cancelled).AsTask());
-        await _site.AdvanceUntilAsync("the answer", () => Task.FromResult(answer.IsCompleted && _hasFailedOver));
 
-        Assert.Null((await answer).Error);
+        Assert.Null(answer.Error);
+        Assert.True(_hasFailedOver);
         Assert.Equal(["once"], await _site.ReadEffectsAsync());
     }
 
