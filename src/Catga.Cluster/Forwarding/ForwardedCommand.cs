@@ -24,8 +24,8 @@ internal sealed record ForwardedCommand
     public Guid CommandId { get; set; }
 
     /// <summary>
-    /// Tells the attempts of one send from a later send with the same ID, which runs the handler again after a
-    /// transient failure. If it is null, as for the leader, a later send gets any recorded answer.
+    /// Identifies the attempts of one send. A later send with the same command ID runs the handler again after a
+    /// transient failure. If the value is null, as for the leader, a later send gets any recorded answer.
     /// </summary>
     public Guid? SendId { get; set; }
 

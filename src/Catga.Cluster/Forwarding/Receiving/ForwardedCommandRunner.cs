@@ -258,7 +258,7 @@ internal sealed class ForwardedCommandRunner(
             CatgaResult<object?> result =
                 await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
 
-            // The exception of a handler on an owner arrives here as an error.
+            // If this node has forwarded the command to an owner, the handler's exception arrives as an error.
             CatgaError? error = command.SendId is null ? result.Error : target.FindError(result);
             record.IsFinal = FinalReplies.Contains(error) && error?.Code != CatgaErrorCodes.HandlerFailed;
 
