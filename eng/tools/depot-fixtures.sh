@@ -151,3 +151,91 @@ make_pauses() {
     } > "$target/$name.jsonl"
     stop TERM
 }
+
+# Stores results, timers, a queue hold, a rate stamp, a paused key and the fence of a claim: NAME [SETTING=VALUE …]
+# It sets the variables location and token.
+store_results() {
+    local name=$1 timer
+    shift
+    mkdir "$work/$name"
+    start Depot "$work/$name" 1 "$@" HasTrouble=true Now=2027-01-01T00:00:00Z
+
+    send POST "/results/tea?id=$(guid 1)"
+    send POST "/results/invalid?id=$(guid 2)"
+    send POST "/results/large?id=$(guid 3)"
+    location=$(curl -fsS -o /dev/null -w '%header{location}' -H 'Idempotency-Key: quote' --json '{"text":"cup"}' \
+        "$first/quotes")
+    until_true answer_has "$location" succeeded
+    until_true answer_has /idle true
+
+    for timer in kept replaced canceled; do send POST "/timers/order-1/$timer/$timer?at=2027-01-01T12:00:00Z"; done
+    send POST /unload/held
+    until_true answer_has /queues '"heldUntil":"'
+    send POST /enqueue/shipped/first
+    until_true answer_has /steps 'shipped: first'
+    send POST /enqueue/shipped/throttled
+
+    send POST /gates/south
+    until_true answer_has /steps 'opened: south'
+    send POST /gates/south/pause
+    send POST /docks/east
+    token=$(curl -fs "$first/docks/token")
+    stop KILL
+    keep "$name"
+}
+
+# Prints what a store says about the fence of the claim: NAME TOKEN
+ask_claim() {
+    if [[ $1 == *database ]]; then
+        ask GET "/gates/fences?token=$2"
+    else
+        ask POST "/gates/east/fence?task=/Dock&token=$2"
+    fi
+}
+
+# Stores the data, and writes down what the release finds half an hour later: NAME [SETTING=VALUE …]
+make_results() {
+    local name=$1 location token number
+    shift
+    local settings=("$@" Catga__Defaults=2 HasGates=true Catga__Jobs__QueueRatesPerHour__shipments=1)
+    store_results "$name" "${settings[@]}" ${1:+CreatesTables=true}
+
+    start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
+    until_true answer_has /queues '"isThrottled":true'
+    {
+        ask GET /queues
+        ask GET /runs
+        for number in 1 2 3; do ask GET "/results/$(guid "$number")"; done
+        ask GET "$location"
+        ask POST /quotes quote '{"text":"cup"}'
+
+        # The owner and the name of a timer still identify its run.
+        ask POST '/timers/order-1/replaced/replacement?at=2027-01-01T11:00:00Z'
+        ask DELETE /timers/order-1/canceled
+
+        # The next claim replaces the stored token.
+        ask_claim "$name" $((token - 1))
+        ask_claim "$name" "$token"
+        ask POST /docks/east
+        ask_claim "$name" "$token"
+
+        # The node starts a key that is listed later, but not the paused one. Its fence refuses every token.
+        ask POST /gates/south
+        ask POST /gates/north
+        until_true answer_has /steps 'opened: north'
+        ask GET /steps
+        [[ $name == *database ]] || ask POST '/gates/south/fence?token=9223372036854775806'
+
+        # This pause changes nothing in the store. It waits until the node has the key.
+        ask POST /gates/south/pause
+        ask POST /gates/south/resume
+        until_true answer_has /steps 'opened: south.*opened: south'
+        ask GET /steps
+
+        # The timers fire, and the hold ends. The rate limit does not use the date, so its queue keeps waiting.
+        ask POST '/clock?now=2027-01-01T13:00:00Z'
+        until_true answer_has /steps 'timed: kept.*timed: replacement.*unloaded: held'
+        ask GET /steps
+    } > "$target/$name.jsonl"
+    stop TERM
+}

@@ -225,6 +225,20 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         await RepeatAsync(release, "pauses-in-store", node);
     }
 
+    [Theory]
+    [EveryRelease(With = "results-in-database")]
+    public Task A_database_keeps_its_results_timers_holds_rate_stamps_paused_keys_and_claims(Release release)
+    {
+        _settings["Database"] = "Data Source=depot.db";
+
+        return RepeatResultsAsync(release, "results-in-database");
+    }
+
+    [Theory]
+    [EveryRelease(With = "results-in-store")]
+    public Task The_replicated_store_keeps_its_results_timers_holds_rate_stamps_paused_keys_and_claims(Release release) =>
+        RepeatResultsAsync(release, "results-in-store");
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>Sends the requests to each node in turn.</summary>
@@ -234,6 +248,20 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         Assert.NotEmpty(exchanges);
         foreach ((int index, Exchange exchange) in exchanges.Index())
             await exchange.RepeatAsync(nodes[index % nodes.Length].Http);
+    }
+
+    // Holds and results expire, so the node's clock starts half an hour after the data was written.
+    private async Task RepeatResultsAsync(Release release, string name)
+    {
+        await release.UnpackAsync(name, _folder);
+        _settings["Catga__Defaults"] = "2";
+        _settings["Catga__Jobs__QueueRatesPerHour__shipments"] = "1";
+        _settings["HasGates"] = "true";
+        _settings["Now"] = "2027-01-01T00:30:00Z";
+
+        await using Node node = await StartAsync("Depot");
+
+        await RepeatAsync(release, name, node);
     }
 
     private string[] ReadHandlerRows()

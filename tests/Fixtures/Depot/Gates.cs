@@ -45,16 +45,16 @@ internal static class Gates
         else
         {
             app.MapPost("/gates/{key}/fence", async (
-                string key, long token, MessageSerializer serializer, ISender sender, CancellationToken stop) =>
-                Routes.Answer(await sender.SendAsync(CreateClaim(serializer, key, token), stop)));
+                string key, long token, string? task, MessageSerializer serializer, ISender sender, CancellationToken stop) =>
+                Routes.Answer(await sender.SendAsync(CreateClaim(serializer, task ?? nameof(Gatekeeper), key, token), stop)));
         }
     }
 
     // Applications cannot read the fences in the store. This is the message with which a node claims a key.
-    private static IRequest<Unit> CreateClaim(MessageSerializer serializer, string key, long token) =>
+    private static IRequest<Unit> CreateClaim(MessageSerializer serializer, string task, string key, long token) =>
         (IRequest<Unit>)serializer.Deserialize(
             JsonSerializer.SerializeToUtf8Bytes(
-                new { Fence = new { Task = nameof(Gatekeeper), Key = key, Token = token }, IsRemoved = false },
+                new { Fence = new { Task = task, Key = key, Token = token }, IsRemoved = false },
                 JsonSerializerOptions.Web),
             typeof(IReplicatedStore).Assembly.GetTypes()
                 .Single(type => type.GetCustomAttribute<MessageNameAttribute>()?.Name == "catga.keys.fence.v1"));

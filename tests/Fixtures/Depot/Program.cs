@@ -32,6 +32,11 @@ else
 if (settings.GetValue<bool>("HasGates"))
     builder.Services.AddGates(hasDatabase: database is not null);
 #endif
+#if QUOTES
+DateTimeOffset? now = settings.GetValue<DateTimeOffset?>("Now");
+if (now is not null)
+    builder.Services.AddQuotes(now.Value);
+#endif
 
 await using WebApplication app = builder.Build();
 if (settings.GetValue<bool>("CreatesTables"))
@@ -47,5 +52,9 @@ if (database is not null)
 #if GATES
 if (settings.GetValue<bool>("HasGates"))
     app.MapGates(hasDatabase: database is not null);
+#endif
+#if QUOTES
+if (now is not null)
+    app.MapQuotes();
 #endif
 await app.RunAsync();
