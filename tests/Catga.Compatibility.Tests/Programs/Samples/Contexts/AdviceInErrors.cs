@@ -1,4 +1,5 @@
 // Mistakes around a transaction are reported, and the advice in each message works.
+// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();

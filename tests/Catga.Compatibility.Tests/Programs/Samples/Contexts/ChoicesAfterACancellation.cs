@@ -1,4 +1,5 @@
 // A handler succeeds after its cancellation. An attribute chooses the outcome. Without one, Catga warns about its guess.
+// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();

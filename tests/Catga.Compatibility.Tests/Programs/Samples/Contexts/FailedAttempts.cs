@@ -1,4 +1,5 @@
 // The application's own behaviors retry a handler or return a fallback. A failed attempt leaves nothing behind.
+// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 // Uses: Attempts

@@ -1,4 +1,5 @@
 // The start says truthfully which responses are saved. A login opts out, and a sender throws for a nested failure.
+// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using ErrorOr;

@@ -1,5 +1,6 @@
 // afc9352 left the changes of nested commands to the commit, and 456fcfd saves them early. Each case shows both results:
 // the default keeps the newer one and warns, and a setting chooses either one without a warning.
+// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();

@@ -1,4 +1,5 @@
 // Behaviors overlap attempts, abandon one, replace its token, or repair the command between attempts.
+// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();

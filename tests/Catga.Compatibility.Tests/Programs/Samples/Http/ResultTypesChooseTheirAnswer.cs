@@ -1,4 +1,5 @@
 // Endpoints answer result types as 456fcfd does, and warn. The attribute of a request chooses another answer.
+// Release: f72347e
 // Uses: Cases
 using System.Text.Json;
 using System.Text.Json.Serialization;

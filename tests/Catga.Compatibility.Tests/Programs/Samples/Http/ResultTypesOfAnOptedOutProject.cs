@@ -1,4 +1,5 @@
 // The opt-out of an assembly also applies to ToHttpResult(), where the library can write its failures as JSON.
+// Release: f72347e
 using Ardalis.Result;
 using Catga.AspNetCore;
 
@@ -15,7 +16,7 @@ using HttpClient client = ClientOf(await StartAsync(app));
 Assert.Contains("\"errors\":[\"No.\"]", await client.GetStringAsync("/ardalis"));
 Assert.Equal(HttpStatusCode.UnprocessableEntity, (await client.GetAsync("/recognized")).StatusCode);
 Assert.Equal(HttpStatusCode.UnprocessableEntity, (await client.GetAsync("/fluent")).StatusCode);
-Assert.Equal((1, 1), (Logged("Warning", "ToHttpResult()"), Logged("Warning", "ToHttpResult()", "/fluent")));
+Assert.Equal((1, 1), (Logged("Warning", "returned problem details"), Logged("Warning", "ToHttpResult()", "/fluent")));
 
 record WithArdalis : IQuery<Result<int>>;
 

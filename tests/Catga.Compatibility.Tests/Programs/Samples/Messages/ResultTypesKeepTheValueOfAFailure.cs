@@ -1,4 +1,5 @@
 // In FluentResults, Ok(value).WithError(…) is a failure that has a value. It can be recorded with versions 3 and 4.
+// Release: f72347e
 using FluentResults;
 
 MessageSerializer serializer = new(Options.Create(new MessageSerializerOptions()));
