@@ -23,20 +23,35 @@ internal sealed class FailureOfUnknownRequest<TResponse>(TResponse response, Cat
 
         // The other libraries have getters that throw for a failure, so the serializer cannot write it.
         if (kind is ErrorOrResult or ArdalisResult && requests.Length > 0 && requests.All(HasOptOutOfAssembly))
+        {
+            // WholeObject asks for this response. An application can also opt out only to save its changes.
+            if (requests.Any(each => ResultType.FindAttribute(each) is not { Http: ResultTypeHttpMode.WholeObject }))
+            {
+                Warn(
+                    httpContext,
+                    "returned 200 for a failure in a result type, because ToHttpResult() applies [assembly: "
+                    + "RecognizeResultType(false)]. To return an error status, such as 401 for a refused login, use "
+                    + "result.FindError()?.ToHttpResult() ?? result.ToHttpResult(). To confirm the status 200, pass "
+                    + "the request's type to ToHttpResult.");
+            }
+
             return TypedResults.Ok(response).ExecuteAsync(httpContext);
+        }
 
         if (requests.Select(ResultType.FindAttribute).Any(each => each is null ? !kind.IsDeclared : IsOptOut(each)))
         {
-            httpContext.RequestServices.GetService<Pitfalls>()?.Warn(
-                WarningCode.ResultWithoutRequest,
-                $"{httpContext.GetEndpoint()?.DisplayName ?? "An endpoint"} returned problem details for a failure in "
-                + "a result type, because ToHttpResult() does not know the request. To apply the request's "
-                + "[RecognizeResultType], pass its type to ToHttpResult. To return 200 and the whole object, call "
-                + "ToHttpResult(TypedResults.Ok).");
+            Warn(
+                httpContext,
+                "returned problem details for a failure in a result type, because ToHttpResult() does not know the "
+                + "request. To apply the request's [RecognizeResultType], pass its type to ToHttpResult. To return 200 "
+                + "and the whole object, call ToHttpResult(TypedResults.Ok).");
         }
 
         return error.ToHttpResult().ExecuteAsync(httpContext);
     }
+
+    private static void Warn(HttpContext context, string text) => context.RequestServices.GetService<Pitfalls>()?.Warn(
+        WarningCode.ResultWithoutRequest, $"{context.GetEndpoint()?.DisplayName ?? "An endpoint"} {text}");
 
     private static bool HasOptOutOfAssembly(Type request) => IsOptOut(ResultType.FindAttribute(request))
         && IsOptOut(Attributes.Find<RecognizeResultTypeAttribute>(request.Assembly));
