@@ -113,8 +113,8 @@ public static class RequestEndpointExtensions
             pitfalls?.Warn(
                 WarningCode.TransactionalGet,
                 $"GET {pattern} runs in a transaction, so Catga saves every change to a loaded entity, even one made "
-                + $"only for display. Make {typeof(TRequest).Name} an IQuery<T>. [Transactional] on its handler turns "
-                + "off this warning.");
+                + $"only for display. Make {TypeNames.Of(typeof(TRequest))} an IQuery<T>. [Transactional] on its "
+                + "handler turns off this warning.");
         }
 
         return endpoint.Map();

@@ -47,7 +47,7 @@ internal sealed class ResponseRules<TResponse>
         {
             Pitfalls?.Warn(
                 WarningCode.ResultConverterIgnored,
-                $"The endpoint of {_request!.Name} does not use the JSON converter of its result type for "
+                $"The endpoint of {TypeNames.Of(_request!)} does not use the JSON converter of its result type for "
                 + $"{(_unwraps ? "successes or failures" : "failures")}. To use the converter, add "
                 + "[RecognizeResultType(Http = ResultTypeHttpMode.WholeObject)] to the request or its assembly. To "
                 + "return the value or problem details, use [RecognizeResultType].");
@@ -99,9 +99,9 @@ internal sealed class ResponseRules<TResponse>
         {
             Pitfalls?.Warn(
                 WarningCode.ResultStatusIgnored,
-                $"{_request!.Name} returned the Ardalis.Result status {status}, which its endpoint ignores. To use the "
-                + "status, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, return "
-                + "Result.Success.");
+                $"{TypeNames.Of(_request!)} returned the Ardalis.Result status {status}, which its endpoint ignores. "
+                + "To use the status, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, "
+                + "return Result.Success.");
             return null;
         }
 

@@ -32,7 +32,7 @@ internal sealed class UserStartupFilter(IOptions<CatgaHttpOptions> options, Rout
             where !catalog.BehaviorsOf(route).Any(part => part.Type.Name.Contains("Auth", StringComparison.Ordinal))
             where services.GetService<EndpointDataSource>()?.Endpoints
                 .Any(each => each.Metadata.GetMetadata<RequestPipeline>()?.Request == route.MessageType) != true
-            select route.MessageType.Name);
+            select TypeNames.Of(route.MessageType));
         if (names.Length > 0)
         {
             services.GetService<Pitfalls>()?.Warn(

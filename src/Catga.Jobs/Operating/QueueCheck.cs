@@ -53,7 +53,7 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
                where rules.Find(target.Name) is not { IsMarked: true }
                from subscription in target.Subscriptions
                where subscription.Handler?.Find<BackgroundAttribute>() is not null
-               select subscription.Handler!.Type.Name,
+               select TypeNames.Of(subscription.Handler!.Type),
         ];
         if (ignored.Length > 0)
         {

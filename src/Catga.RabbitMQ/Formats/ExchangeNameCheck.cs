@@ -23,9 +23,10 @@ internal sealed class ExchangeNameCheck(
             {
                 report.Warn(
                     WarningCode.ExchangeFromAttribute,
-                    $"[EntityName] or [MessageUrn] determines the exchange of {type.Name}. Services that run Catga "
-                    + "Preview 2 ignore these attributes, so update the receivers before the senders. To choose the "
-                    + $"exchange yourself, set RabbitMqOptions.ForMessage<{type.Name}>().Exchange.");
+                    $"[EntityName] or [MessageUrn] determines the exchange of {TypeNames.Of(type)}. Services that "
+                    + "run Catga Preview 2 ignore these attributes, so update the receivers before the senders. To "
+                    + $"choose the exchange yourself, set RabbitMqOptions.ForMessage<{TypeNames.Of(type)}>()"
+                    + ".Exchange.");
             }
         }
 

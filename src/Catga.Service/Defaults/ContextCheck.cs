@@ -14,7 +14,7 @@ internal sealed class ContextCheck(RouteCatalog catalog) : IStartCheck
             .. from route in catalog.Routes.OfType<HandlerRoute>()
                let handler = catalog.HandlersOf(route).First()
                where route.IsCommand && handler.Needs.Any(service => service.IsAssignableTo(typeof(DbContext)))
-               select handler.Type.Name,
+               select TypeNames.Of(handler.Type),
         ];
         if (handlers.Length > 0)
         {

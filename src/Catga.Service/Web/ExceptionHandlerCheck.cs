@@ -24,7 +24,7 @@ internal sealed class ExceptionHandlerCheck(RouteCatalog catalog, ServiceSetup s
             report.Warn(
                 WarningCode.ExceptionHandlerOrder,
                 "Catga handles each CatgaException and each unreadable request before these exception handlers: "
-                + $"{StartReport.List(later.Select(each => each.Name))}. To keep their responses, register them before "
+                + $"{StartReport.List(later.Select(TypeNames.Of))}. To keep their responses, register them before "
                 + $"{setup.Call}. To keep this order, call AddCatgaExceptionHandler() before them.");
         }
 

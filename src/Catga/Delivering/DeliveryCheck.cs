@@ -60,8 +60,8 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
             {
                 report.Warn(
                     WarningCode.KeyWithoutText,
-                    $"The [OneAtATime] key of {handler.Type.Name} has no ToString() override, so all of its messages "
-                    + "wait for each other. Make the key type a record, or use another property.");
+                    $"The [OneAtATime] key of {TypeNames.Of(handler.Type)} has no ToString() override, so all of its "
+                    + "messages wait for each other. Make the key type a record, or use another property.");
             }
         }
         catch (InvalidOperationException missing)
@@ -100,7 +100,7 @@ internal sealed class DeliveryCheck(RouteCatalog catalog, EventTargets events, I
                where attribute.IsDefined(typeof(PipelineBehaviorAttribute), inherit: false)
                where !ForEvents.Contains(attribute)
                    || (attribute == typeof(TransactionalAttribute) && !events.HasTransactions)
-               select $"{attribute.Name} on {handler.Type.Name}",
+               select $"{attribute.Name} on {TypeNames.Of(handler.Type)}",
         ];
         if (unused.Length > 0)
         {

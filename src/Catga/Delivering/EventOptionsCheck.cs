@@ -39,7 +39,7 @@ internal sealed class EventOptionsCheck(
 
     private void CheckRetries(StartReport report, EventTarget[] targets)
     {
-        string[] coupled = [.. targets.Where(target => target.IsCoupled).Select(target => target.Type.Name)];
+        string[] coupled = [.. targets.Where(target => target.IsCoupled).Select(target => TypeNames.Of(target.Type))];
         if (coupled.Length > 0 && options.Value.RetriesAllHandlers is null)
         {
             report.Warn(
@@ -52,7 +52,7 @@ internal sealed class EventOptionsCheck(
         string[] apart =
         [
             .. targets.Where(target => !target.IsSeparate).CountBy(target => target.Type)
-                .Where(handlers => handlers.Value > 1).Select(handlers => handlers.Key.Name),
+                .Where(handlers => handlers.Value > 1).Select(handlers => TypeNames.Of(handlers.Key)),
         ];
         if (apart.Length > 0 && options.Value.RetriesAllHandlers is null)
         {
@@ -72,7 +72,7 @@ internal sealed class EventOptionsCheck(
                 .Where(target => Attributes.Find<FromBusAttribute>(target.HandlerType) is null)
                 .Select(target => target.HandlerType)
                 .Intersect(catalog.Routes.OfType<HandlerRoute>().SelectMany(catalog.HandlersOf).Select(one => one.Type))
-                .Select(handler => handler.Name),
+                .Select(TypeNames.Of),
         ];
         if (mixed.Length > 0 && options.Value.UsesAttributes is null)
         {

@@ -76,7 +76,7 @@ internal sealed class HandlerCheck(
             HandlerNeed first = missing.First();
             string call = report.IsStrict && missing.Key == NeedsCallAttribute.Cluster ? "UseLeader()" : missing.Key;
             string[] others =
-                [.. missing.Where(need => need.Handler != first.Handler).Select(need => need.Handler.Name)];
+                [.. missing.Where(need => need.Handler != first.Handler).Select(need => TypeNames.Of(need.Handler))];
             string text = $"{first.Handler} uses {first.Name}, but the application does not call {call}. Add this call "
                 + "where you register the services."
                 + (others.Length == 0 ? "" : $" Other handlers need it too: {StartReport.List(others)}.");
@@ -123,7 +123,7 @@ internal sealed class HandlerCheck(
                 .Where(route => catalog.HandlersOf(route).Any(handler => handler.Find<FromBusAttribute>() is not null
                     || route.MessageType.IsDefined(typeof(FromBusAttribute), inherit: false)))
                 .Where(route => !catalog.EnqueuedMessages.Contains(route.MessageType))
-                .Select(route => route.MessageType.Name),
+                .Select(route => TypeNames.Of(route.MessageType)),
         ];
         if (messages.Length > 0 && !report.Has(PartKind.Broker))
         {
@@ -138,7 +138,7 @@ internal sealed class HandlerCheck(
     {
         string[] commands = [.. FindWithout<NotHandledOnceAttribute>("Inbox", "Idempot")
             .Where(route => route.IsCommand && route.MessageType.IsAssignableTo(typeof(IIdentified)))
-            .Select(route => route.MessageType.Name)];
+            .Select(route => TypeNames.Of(route.MessageType))];
         if (commands.Length > 0)
         {
             report.Warn(
@@ -153,7 +153,7 @@ internal sealed class HandlerCheck(
         Annotations annotations = new();
         string[] requests = [.. FindWithout<NotValidatedAttribute>("Valid")
             .Where(route => annotations.AreIn(route.MessageType))
-            .Select(route => route.MessageType.Name)];
+            .Select(route => TypeNames.Of(route.MessageType))];
         if (requests.Length > 0)
         {
             report.Warn(
@@ -173,7 +173,7 @@ internal sealed class HandlerCheck(
             .Where(route => Array.Exists(
                 HiddenMembers.PropertiesOf(route.MessageType),
                 member => member.Name == nameof(IIdentified.MessageId) && member.PropertyType == typeof(Guid)))
-            .Select(route => route.MessageType.Name)];
+            .Select(route => TypeNames.Of(route.MessageType))];
         if (commands.Length > 0)
         {
             report.Warn(
@@ -194,7 +194,7 @@ internal sealed class HandlerCheck(
         string[] requests = [.. FindWithout<NotValidatedAttribute>()
             .Where(route => validated.Contains(route.MessageType)
                 && !catalog.HandlersOf(route).Concat(catalog.BehaviorsOf(route)).Any(MayRunValidators))
-            .Select(route => route.MessageType.Name)];
+            .Select(route => TypeNames.Of(route.MessageType))];
         if (requests.Length > 0)
         {
             report.Warn(

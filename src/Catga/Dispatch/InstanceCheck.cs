@@ -47,7 +47,7 @@ internal sealed class InstanceCheck(RouteCatalog catalog) : IStartCheck
                from need in new ChainPart(handler.ImplementationType!, handler.Lifetime).Needs
                where services.GetValueOrDefault(need) is { Lifetime: ServiceLifetime.Transient } service
                    && IsContext(service.ImplementationType ?? need)
-               select handler.ServiceType.Name,
+               select TypeNames.Of(handler.ServiceType),
         ];
         if (names.Length > 0)
         {
@@ -75,7 +75,7 @@ internal sealed class InstanceCheck(RouteCatalog catalog) : IStartCheck
             if (Array.Find(handlers, each => each.ServiceType == type) is { } handler
                 && (hosted.ImplementationFactory is null || handler.Lifetime != ServiceLifetime.Singleton))
             {
-                string name = handler.ServiceType.Name;
+                string name = TypeNames.Of(handler.ServiceType);
                 report.Warn(
                     WarningCode.HostedHandler,
                     $"{name} is a hosted service and a handler, but its messages go to a second instance that never "

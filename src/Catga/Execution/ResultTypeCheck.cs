@@ -22,10 +22,10 @@ internal sealed class ResultTypeCheck(RouteCatalog catalog) : IStartCheck
             if ((kind is null ? !LooksLikeOne(response) : kind.IsDeclared) || !Saves(route))
                 continue;
 
-            string name = route.MessageType.Name;
+            string name = TypeNames.Of(route.MessageType);
             bool? choice = ResultType.FindChoice(route.MessageType);
             if (choice != false && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
-                saved.Add($"{name} ({string.Join(", ", unknown.Select(each => each.Name))})");
+                saved.Add($"{name} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
             if (choice is null && kind is { HasFailures: true })
                 rolledBack.Add(name);
         }

@@ -50,7 +50,7 @@ internal sealed class OutboxCheck(
         return default;
     }
 
-    private static string Name(ChainPart handler) => handler.Type.Name;
+    private static string Name(ChainPart handler) => TypeNames.Of(handler.Type);
 
     private void CheckTransactions(StartReport report)
     {
@@ -80,7 +80,7 @@ internal sealed class OutboxCheck(
         [
             .. from type in catalog.EnqueuedMessages.Concat(registered.Select(message => message.Type))
                where !type.IsAbstract && mediator.FindNotification(type).Subscriptions.Count == 0
-               select type.Name,
+               select TypeNames.Of(type),
         ];
         if (events.Length > 0)
         {
@@ -102,7 +102,7 @@ internal sealed class OutboxCheck(
                where !type.IsAbstract && !type.IsDefined(typeof(FromBusAttribute), inherit: false)
                where mediator.FindNotification(type).Subscriptions
                    .Any(subscription => subscription.Handler?.Find<FromBusAttribute>() is null)
-               select type.Name,
+               select TypeNames.Of(type),
         ];
         if (events.Length > 0)
         {

@@ -13,9 +13,9 @@ internal static class HiddenMembers
     /// <summary>Describes a member that is hidden from clients, and so from the leader and from queues too.</summary>
     internal static string? DescribeLost(Type request) =>
         Array.Find(PropertiesOf(request), member => IsIgnored(member) && IsSetByServer(member)) is { } lost
-            ? $"{request.Name}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is forwarded, "
-                + $"enqueued or scheduled. {Remedy} For any other value, remove [JsonIgnore], and always set the "
-                + "member where you map the request."
+            ? $"{TypeNames.Of(request)}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is "
+                + $"forwarded, enqueued or scheduled. {Remedy} For any other value, remove [JsonIgnore], and always "
+                + "set the member where you map the request."
             : null;
 
     /// <summary>Describes a member that prevents the request from being serialized.</summary>
@@ -23,8 +23,8 @@ internal static class HiddenMembers
         PropertiesOf(request),
         member => member.PropertyType == typeof(ClaimsPrincipal) && !IsIgnored(member)
             && !member.IsDefined(typeof(JsonConverterAttribute))) is { } user
-        ? $"{request.Name}.{user.Name} is a ClaimsPrincipal, so the request fails when it is serialized for the "
-            + $"inbox, the leader or a queue. {Remedy} If the request stays in its process, [JsonIgnore] is enough."
+        ? $"{TypeNames.Of(request)}.{user.Name} is a ClaimsPrincipal, so the request fails when it is serialized for "
+            + $"the inbox, the leader or a queue. {Remedy} If the request stays in its process, [JsonIgnore] is enough."
         : null;
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed member only gets no warning.")]

@@ -22,7 +22,7 @@ public sealed class HandlerInstanceTests(Databases databases)
         await service.Services.GetRequiredService<IPublisher>().PublishAsync(pinged);
 
         Assert.Equal(isShared, ((Listener)Assert.Single(pinged.Seen)).HasStarted);
-        Assert.Equal(!isShared, service.Warnings.Contains("CATGA7801: Listener is", StringComparison.Ordinal));
+        Assert.Equal(!isShared, service.Warnings.Contains("CATGA7801: HandlerInstanceTests.Listener is", StringComparison.Ordinal));
     }
 
     [Theory]
