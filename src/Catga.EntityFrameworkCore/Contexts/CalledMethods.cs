@@ -27,27 +27,50 @@ internal static class CalledMethods
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     /// <summary>Returns their names. A method of <see cref="TransactionScope"/> has the name of its class.</summary>
-    internal static IEnumerable<string> Of(Type type) =>
-        type.GetMethods(Declared).SelectMany(Of).Concat(Try(() => type.GetNestedTypes(Declared))?.SelectMany(Of) ?? []);
+    internal static IEnumerable<string> Of(Type type) => MethodsOf(type).SelectMany(Of);
 
-    private static IEnumerable<string> Of(MethodInfo method)
+    /// <summary>Lists the methods that a class and its nested classes declare.</summary>
+    internal static IEnumerable<MethodInfo> MethodsOf(Type type) =>
+        type.GetMethods(Declared).Concat(Try(() => type.GetNestedTypes(Declared))?.SelectMany(MethodsOf) ?? []);
+
+    /// <summary>Lists the methods that a method calls, or for which it creates a delegate.</summary>
+    internal static IEnumerable<MethodInfo> TargetsOf(MethodInfo method) =>
+        FindOperands(method, static (code, at) => IsCall(code, at) || LoadsMethod(code, at)).OfType<MethodInfo>();
+
+    /// <summary>Returns the names of the methods that one method calls directly.</summary>
+    internal static IEnumerable<string> Of(MethodInfo method)
     {
-        byte[] code = Try(() => method.GetMethodBody()?.GetILAsByteArray()) ?? [];
         IEnumerable<string> calls =
-            from at in Enumerable.Range(0, int.Max(0, code.Length - CallLength))
-            where code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value
-            where code[at + CallLength - 1] is MethodDefinitions or MemberReferences or GenericMethods
-            select Try(() => method.Module.ResolveMethod(
-                BitConverter.ToInt32(code, at + 1),
-                method.DeclaringType!.GetGenericArguments(),
-                method.GetGenericArguments())) into called
-            where called is not null
+            from called in FindOperands(method, IsCall)
             select called.DeclaringType == typeof(TransactionScope) ? nameof(TransactionScope)
                 : typeof(IDbConnection).IsAssignableFrom(called.DeclaringType) && IsAboutState(called.Name)
                     ? $"Connection.{called.Name}"
                 : called.Name;
         return calls.Concat(Try(() => FindCatches(method).ToArray()) ?? []);
     }
+
+    private static IEnumerable<MethodBase> FindOperands(MethodInfo method, Func<byte[], int, bool> isInstruction)
+    {
+        byte[] code = Try(() => method.GetMethodBody()?.GetILAsByteArray()) ?? [];
+        return
+            from at in Enumerable.Range(0, int.Max(0, code.Length - CallLength))
+            where isInstruction(code, at)
+            where code[at + CallLength - 1] is MethodDefinitions or MemberReferences or GenericMethods
+            select Try(() => method.Module.ResolveMethod(
+                BitConverter.ToInt32(code, at + 1),
+                method.DeclaringType!.GetGenericArguments(),
+                method.GetGenericArguments())) into called
+            where called is not null
+            select called;
+    }
+
+    private static bool IsCall(byte[] code, int at) =>
+        code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value;
+
+    // These instructions have two bytes.
+    private static bool LoadsMethod(byte[] code, int at) =>
+        at > 0 && (short)((code[at - 1] << 8) | code[at]) is var instruction
+        && (instruction == OpCodes.Ldftn.Value || instruction == OpCodes.Ldvirtftn.Value);
 
     // The compiler ends an async method with a catch of all exceptions, and uses one of object for each finally.
     private static IEnumerable<string> FindCatches(MethodInfo method) =>
@@ -63,7 +86,8 @@ internal static class CalledMethods
     private static bool IsAboutState(string name) =>
         name is "Open" or "OpenAsync" or "Close" or "CloseAsync" or "get_State";
 
-    private static T? Try<T>(Func<T?> read)
+    /// <summary>Returns null if reflection cannot read the code.</summary>
+    internal static T? Try<T>(Func<T?> read)
         where T : class
     {
         try

@@ -41,12 +41,17 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
         this);
 
     /// <summary>Lists the methods that the application's classes behind a service call.</summary>
-    internal IEnumerable<string> CallsOf(Type service) => Graph.ClassesOf(service).Append(service)
-        .Where(type => type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
-            && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
-                or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ"))
-        .Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type)
-        .SelectMany(type => _calls.GetOrAdd(type, static each => [.. CalledMethods.Of(each)]));
+    internal IEnumerable<string> CallsOf(Type service) =>
+        ClassesOf(service).SelectMany(type => _calls.GetOrAdd(type, static each => [.. CalledMethods.Of(each)]));
+
+    /// <summary>Lists the application's classes behind a service, as generic type definitions.</summary>
+    internal IEnumerable<Type> ClassesOf(Type service) => Graph.ClassesOf(service).Append(service)
+        .Where(IsOfApplication).Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type);
+
+    internal static bool IsOfApplication(Type type) =>
+        type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
+        && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
+            or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ");
 
     private bool Plan(Type message) => catalog.Find(message) is not null && !UsesContext(message)
         && (defaults.BeginsLate || Reach(message).Any(IsOtherWay));

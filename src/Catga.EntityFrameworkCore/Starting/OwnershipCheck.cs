@@ -19,6 +19,8 @@ internal sealed class OwnershipCheck(
     private const string Silence = "[Transactional] on a handler turns off this warning.";
     private const string Behavior = "IPipelineBehavior`2";
 
+    private readonly CallGraph _calls = new();
+
     public async ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
     {
         Part[] parts = [.. FindTransactional().Distinct().Select(type => new Part(type, reach.Graph.Reach(type)))];
@@ -51,7 +53,7 @@ internal sealed class OwnershipCheck(
             ? [.. catalog.Routes.OfType<HandlerRoute>()
                 .Where(route => catalog.Has(route, typeof(Cluster.ForwardToOwnerBehavior<,>))
                     && catalog.Has(route, typeof(TransactionalBehavior<,>)))
-                .Select(route => route.MessageType.Name)]
+                .Select(route => TypeNames.Of(route.MessageType))]
             : [];
         if (commands.Length > 0)
         {
@@ -81,13 +83,9 @@ internal sealed class OwnershipCheck(
     private static void Warn(
         StartReport report, IEnumerable<Part> parts, WarningCode code, string problem, string remedy)
     {
-        if (StartReport.List(parts.Select(part => NameOf(part.Type))) is { Length: > 0 } names)
+        if (StartReport.List(parts.Select(part => TypeNames.Of(part.Type))) is { Length: > 0 } names)
             report.Warn(code, $"{problem}: {names}. {remedy}");
     }
-
-    // Many applications nest a class with the name Handler in each feature.
-    private static string NameOf(Type type) =>
-        type.DeclaringType is { } outer ? $"{NameOf(outer)}.{Failures.ShortName(type)}" : Failures.ShortName(type);
 
     private IEnumerable<Type> FindTransactional() => catalog.Routes.SelectMany(route => route switch
     {
@@ -108,7 +106,7 @@ internal sealed class OwnershipCheck(
             $"Use {database.ContextType.Name} and its connection, or add [NotTransactional] to them. {Silence}");
         Warn(
             report,
-            parts.Where(part => CallsOf(part).Any(name => name is "AccessFailedAsync"
+            parts.Where(part => Calls(part, name => name is "AccessFailedAsync"
                 || (name.EndsWith("SignInAsync", StringComparison.Ordinal)
                     && name is not ("SignInAsync" or "RefreshSignInAsync")))),
             WarningCode.LockoutRolledBack,
@@ -116,11 +114,11 @@ internal sealed class OwnershipCheck(
             $"Add [NotTransactional] to those that check passwords. {Silence}");
         Warn(
             report,
-            parts.Where(part => CallsOf(part)
-                .Any(name => name is "BeginTransaction" or "BeginTransactionAsync" or "TransactionScope")),
+            parts.Where(part => Calls(part, "BeginTransaction", "BeginTransactionAsync", "TransactionScope")),
             WarningCode.OwnTransaction,
             "These handlers or behaviors can begin a transaction, which fails inside the one that Catga has begun",
-            $"Remove that call and its commit, or add [NotTransactional] to the handlers. {Silence}");
+            "Change them so that they neither begin nor commit one, or add [NotTransactional] to the handlers. If "
+            + $"other code calls the same method, keep the transaction for that code. {Silence}");
     }
 
     private void CheckConnections(StartReport report, Part[] parts)
@@ -155,7 +153,7 @@ internal sealed class OwnershipCheck(
         let handler = catalog.HandlersOf(route).First().Type
         where Attributes.Find<HandledOnceAttribute>(handler) is null
         select new Part(handler, reach.Graph.Reach(handler)) into part
-        where CallsOf(part).Any(name => name is not ("CanSignInAsync" or "CheckPasswordSignInAsync")
+        where Calls(part, name => name is not ("CanSignInAsync" or "CheckPasswordSignInAsync")
             && name.EndsWith("SignInAsync", StringComparison.Ordinal))
         select part,
         WarningCode.SignInNotRepeated,
@@ -163,16 +161,22 @@ internal sealed class OwnershipCheck(
         "Add [NotHandledOnce] to them. [HandledOnce] on a handler turns off this warning.");
 
     private bool Calls(Part part, params string[] names) =>
-        CallsOf(part).Intersect(names, StringComparer.Ordinal).Any();
+        Calls(part, name => names.Contains(name, StringComparer.Ordinal));
 
-    private IEnumerable<string> CallsOf(Part part) => part.Reached.Append(part.Type).SelectMany(reach.CallsOf);
+    // Following the calls takes longer, so it happens only if one of the classes contains such a call.
+    private bool Calls(Part part, Func<string, bool> isWanted)
+    {
+        IEnumerable<Type> services = part.Reached.Append(part.Type);
+        return services.SelectMany(reach.CallsOf).Any(isWanted)
+            && _calls.FindCalls(part.Type, [.. services.SelectMany(reach.ClassesOf)]).Any(isWanted);
+    }
 
     private void CheckBehaviors(StartReport report, Part[] parts)
     {
         Part[] behaviors =
             [.. parts.Where(part => Array.Exists(part.Type.GetInterfaces(), each => each.Name == Behavior))];
         if (behaviors.Length > 0)
-            rules.NameInnerBehaviors(StartReport.List(behaviors.Select(part => NameOf(part.Type))));
+            rules.NameInnerBehaviors(StartReport.List(behaviors.Select(part => TypeNames.Of(part.Type))));
         Warn(
             report,
             behaviors.Where(part => part.Type.GetConstructors().SelectMany(each => each.GetParameters())
@@ -195,7 +199,7 @@ internal sealed class OwnershipCheck(
                    one => one.ServiceType == service && one.Lifetime is ServiceLifetime.Singleton)
                where TryResolve(scope, service) is { } other && !ReferenceEquals(other, own)
                    && !scope.GetRequiredService<ScopeContexts>().All.Contains(other)
-               select service.Name,
+               select TypeNames.Of(service),
         ];
         if (unseen.Length > 0)
         {
