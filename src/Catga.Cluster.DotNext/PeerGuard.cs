@@ -17,13 +17,18 @@ internal sealed class PeerGuard(
     // DotNext listens here when the address of a node has no path.
     private const string DefaultPath = "/cluster-consensus/raft";
 
+    // DotNext acts only on a request with this header. A later middleware, such as UsePathBase, can change any path to
+    // that of DotNext, so the path alone does not show where a request ends.
+    private const string MessageTypeHeader = "X-Raft-Message-Type";
+
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
         ThrowUnlessSigned();
         string path = raft.LocalMemberAddress.AbsolutePath;
         PathString guarded = path == "/" ? DefaultPath : path;
         application.Use(following => context =>
-            context.Request.Path.StartsWithSegments(guarded, StringComparison.OrdinalIgnoreCase)
+            context.Request.Headers.ContainsKey(MessageTypeHeader)
+            || context.Request.Path.StartsWithSegments(guarded, StringComparison.OrdinalIgnoreCase)
                 ? CheckAsync(context, following)
                 : following(context));
         next(application);
