@@ -2,7 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Store;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Clusters;
@@ -25,6 +28,39 @@ public sealed class AllowedNetworkTests
         Assert.Equal(HttpStatusCode.Forbidden, await GetAsync(stranger, leader, "/.catga/backup"));
         Assert.Equal(HttpStatusCode.OK, await GetAsync(stranger, leader, "/health"));
         Assert.Contains(cluster.Log.Lines, line => line.Contains("not in Cluster:AllowedNetworks"));
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task The_backup_endpoint_checks_the_address_of_the_connection_below_a_path_base_and_in_a_group()
+    {
+        await using RealCluster cluster = new();
+        string[] endpoints = FreePorts.Endpoints(1);
+        WebApplication node = await cluster.AddAsync(
+            endpoints[0],
+            endpoints,
+            builder =>
+            {
+                builder.Configuration["Cluster:AllowedNetworks:0"] = "127.0.0.2/32";
+                builder.Services.AddReplicatedStore();
+            },
+            app =>
+            {
+                app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.All });
+                app.UsePathBase("/shop");
+                app.MapStoreBackup();
+                app.MapGroup("/admin").MapStoreBackup();
+            });
+        using HttpClient allowed = From("127.0.0.2");
+        using HttpClient stranger = From("127.0.0.1");
+        allowed.DefaultRequestHeaders.Add("X-Forwarded-For", "127.0.0.1");
+        stranger.DefaultRequestHeaders.Add("X-Forwarded-For", "127.0.0.2");
+        stranger.DefaultRequestHeaders.Add("X-Forwarded-Prefix", "/proxy");
+
+        foreach (string path in (string[])["/shop/.catga/backup", "/SHOP/.Catga/backup/", "/admin/.catga/backup"])
+        {
+            Assert.Equal(HttpStatusCode.Forbidden, await GetAsync(stranger, node, path));
+            Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(allowed, node, path));
+        }
     }
 
     private static HttpClient From(string address) => new(new SocketsHttpHandler

@@ -20,9 +20,15 @@ internal sealed class NetworkGuard(
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
         application.Use(following => context =>
-            context.Request.Path.StartsWithSegments(Guarded, StringComparison.OrdinalIgnoreCase) && Refuses(context)
-                ? Task.CompletedTask
-                : following(context));
+        {
+            // An endpoint below a path base calls Refuses later, when UseForwardedHeaders may have changed the address.
+            if (_allowed.Length > 0)
+                context.Features.Set(new OriginalAddress(context.Connection.RemoteIpAddress));
+            return context.Request.Path.StartsWithSegments(Guarded, StringComparison.OrdinalIgnoreCase)
+                && Refuses(context)
+                    ? Task.CompletedTask
+                    : following(context);
+        });
         next(application);
     };
 
@@ -32,7 +38,10 @@ internal sealed class NetworkGuard(
     {
         if (RefusesPort(context))
             return true;
-        if (_allowed.Length == 0 || IsAllowed(context.Connection.RemoteIpAddress))
+        IPAddress? address = context.Features.Get<OriginalAddress>() is { } original
+            ? original.Value
+            : context.Connection.RemoteIpAddress;
+        if (_allowed.Length == 0 || IsAllowed(address))
             return false;
         if (failedCallers.Refuse(context) is { } caller)
             ForwardingLog.Refused(logger, caller, "its address is not in Cluster:AllowedNetworks");
@@ -42,7 +51,7 @@ internal sealed class NetworkGuard(
 
     /// <summary>Answers 404 if the connection was made to another port. No header affects this.</summary>
     /// <returns>True if the request is answered.</returns>
-    public bool RefusesPort(HttpContext context)
+    private bool RefusesPort(HttpContext context)
     {
         int port = context.Connection.LocalPort;
         if (cluster.Value.AllowedPort is not { } allowed || port == allowed)
@@ -58,4 +67,6 @@ internal sealed class NetworkGuard(
         address is not null
         && Array.Exists(_allowed, network =>
             network.Contains(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address));
+
+    private sealed record OriginalAddress(IPAddress? Value);
 }
