@@ -1,6 +1,7 @@
 using System.Net.ServerSentEvents;
 using System.Reflection;
 using Catga.AspNetCore.Description;
+using Catga.AspNetCore.Protection;
 using Catga.Starting;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
@@ -10,7 +11,11 @@ namespace Catga.AspNetCore;
 /// <param name="SendAsync">Sends a request, and converts the result.</param>
 /// <param name="Description">Describes a success for the OpenAPI document.</param>
 internal sealed record EndpointAnswer<TRequest>(
-    Func<TRequest, HttpContext, ValueTask<IResult>> SendAsync, object Description);
+    Func<TRequest, HttpContext, ValueTask<IResult>> SendAsync, object Description)
+{
+    /// <summary>The endpoint that returns the result later; null unless the request is enqueued.</summary>
+    internal ResultEndpoint? Result { get; init; }
+}
 
 /// <summary>Creates the answers for requests and for stream requests.</summary>
 internal static class EndpointAnswer

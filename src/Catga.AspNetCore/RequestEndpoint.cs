@@ -59,6 +59,7 @@ internal sealed class RequestEndpoint<TRequest>
         RequestBinder binder = plan.CreateBinder(pattern: null);
         plan.WarnOfIgnoredMembers(binder);
         plan.RefuseUnreadClaims(binder);
+        Answer.Result?.Protect(Attributes, binder, services);
         if (TakesKey)
             _identity = new(typeof(TRequest), plan.Shape, services.GetRequiredService<ILogger<CommandIdentity>>());
 

@@ -14,6 +14,10 @@ public static class BackgroundEndpointExtensions
     /// <c>Location</c> header. A GET to that location returns a <see cref="BackgroundStatus{TResponse}"/> to the user
     /// who started the command, and 404 to everyone else.
     /// </summary>
+    /// <remarks>
+    /// Both endpoints have the same authorization. If the application registers an <see cref="Inbox.IInboxCaller"/>, it
+    /// must return the same name for both requests.
+    /// </remarks>
     /// <typeparam name="TCommand">A command whose handler has <c>KeepsResult</c>.</typeparam>
     /// <param name="endpoints">The application or a route group.</param>
     /// <param name="pattern">The route pattern of the POST endpoint.</param>

@@ -1,31 +1,28 @@
-using System.Security.Cryptography;
 using System.Text;
 using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Jobs;
+using Catga.Messaging;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Catga.Service.Web;
 
 /// <summary>Enqueues a command, and reports the status of its run.</summary>
-/// <remarks>
-/// The first half of a run ID is random, or follows from the idempotency key. The second half is a hash of the first
-/// half, the path and the user. So the ID itself shows who owns the run, and under which route.
-/// </remarks>
 internal static class BackgroundEndpoints<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
 {
-    private const int HalfId = 8;
-
     /// <summary>Maps the status endpoint, and returns the answer for the POST endpoint.</summary>
     public static EndpointAnswer<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern)
     {
-        endpoints
+        RouteHandlerBuilder status = endpoints
             .MapGet($"{pattern.TrimEnd('/')}/{{runId:guid}}", (Guid runId, HttpContext http) => GetAsync(runId, http))
             .WithTags(typeof(TCommand).Name)
             .Produces<BackgroundStatus<TResponse>>()
             .ProducesProblem(StatusCodes.Status404NotFound);
-        return new(PostAsync, new ProducesResponseTypeAttribute(typeof(void), StatusCodes.Status202Accepted));
+        return new(PostAsync, new ProducesResponseTypeAttribute(typeof(void), StatusCodes.Status202Accepted))
+        {
+            Result = new(status, ReadCommandAsync),
+        };
     }
 
     private static async ValueTask<IResult> PostAsync(TCommand command, HttpContext context)
@@ -33,29 +30,63 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (!IdempotencyKey.Read(context.Request).TryGetValue(out IdempotencyKey key, out CatgaError? error))
             return error.ToHttpResult();
 
-        byte[] seed = key.IsGiven ? SHA256.HashData(key.Id.ToByteArray()) : RandomNumberGenerator.GetBytes(HalfId);
-        Guid id = CreateId(seed, PathOf(context), context);
-        CatgaResult<Guid> enqueued = await context.RequestServices.GetRequiredService<IJobScheduler>()
-            .EnqueueAsync(command, id, context.RequestAborted).ConfigureAwait(false);
+        RunOwner owner = new(context, PathOf(context));
+        IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
+        CatgaResult<Guid> enqueued = key.IsGiven && owner.HasCallers
+            ? await EnqueueForCallerAsync(jobs, command, owner, key, context.RequestAborted).ConfigureAwait(false)
+            : await jobs.EnqueueAsync(command, owner.CreateId(key), context.RequestAborted).ConfigureAwait(false);
         if (enqueued.Error?.Code == CatgaErrorCodes.Conflict)
             return ClusterErrors.IdReused(typeof(TCommand).Name).ToHttpResult();
 
-        return enqueued.ToHttpResult(_ => TypedResults.Accepted(
+        return enqueued.ToHttpResult(id => TypedResults.Accepted(
             $"{(context.Request.PathBase + context.Request.Path).ToUriComponent().TrimEnd('/')}/{id}"));
+    }
+
+    /// <summary>Enqueues a command with the usual ID of its key, unless another caller's run has that ID.</summary>
+    private static async ValueTask<CatgaResult<Guid>> EnqueueForCallerAsync(
+        IJobScheduler jobs, TCommand command, RunOwner owner, IdempotencyKey key, CancellationToken cancellationToken)
+    {
+        (Guid usual, Guid alternate) = (owner.CreateId(key), owner.CreateAlternateId(key));
+
+        // The other caller's run may have expired since the first attempt, so the alternate ID is checked first.
+        CatgaResult<bool> needsAlternate = await FindAsync(alternate, static _ => true).ConfigureAwait(false);
+        if (needsAlternate is { IsSuccess: true, Value: false })
+            needsAlternate = await IsTakenAsync().ConfigureAwait(false);
+        if (needsAlternate is { IsSuccess: true, Value: false })
+        {
+            CatgaResult<Guid> result = await jobs.EnqueueAsync(command, usual, cancellationToken).ConfigureAwait(false);
+
+            // Another caller may have taken the ID in between. In that case, nothing was enqueued.
+            needsAlternate = await IsTakenAsync().ConfigureAwait(false);
+            if (needsAlternate is { IsSuccess: true, Value: false })
+                return result;
+        }
+
+        return needsAlternate.IsSuccess
+            ? await jobs.EnqueueAsync(command, alternate, cancellationToken).ConfigureAwait(false)
+            : needsAlternate.Error;
+
+        Task<CatgaResult<bool>> IsTakenAsync() => FindAsync(usual, run => !owner.IsCallerOf(run));
+
+        async Task<CatgaResult<bool>> FindAsync(Guid id, Func<JobRun, bool> matches) =>
+            (await jobs.FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false))
+                .TryGetValue(out IReadOnlyList<JobRun>? runs, out CatgaError? error) ? runs.Any(matches) : error;
     }
 
     private static async Task<IResult> GetAsync(Guid id, HttpContext context)
     {
         context.Response.Headers.CacheControl = "no-store";
         CatgaError unknown = CatgaError.NotFound($"There is no run with the ID {id}.");
-        string path = PathOf(context);
-        if (CreateId(id.ToByteArray(), path[..path.LastIndexOf('/')], context) != id)
+        RunOwner owner = OwnerOfStatus(context);
+        if (!owner.Matches(id))
             return unknown.ToHttpResult();
 
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
         CatgaResult<JobRun> found = await jobs.FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
         if (!found.TryGetValue(out JobRun? run, out CatgaError? error))
             return (error.Code == CatgaErrorCodes.NotFound ? unknown : error).ToHttpResult();
+        if (!owner.IsCallerOf(run))
+            return unknown.ToHttpResult();
 
         BackgroundStatus<TResponse> status = new(NameOf(run.State), run.Progress, Result: default, Error: null);
         if (run.EndedAt is null)
@@ -75,13 +106,25 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             : TypedResults.Ok(status with { Error = Show(result.Error, context) });
     }
 
+    // The authorization middleware calls this method, possibly before the tenant is known. GetAsync checks the caller.
+    private static async Task<object> ReadCommandAsync(HttpContext context)
+    {
+        var id = Guid.Parse((string)context.Request.RouteValues["runId"]!);
+        if (!OwnerOfStatus(context).Matches(id))
+            throw new CatgaException(CatgaError.NotFound($"There is no run with the ID {id}."));
+
+        CatgaResult<JobRun> run = await context.RequestServices.GetRequiredService<IJobScheduler>()
+            .FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
+        return context.RequestServices.GetRequiredService<MessageSerializer>()
+            .Deserialize(Encoding.UTF8.GetBytes(run.GetValueOrThrow().Content), typeof(TCommand));
+    }
+
     private static string PathOf(HttpContext context) => (context.Request.Path.Value ?? "").TrimEnd('/');
 
-    private static Guid CreateId(byte[] seed, string path, HttpContext context)
+    private static RunOwner OwnerOfStatus(HttpContext context)
     {
-        string owner = $"{path.Length} {path} {RequestKeyOwner.Describe(context.User)}";
-        byte[] hash = SHA256.HashData([.. seed.AsSpan(0, HalfId), .. Encoding.UTF8.GetBytes(owner)]);
-        return new([.. seed.AsSpan(0, HalfId), .. hash.AsSpan(0, HalfId)]);
+        string path = PathOf(context);
+        return new(context, path[..path.LastIndexOf('/')]);
     }
 
     private static string NameOf(JobRunState state) => state switch
