@@ -1,6 +1,7 @@
 using Catga.AspNetCore.Binding;
 using Catga.AspNetCore.Description;
 using Catga.AspNetCore.Protection;
+using Catga.Starting;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Routing.Patterns;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
@@ -43,6 +44,9 @@ internal sealed class RequestEndpoint<TRequest>
     /// <summary>Whether the request is a command that gets its id from the idempotency key.</summary>
     internal required bool TakesKey { get; init; }
 
+    /// <summary>Whether the request can be forwarded to the leader or to an owner.</summary>
+    internal required bool IsForwarded { get; init; }
+
     /// <summary>Adds the endpoint to the application or to a group.</summary>
     /// <exception cref="InvalidOperationException">A member of the request has no source.</exception>
     internal IEndpointConventionBuilder Map()
@@ -58,6 +62,7 @@ internal sealed class RequestEndpoint<TRequest>
         // The groups around the endpoint are not known yet. What they cannot change is checked now.
         RequestBinder binder = plan.CreateBinder(pattern: null);
         plan.WarnOfIgnoredMembers(binder);
+        WarnOfLostMembers(binder);
         plan.RefuseUnreadClaims(binder);
         Answer.Result?.Protect(Attributes, binder, services);
         if (TakesKey)
@@ -77,6 +82,7 @@ internal sealed class RequestEndpoint<TRequest>
     {
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
         plan.WarnOfOpenMembers(binder);
+        WarnOfLostMembers(binder);
         EndpointFilterFactoryContext context = new()
         {
             MethodInfo = _send.Method,
@@ -109,6 +115,22 @@ internal sealed class RequestEndpoint<TRequest>
             .. EndpointDescription.OfErrors(http.CommonStatuses),
             .. Attributes.For(demands, received => ReadAsync(binder, received)),
         ];
+    }
+
+    /// <summary>Names the members that this endpoint can set, but that the JSON of the request omits.</summary>
+    private void WarnOfLostMembers(RequestBinder binder)
+    {
+        bool isEnqueued = Answer.Result is not null;
+        if (!isEnqueued && !IsForwarded)
+            return;
+
+        foreach (string lost in HiddenMembers.DescribeLost(typeof(TRequest), IsSet))
+            _endpoints.ServiceProvider.GetService<Pitfalls>()?.Warn(WarningCode.IgnoredMember, lost);
+
+        // The identity of a forwarded command travels beside its JSON.
+        bool IsSet(string member) => (isEnqueued || !RequestMember.IsOfIdentity(typeof(TRequest), member))
+            && (_prepare is not null || (binder is MemberBinder members && members.Sources.OfType<TextSource>()
+                .Any(source => source.Member.Name.Equals(member, StringComparison.OrdinalIgnoreCase))));
     }
 
     /// <summary>Other sites cannot send a form to the endpoint, as long as the application does not allow it.</summary>

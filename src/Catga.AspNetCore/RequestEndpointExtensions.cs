@@ -102,6 +102,7 @@ public static class RequestEndpointExtensions
             TakesKey = route.IsCommand && method != HttpMethods.Get
                 && (ownAnswer is null || typeof(TRequest).IsAssignableTo(typeof(IIdentified)))
                 && endpoints.ServiceProvider.GetService<CoreDefaults>() is { ReadsIdempotencyKey: true },
+            IsForwarded = catalog.IsForwarded(route),
             Attributes = new(
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),

@@ -218,8 +218,7 @@ internal sealed class HandlerCheck(
         foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>().Where(route => !route.IsInternal))
         {
             string[] behaviors = [.. catalog.BehaviorsOf(route).Select(part => part.Type.Name)];
-            bool travels = behaviors.Contains("ForwardToLeaderBehavior`2")
-                || behaviors.Contains("ForwardToOwnerBehavior`2")
+            bool travels = catalog.IsForwarded(route)
                 || catalog.HandlersOf(route).First().Type
                     .CustomAttributes.Any(each => each.AttributeType.FullName == "Catga.Jobs.BackgroundAttribute");
             if (travels && HiddenMembers.DescribeLost(route.MessageType) is { } lost)

@@ -102,6 +102,10 @@ internal sealed class RouteCatalog(IServiceCollection services)
     /// <summary>Whether the chain of a request contains a behavior, such as <c>OutboxBehavior&lt;,&gt;</c>.</summary>
     internal bool Has(HandlerRoute route, Type behavior) => Array.Exists(BehaviorsOf(route), part => part.Is(behavior));
 
+    /// <summary>Whether a request can be forwarded to the leader or to an owner.</summary>
+    internal bool IsForwarded(HandlerRoute route) => Array.Exists(
+        BehaviorsOf(route), part => part.Type.Name is "ForwardToLeaderBehavior`2" or "ForwardToOwnerBehavior`2");
+
     /// <summary>The behaviors that the application added at run time.</summary>
     internal IReadOnlyList<RunTimeBehavior> RunTimeBehaviors => _runTimeBehaviors;
 

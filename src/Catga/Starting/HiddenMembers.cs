@@ -13,10 +13,17 @@ internal static class HiddenMembers
     /// <summary>Describes a member that is hidden from clients, and so from the leader and from queues too.</summary>
     internal static string? DescribeLost(Type request) =>
         Array.Find(PropertiesOf(request), member => IsIgnored(member) && IsSetByServer(member)) is { } lost
-            ? $"{TypeNames.Of(request)}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is "
-                + $"forwarded, enqueued or scheduled. {Remedy} For any other value, remove [JsonIgnore], and always "
-                + "set the member where you map the request."
+            ? Describe(request, lost)
             : null;
+
+    /// <summary>Describes the other hidden members, which matter only if an endpoint can set them.</summary>
+    /// <param name="request">The type of the request.</param>
+    /// <param name="isSet">Whether the endpoint can set the member with this name.</param>
+    internal static IEnumerable<string> DescribeLost(Type request, Func<string, bool> isSet) =>
+        from member in PropertiesOf(request)
+        where IsIgnored(member) && !IsSetByServer(member)
+        where (member.CanWrite || ParametersFor(member).Any()) && isSet(member.Name)
+        select Describe(request, member);
 
     /// <summary>Describes a member that prevents the request from being serialized.</summary>
     internal static string? DescribeUnwritable(Type request) => Array.Find(
@@ -31,13 +38,20 @@ internal static class HiddenMembers
     internal static PropertyInfo[] PropertiesOf(Type request) =>
         request.GetProperties(BindingFlags.Public | BindingFlags.Instance);
 
+    private static string Describe(Type request, PropertyInfo lost) =>
+        $"{TypeNames.Of(request)}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is forwarded, "
+        + $"enqueued or scheduled. {Remedy} For any other value, remove [JsonIgnore], and always set the member where "
+        + "you map the request.";
+
     private static bool IsIgnored(PropertyInfo member) =>
         Attributes.Find<JsonIgnoreAttribute>(member) is { Condition: JsonIgnoreCondition.Always };
 
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member only gets no warning.")]
     private static bool IsSetByServer(PropertyInfo member) => member.PropertyType == typeof(ClaimsPrincipal)
-        || member.DeclaringType!.GetConstructors().SelectMany(constructor => constructor.GetParameters())
-            .Where(parameter => parameter.Name == member.Name).SelectMany(parameter => parameter.CustomAttributes)
-            .Concat(member.CustomAttributes)
+        || ParametersFor(member).SelectMany(parameter => parameter.CustomAttributes).Concat(member.CustomAttributes)
             .Any(attribute => attribute.AttributeType.Name is "BindNeverAttribute" or nameof(FromUserClaimAttribute));
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member only gets no warning.")]
+    private static IEnumerable<ParameterInfo> ParametersFor(PropertyInfo member) =>
+        member.DeclaringType!.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => member.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase));
 }
