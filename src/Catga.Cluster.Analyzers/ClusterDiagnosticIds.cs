@@ -11,6 +11,7 @@ internal static class ClusterDiagnosticIds
     internal const string ForgottenCall = "CATGA104";
     internal const string LostValue = "CATGA105";
     internal const string InvalidOwner = "CATGA106";
+    internal const string ForwardInTransaction = "CATGA107";
 
     /// <summary>
     /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.

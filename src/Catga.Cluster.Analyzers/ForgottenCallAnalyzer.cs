@@ -108,7 +108,7 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
     }
 
     // A test replaces services in many ways.
-    private static bool IsTestProject(AnalyzerOptions options) =>
+    internal static bool IsTestProject(AnalyzerOptions options) =>
         options.AnalyzerConfigOptionsProvider.GlobalOptions.TryGetValue(
             "build_property.IsTestProject", out string? isTest)
         && isTest.Equals("true", StringComparison.OrdinalIgnoreCase);

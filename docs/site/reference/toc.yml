@@ -98,6 +98,10 @@
     href: ../docs/diagnostics/CATGA104.md
   - name: CATGA105
     href: ../docs/diagnostics/CATGA105.md
+  - name: CATGA106
+    href: ../docs/diagnostics/CATGA106.md
+  - name: CATGA107
+    href: ../docs/diagnostics/CATGA107.md
 - name: Design
   items:
   - name: Architecture

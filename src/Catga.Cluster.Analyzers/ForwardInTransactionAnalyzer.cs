@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Catga.Cluster.Analyzers;
+
+/// <summary>CATGA107: code in a transaction sends a command that a follower forwards to the leader.</summary>
+/// <remarks>The analyzer reports only what is certain. CATGA7907 reports the other cases at run time.</remarks>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+internal sealed class ForwardInTransactionAnalyzer : DiagnosticAnalyzer
+{
+    private static readonly DiagnosticDescriptor Rule = new(
+        ClusterDiagnosticIds.ForwardInTransaction,
+        "A forwarded command is sent in a transaction",
+        "'{0}' joins this transaction on the leader, but commits separately when a follower forwards it. {1}, enqueue "
+            + "the command, or send it after the commit.",
+        "Catga.Cluster",
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        description: "A rollback on a follower does not undo the changes that the command has made on the leader.",
+        helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.ForwardInTransaction + ".md",
+        customTags: WellKnownDiagnosticTags.CompilationEnd);
+
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
+
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(static start =>
+        {
+            // A test project sets up many applications, so its calls do not show which one a handler belongs to.
+            if (ForgottenCallAnalyzer.IsTestProject(start.Options)
+                || ClusterSymbols.From(start.Compilation) is not { } symbols)
+            {
+                return;
+            }
+
+            HandlerSetup setup = new(start.Compilation, symbols);
+            ConcurrentQueue<CommandSend> sends = new();
+            start.RegisterOperationAction(
+                each =>
+                {
+                    setup.Note(each.Operation);
+                    if (each.Operation is IInvocationOperation call
+                        && CommandSend.From(call, each.ContainingSymbol) is { } send)
+                    {
+                        sends.Enqueue(send);
+                    }
+                },
+                OperationKind.Invocation,
+                OperationKind.TypeOf);
+            start.RegisterCompilationEndAction(end =>
+            {
+                foreach (CommandSend send in sends)
+                {
+                    if (FindRemedy(send, setup) is { } remedy)
+                        end.ReportDiagnostic(Diagnostic.Create(Rule, send.Location, send.Command.Name, remedy));
+                }
+            });
+        });
+    }
+
+    /// <summary>Returns the first remedy to suggest; null if the send is correct, or may be correct.</summary>
+    private static string? FindRemedy(CommandSend send, HandlerSetup setup)
+    {
+        bool isInTransaction = (send.Message is { } message && setup.IsTransactional(send.Sender, message))
+            || (send.Context is { } context && setup.IsContextOfCommands(context));
+        if (!isInTransaction || setup.MayRunOnlyOnLeader(send.Sender, send.Message)
+            || !setup.IsForwardedAndTransactional(send.Command))
+        {
+            return null;
+        }
+
+        return send.Message is null
+            ? "Move the transaction into a handler with [ForwardToLeader]"
+            : $"Add [ForwardToLeader] to '{send.Sender.Name}'";
+    }
+}
