@@ -55,6 +55,10 @@ internal sealed class ClusterSymbols
             .Where(each => Is(each.OriginalDefinition, _requestHandler))
             .Select(each => (each.TypeArguments[0], each.TypeArguments[1]));
 
+    /// <summary>True when the class handles events.</summary>
+    internal static bool HandlesEvents(INamedTypeSymbol handler) => !handler.IsAbstract && handler.AllInterfaces.Any(
+        each => each.OriginalDefinition.ToDisplayString() == "Catga.INotificationHandler<TNotification>");
+
     /// <summary>True when the class handles stream requests.</summary>
     internal bool HandlesStreams(INamedTypeSymbol handler) =>
         handler.AllInterfaces.Any(each => Is(each.OriginalDefinition, _streamHandler));

@@ -27,7 +27,7 @@ internal sealed class MisplacedAttributeAnalyzer() : ClusterAnalyzer(Rule)
                 { IsGenericType: true } => (
                     "is an open generic handler",
                     "register it with concrete types, and add AddLeaderOnlyBehavior or AddForwardToLeaderBehavior"),
-                _ when symbols.RequestsOf(type).Any() => null,
+                _ when symbols.RequestsOf(type).Any() || ClusterSymbols.HandlesEvents(type) => null,
                 _ when symbols.HandlesStreams(type) => (
                     "handles a stream", "use a request that returns a page, or remove the attribute"),
                 _ => ("handles no request", "put the attribute on a request handler"),
