@@ -11,26 +11,37 @@ internal sealed class EntitySnapshot
 {
     private readonly object _entity;
     private readonly IEntityType _type;
+    private readonly Shape _shape;
     private readonly EntityState _state;
     private readonly ObjectSnapshot _object;
     private readonly Value[] _values;
     private readonly INavigationBase[] _loaded;
     private readonly IComplexProperty[] _modifiedCollections;
 
+    // Each command takes a snapshot of each tracked entity, so this allocates only what it keeps.
     internal EntitySnapshot(EntityEntry entry)
     {
         (_entity, _type, _state) = (entry.Entity, entry.Metadata, entry.State);
+        _shape = _type.GetOrAddRuntimeAnnotationValue("Catga:Shape", static type => new Shape(type!), _type);
         _object = new(_entity, _type);
         IUpdateEntry tracked = entry.AsUpdateEntry();
-        _values = [.. _type.GetFlattenedProperties().Select(property => new Value(
-            property,
-            property.GetValueComparer().Snapshot(tracked.GetCurrentValue(property)),
-            tracked.CanHaveOriginalValue(property) ? tracked.GetOriginalValue(property) : null,
-            tracked.HasTemporaryValue(property),
-            tracked.IsModified(property),
-            IsInTracker: property.IsShadowProperty() && !TrackerInternals.IsUnknown(entry, property)))];
-        _loaded = [.. Navigations.Where(navigation => entry.Navigation(navigation).IsLoaded)];
-        _modifiedCollections = [.. entry.ComplexCollections.Where(one => one.IsModified).Select(one => one.Metadata)];
+        _values = new Value[_shape.Properties.Length];
+        for (int index = 0; index < _values.Length; index++)
+        {
+            IProperty property = _shape.Properties[index];
+            _values[index] = new(
+                property,
+                property.GetValueComparer().Snapshot(tracked.GetCurrentValue(property)),
+                tracked.CanHaveOriginalValue(property) ? tracked.GetOriginalValue(property) : null,
+                tracked.HasTemporaryValue(property),
+                tracked.IsModified(property),
+                IsInTracker: property.IsShadowProperty() && !TrackerInternals.IsUnknown(entry, property));
+        }
+
+        _loaded = _shape.Navigations.Length == 0 ? [] : FindLoaded(entry, _shape.Navigations);
+        _modifiedCollections = _shape.HasComplexCollections
+            ? [.. entry.ComplexCollections.Where(one => one.IsModified).Select(one => one.Metadata)]
+            : [];
     }
 
     /// <summary>
@@ -40,9 +51,6 @@ internal sealed class EntitySnapshot
     internal int TrackingOrder => _state == EntityState.Deleted ? 0
         : _type.GetForeignKeys().Any(key => key.GetReferencingSkipNavigations().Any()) ? 1
         : 2;
-
-    private IEnumerable<INavigationBase> Navigations =>
-        _type.GetNavigations().Concat<INavigationBase>(_type.GetSkipNavigations());
 
     internal void RestoreObject() => _object.Restore();
 
@@ -80,7 +88,7 @@ internal sealed class EntitySnapshot
             entry.ComplexCollection(collection).IsModified = true;
 
         // A lazy loader remembers what the handler has loaded, and would not load it again.
-        foreach (NavigationEntry navigation in Navigations.Select(entry.Navigation))
+        foreach (NavigationEntry navigation in _shape.Navigations.Select(entry.Navigation))
         {
             bool wasLoaded = _loaded.Contains(navigation.Metadata);
             if (wasLoaded || navigation.Metadata.IsCollection || navigation.CurrentValue is null)
@@ -88,6 +96,19 @@ internal sealed class EntitySnapshot
         }
 
         return entry;
+    }
+
+    private static INavigationBase[] FindLoaded(EntityEntry entry, INavigationBase[] navigations) =>
+        Array.FindAll(navigations, navigation => entry.Navigation(navigation).IsLoaded);
+
+    /// <summary>The members of an entity type, which the model would list again for each call.</summary>
+    private sealed class Shape(IEntityType type)
+    {
+        internal IProperty[] Properties { get; } = [.. type.GetFlattenedProperties()];
+
+        internal INavigationBase[] Navigations { get; } = [.. type.GetNavigations(), .. type.GetSkipNavigations()];
+
+        internal bool HasComplexCollections { get; } = type.GetComplexProperties().Any(part => part.IsCollection);
     }
 
     private readonly record struct Value(

@@ -20,24 +20,13 @@ internal sealed class ObjectSnapshot
     {
         _target = target;
         _fields = type.GetOrAddRuntimeAnnotationValue("Catga:Fields", static each => FieldsOf(each!.ClrType), type);
-        _values = Array.ConvertAll(_fields, field => field.GetValue(target));
-        _collections =
-        [
-            .. from collection in _values.OfType<IEnumerable>()
-               where collection is not (string or Array or IList { IsReadOnly: true })
-                   && FindInterface(collection) is not null
-               let items = ItemsOf(collection)
-               where items is not null
-               select (collection, items),
-        ];
-        _parts =
-        [
-            .. from property in type.GetComplexProperties()
-               let value = property.FieldInfo?.GetValue(target)
-               from part in property.IsCollection && value is IEnumerable items ? items.Cast<object?>() : [value]
-               where part is not null
-               select new ObjectSnapshot(part, property.ComplexType),
-        ];
+        _values = new object?[_fields.Length];
+        for (int index = 0; index < _fields.Length; index++)
+            _values[index] = _fields[index].GetValue(target);
+        _collections = Array.Exists(_values, static value => value is IEnumerable and not (string or Array))
+            ? CopyCollections(_values)
+            : [];
+        _parts = type.GetComplexProperties().Any() ? CopyParts(target, type) : [];
     }
 
     /// <summary>Copies the items of a collection. Returns null if it cannot be read.</summary>
@@ -86,6 +75,25 @@ internal sealed class ObjectSnapshot
                 contract.GetMethod(nameof(IList.Add))!.Invoke(collection, [item]);
         }
     }
+
+    private static (IEnumerable, object?[])[] CopyCollections(object?[] values) =>
+    [
+        .. from collection in values.OfType<IEnumerable>()
+           where collection is not (string or Array or IList { IsReadOnly: true })
+               && FindInterface(collection) is not null
+           let items = ItemsOf(collection)
+           where items is not null
+           select (collection, items),
+    ];
+
+    private static ObjectSnapshot[] CopyParts(object target, ITypeBase type) =>
+    [
+        .. from property in type.GetComplexProperties()
+           let value = property.FieldInfo?.GetValue(target)
+           from part in property.IsCollection && value is IEnumerable items ? items.Cast<object?>() : [value]
+           where part is not null
+           select new ObjectSnapshot(part, property.ComplexType),
+    ];
 
     private static Type? FindInterface(IEnumerable collection) => Array.Find(
         collection.GetType().GetInterfaces(),
