@@ -34,7 +34,7 @@ public sealed class LostMemberTests(Databases databases)
             },
         }.StartAsync();
 
-        IEnumerable<string> members = web.Warnings.Split("CATGA7107: ").Skip(1).Select(warning => warning.Split(' ')[0]);
+        IEnumerable<string> members = web.Warnings.Split($"CATGA7107: {nameof(LostMemberTests)}.").Skip(1).Select(warning => warning.Split(' ')[0]);
 
         Assert.Equal(["Bound.Region", "Bound.Shop", "Bound.Tenant", "Forwarded.Tenant", "Queued.Tenant"], members.Order(StringComparer.Ordinal));
     }
