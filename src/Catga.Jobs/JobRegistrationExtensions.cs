@@ -218,10 +218,10 @@ public static class JobRegistrationExtensions
         if (provider.GetService<IClusterCoordinator>() is not { } coordinator)
             return ActivatorUtilities.CreateInstance<JobService>(provider);
 
-        if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore
-            && new WarningFilter(provider).Allows(WarningCode.JobsInMemory))
+        if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore)
         {
-            JobLog.OnlyInMemory(provider.GetRequiredService<ILogger<JobTask>>());
+            JobLog.OnlyInMemory(new WarningFilter(provider)
+                .For(WarningCode.JobsInMemory, provider.GetRequiredService<ILogger<JobTask>>()));
         }
 
         return ActivatorUtilities.CreateInstance<JobTask>(provider, coordinator);

@@ -16,4 +16,13 @@ public sealed class CatgaOptions
     /// </summary>
     /// <value>Default: empty. An unknown code causes a warning.</value>
     public IList<string> NoWarn { get; } = [];
+
+    /// <summary>
+    /// The codes of the warnings that Catga treats as errors, such as <c>CATGA7907</c>. Such a warning stops the
+    /// startup, or throws an <see cref="InvalidOperationException"/> before its operation takes effect. Codes are
+    /// case-insensitive, and are combined with those in the <c>Catga:WarningsAsErrors</c> setting.
+    /// <see cref="NoWarn"/> takes precedence.
+    /// </summary>
+    /// <value>Default: empty. An unknown code, or one that can't be an error, causes a warning.</value>
+    public IList<string> WarningsAsErrors { get; } = [];
 }

@@ -14,8 +14,8 @@ internal sealed class BindingProblems(IServiceProvider services)
     {
         if (services.GetService<CoreDefaults>() is { RefusesUnreadableMembers: true })
             throw new InvalidOperationException(WarningFilter.Format(WarningCode.MemberNotReadable, problem));
-        if (_reported.TryAdd(problem, true) && new WarningFilter(services).Allows(WarningCode.MemberNotReadable))
-            BindingLog.CannotBeRead(_logger, problem);
+        if (_reported.TryAdd(problem, true))
+            BindingLog.CannotBeRead(new WarningFilter(services).For(WarningCode.MemberNotReadable, _logger), problem);
     }
 
     internal void CannotBeSet(string member, string request) => Report(
@@ -41,8 +41,7 @@ internal sealed class BindingProblems(IServiceProvider services)
         if (services.GetService<CoreDefaults>() is { RefusesUnboundMembers: true })
             throw new InvalidOperationException(WarningFilter.Format(code, problem + "."));
 
-        if (new WarningFilter(services).Allows(code))
-            warn(_logger, problem);
+        warn(new WarningFilter(services).For(code, _logger), problem);
     }
 }
 

@@ -203,16 +203,17 @@ public static class ClusterRegistrationExtensions
             return;
 
         // For a service that one call has set up, ClusterCheck fails startup instead.
-        if (settings.UnknownSettings.Count > 0 && provider.GetService<ServiceSetup>() is null
-            && new WarningFilter(provider).Allows(WarningCode.UnknownClusterSetting))
+        if (settings.UnknownSettings.Count > 0 && provider.GetService<ServiceSetup>() is null)
         {
-            SettingsLog.Unknown(logger, string.Join(", ", settings.UnknownSettings));
+            SettingsLog.Unknown(
+                new WarningFilter(provider).For(WarningCode.UnknownClusterSetting, logger),
+                string.Join(", ", settings.UnknownSettings));
         }
 
-        if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1])
-            && new WarningFilter(provider).Allows(WarningCode.SecretEndsWithWhiteSpace))
+        if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1]))
         {
-            SettingsLog.SecretEndsWithBlank(logger);
+            SettingsLog.SecretEndsWithBlank(
+                new WarningFilter(provider).For(WarningCode.SecretEndsWithWhiteSpace, logger));
         }
     }
 

@@ -62,10 +62,10 @@ internal sealed class HealthStartupFilter(
         foreach (RouteEndpoint endpoint in Endpoints.Where(ApplicationHealth.RunsAllChecks))
         {
             string path = $"/{endpoint.RoutePattern.RawText?.Trim('/')}";
-            if (path != Whole && !path.Contains("read", StringComparison.OrdinalIgnoreCase)
-                && new WarningFilter(services).Allows(WarningCode.LivenessRunsAllChecks))
+            if (path != Whole && !path.Contains("read", StringComparison.OrdinalIgnoreCase))
             {
-                HealthLog.IncludesCheck(Logger, path, check.Name);
+                HealthLog.IncludesCheck(
+                    new WarningFilter(services).For(WarningCode.LivenessRunsAllChecks, Logger), path, check.Name);
             }
         }
     }

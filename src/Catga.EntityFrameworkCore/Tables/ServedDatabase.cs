@@ -100,9 +100,9 @@ internal sealed class ServedDatabase(
                 $"{problem} Nothing was saved, because {what} would never be processed. {Remedy}"));
         }
 
-        _hasWarned = true;
         new WarningFilter(services).Warn(
             logger, WarningCode.TenantDatabase, $"{problem} As a result, {what} wait for another process. {Remedy}");
+        _hasWarned = true;
     }
 
     private static (string?, IModel) PlaceOf(DbContext context) =>

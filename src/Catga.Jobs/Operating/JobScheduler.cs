@@ -120,10 +120,10 @@ internal sealed class JobScheduler(
         if (jobs.RefuseDeclared(name) is { } refusal)
             return new(refusal);
 
-        if (ScheduleDoubts.Find(job.Schedule) is { } doubt
-            && new WarningFilter(services).Allows(WarningCode.AmbiguousSchedule))
+        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
         {
-            JobLog.HasTwoMeanings(logger, name, job.Schedule, doubt);
+            JobLog.HasTwoMeanings(
+                new WarningFilter(services).For(WarningCode.AmbiguousSchedule, logger), name, job.Schedule, doubt);
         }
 
         ChangeJob change = new(name, JobAction.Save, job);

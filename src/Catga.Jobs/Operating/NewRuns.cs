@@ -46,11 +46,18 @@ internal sealed class NewRuns(
     internal (RunRule Rule, string Content) Write(object command) =>
         (Find(command), Encoding.UTF8.GetString(serializer.Serialize(command)));
 
+    // If the warning is an error, the type stays unchecked, so each call fails.
+    private bool CheckMembers(Type command)
+    {
+        if (HiddenMembers.DescribeLost(command) is { } lost)
+            new WarningFilter(root).Warn(logger, WarningCode.IgnoredMember, lost);
+        return true;
+    }
+
     private RunRule Find(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        if (_checked.TryAdd(command.GetType(), true) && HiddenMembers.DescribeLost(command.GetType()) is { } lost)
-            new WarningFilter(root).Warn(logger, WarningCode.IgnoredMember, lost);
+        _ = _checked.GetOrAdd(command.GetType(), static (type, self) => self.CheckMembers(type), this);
 
         return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
             ? rule

@@ -153,8 +153,8 @@ internal sealed class DeclaredJobs
     {
         if (JobRecords.FindMistake(job, _clock.GetUtcNow()) is { } mistake)
             throw new InvalidOperationException($"The job \"{job.Name}\" is invalid. {mistake}");
-        if (ScheduleDoubts.Find(job.Schedule) is { } doubt && _warnings.Allows(WarningCode.AmbiguousSchedule))
-            JobLog.HasTwoMeanings(_logger, job.Name, job.Schedule, doubt);
+        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
+            JobLog.HasTwoMeanings(_warnings.For(WarningCode.AmbiguousSchedule, _logger), job.Name, job.Schedule, doubt);
         if (!_jobs.TryAdd(job.Name, job))
         {
             throw new InvalidOperationException(

@@ -24,7 +24,7 @@ internal sealed class SettingsCheck(
         SettingsReader root = new(configuration.GetSection(SettingsSection.Root));
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
         _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
-        root.Leave(nameof(CatgaOptions.NoWarn));
+        root.Leave(nameof(CatgaOptions.NoWarn), nameof(CatgaOptions.WarningsAsErrors));
         root.CheckNames();
 
         // Programs that are older than these settings can have sections with their names, which they read themselves.

@@ -3,6 +3,7 @@ using Catga.Starting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Settings;
@@ -59,7 +60,10 @@ internal sealed class SettingsValues<TOptions>(
 
     private void Warn(WarningCode code, string text)
     {
-        if (!_hasWarned && services.GetService<ILogger<StartCheck>>() is { } logger)
-            new WarningFilter(services).Warn(logger, code, text);
+        if (!_hasWarned)
+        {
+            new WarningFilter(services)
+                .Warn(services.GetService<ILogger<StartCheck>>() ?? NullLogger<StartCheck>.Instance, code, text);
+        }
     }
 }

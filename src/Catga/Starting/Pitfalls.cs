@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Catga.Starting;
 
@@ -10,9 +11,10 @@ internal sealed class Pitfalls(IServiceProvider services, ILogger<Pitfalls>? log
     private readonly WarningFilter _filter = new(services);
 
     /// <summary>Logs a cause and its remedy. The text can name types, but no values.</summary>
+    /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
     internal void Warn(WarningCode code, string text)
     {
-        if (logger is not null && _reported.TryAdd(text, value: true))
-            _filter.Warn(logger, code, text);
+        if (_filter.IsError(code) || _reported.TryAdd(text, value: true))
+            _filter.Warn(logger ?? NullLogger<Pitfalls>.Instance, code, text);
     }
 }

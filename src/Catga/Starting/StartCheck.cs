@@ -26,16 +26,14 @@ internal sealed class StartCheck(
             await check.CheckAsync(report, cancellationToken).ConfigureAwait(false);
 
         WarningFilter filter = new(services);
-        if (filter.FindUnknown() is [_, ..] unknown)
-        {
-            report.Warn(
-                WarningCode.UnknownWarningCode,
-                $"Catga:NoWarn contains codes that this release does not have: {string.Join(", ", unknown)}. Correct "
-                + "or remove them. To suppress an analyzer diagnostic, use NoWarn in the project file.");
-        }
-
+        filter.CheckLists(report);
         foreach ((WarningCode code, string text) in report.Warnings)
-            filter.Warn(_logger, code, text);
+        {
+            if (filter.IsError(code))
+                report.Refuse(WarningFilter.AsError(WarningFilter.Format(code, text)));
+            else
+                filter.Warn(_logger, code, text);
+        }
 
         if (report.Refusals.Count > 0)
             throw new InvalidOperationException(string.Join(Environment.NewLine, report.Refusals));

@@ -1,6 +1,6 @@
 namespace Catga.Starting;
 
-/// <summary>The warnings that <c>Catga:NoWarn</c> can suppress. Users see each number with the prefix CATGA.</summary>
+/// <summary>The warnings that <see cref="WarningFilter"/> handles. Users see each number with the prefix CATGA.</summary>
 /// <remarks>
 /// Never change or reuse a number. A number below 7000 is the ID of the warning's own log event, and all others are
 /// logged as event 1401. Each code has a row in docs/reference/warnings.md.
@@ -9,7 +9,7 @@ internal enum WarningCode
 {
     // Settings
 
-    /// <summary>NoWarn lists a code that this release does not have.</summary>
+    /// <summary>NoWarn or WarningsAsErrors lists a code that this release does not have.</summary>
     UnknownWarningCode = 7001,
 
     /// <summary>A setting cannot be read, or its name resembles a known one.</summary>
@@ -32,6 +32,9 @@ internal enum WarningCode
 
     /// <summary>Catga ignores the top-level Jobs or Store section, which is out of range.</summary>
     TopLevelSettingIgnored = 7008,
+
+    /// <summary>WarningsAsErrors lists a code that Catga can only log.</summary>
+    WarningCannotBeError = 7009,
 
     // Handlers
 

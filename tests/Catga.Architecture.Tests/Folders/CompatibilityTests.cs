@@ -32,12 +32,12 @@ public sealed class CompatibilityTests
         where file.TopFolder != "Compatibility"
         from name in file.Root.DescendantNodes().OfType<IdentifierNameSyntax>()
         where name.Identifier.ValueText is "AreNew" or "AreStrict" or "HasOneCall"
-            || (name.Identifier.ValueText is "Compatibility" or "CatgaOptions" && !Registers(file) && !ReadsNoWarn(name))
+            || (name.Identifier.ValueText is "Compatibility" or "CatgaOptions" && !Registers(file) && !ReadsOtherOptions(file, name))
         select file.Wrong(name, $"it names {name}", "Add a named rule to the defaults of the package");
 
-    // The codes of suppressed warnings share their class with the version.
-    private static bool ReadsNoWarn(IdentifierNameSyntax name) =>
-        name.FirstAncestorOrSelf<ConditionalAccessExpressionSyntax>()?.WhenNotNull.ToString() == ".Value.NoWarn";
+    // Other options share their class with the version.
+    private static bool ReadsOtherOptions(SourceFile file, IdentifierNameSyntax name) =>
+        name.Identifier.ValueText == "CatgaOptions" && !file.Text.Contains(".Defaults", StringComparison.Ordinal);
 
     // The catalog registers the mediator, and the check of the settings reads all classes of options.
     private static bool Registers(SourceFile file) => file.TopFolder == "DependencyInjection"

@@ -76,7 +76,7 @@ public sealed class SettingsPageTests
                 part = (JsonObject)((part["properties"] ??= new JsonObject())[name] ??= new JsonObject { ["type"] = "object" });
 
             Describe(part, property.PropertyType);
-            if (property.Name == nameof(CatgaOptions.NoWarn))
+            if (property.Name is nameof(CatgaOptions.NoWarn) or nameof(CatgaOptions.WarningsAsErrors))
                 part["type"] = new JsonArray("array", "string");
             part["description"] = $"{ReadRows()[path].Meaning}. Default: {ReadRows()[path].Default}.".Replace("`", "", StringComparison.Ordinal);
         }

@@ -42,10 +42,11 @@ internal sealed class CommandEndpoint(
         }
 
         Uri local = cluster.Value.LocalAddress;
-        if (local.Scheme == Uri.UriSchemeHttp && !local.IsLoopback
-            && new WarningFilter(application.ApplicationServices).Allows(WarningCode.UnencryptedForwarding))
+        if (local.Scheme == Uri.UriSchemeHttp && !local.IsLoopback)
         {
-            ForwardingLog.Unencrypted(logger, cluster.Value.LocalNodeEndpoint);
+            ForwardingLog.Unencrypted(
+                new WarningFilter(application.ApplicationServices).For(WarningCode.UnencryptedForwarding, logger),
+                cluster.Value.LocalNodeEndpoint);
         }
 
         application.Use(following => context =>

@@ -1,0 +1,56 @@
+using Catga.Cluster.DependencyInjection;
+using Catga.Service.Tests.Shop;
+
+namespace Catga.Service.Tests.Settings;
+
+public sealed class WarningsAsErrorsTests
+{
+    [Theory]
+    [InlineData("CATGA7004: Catga:RabbitMq has no effect", "Catga:WarningsAsErrors:0=CATGA7004")]
+    [InlineData("CATGA7003: Catga has no settings with these names", "Catga:WarningsAsErrors=CATGA7907, catga7003")]
+    [InlineData("CATGA3901: ", "Catga:WarningsAsErrors=CATGA3901")]
+    public async Task A_listed_warning_stops_the_startup_with_its_message(string expected, string setting)
+    {
+        await using TestService service = WithThreeMistakes([setting]);
+
+        string error = await service.FailToStartAsync();
+
+        Assert.StartsWith(expected, error, StringComparison.Ordinal);
+        Assert.EndsWith("because Catga:WarningsAsErrors lists the code.", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Codes_in_the_options_are_combined_with_those_in_the_configuration()
+    {
+        await using TestService service = WithThreeMistakes(["Catga:WarningsAsErrors=CATGA7003"], inCode: "CATGA7004");
+
+        string error = await service.FailToStartAsync();
+
+        Assert.Equal(["CATGA7003", "CATGA7004"], error.Split('\n').Select(line => line.Split(':')[0]), StringComparer.Ordinal);
+    }
+
+    [Fact]
+    public async Task NoWarn_takes_precedence()
+    {
+        await using TestService service =
+            await WithThreeMistakes(["Catga:WarningsAsErrors=CATGA7004", "Catga:NoWarn=CATGA7004"]).StartAsync();
+
+        Assert.DoesNotContain("CATGA7004", service.Warnings, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("CATGA9999", "CATGA7001: Catga:WarningsAsErrors contains codes that this release does not have: CATGA9999.")]
+    [InlineData("catga7924", "CATGA7009: Catga:WarningsAsErrors contains codes that remain warnings")]
+    public async Task A_code_that_cannot_be_an_error_causes_a_warning(string code, string expected)
+    {
+        await using TestService service = await WithThreeMistakes([$"Catga:WarningsAsErrors={code}"]).StartAsync();
+
+        Assert.Contains(expected, service.Warnings, StringComparison.Ordinal);
+    }
+
+    private static TestService WithThreeMistakes(string[] settings, string inCode = "") =>
+        new(["Catga:Theme=dark", "Catga:RabbitMq:Queue=shop", $"Cluster:Secret={new string('s', 40)} ", .. settings])
+        {
+            Register = services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(inCode)).AddCatgaCluster(),
+        };
+}
