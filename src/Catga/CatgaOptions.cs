@@ -25,4 +25,11 @@ public sealed class CatgaOptions
     /// </summary>
     /// <value>Default: empty. An unknown code, or one that can't be an error, causes a warning.</value>
     public IList<string> WarningsAsErrors { get; } = [];
+
+    /// <summary>
+    /// Whether Catga undoes a failed handler before the behaviors inside its transaction see the failure. If false,
+    /// the handler's changes, messages and entities remain, and are committed if a behavior returns a success.
+    /// </summary>
+    /// <value>Default: null, which means true, with a warning if a fallback replaces saved data.</value>
+    public bool? UndoesFailedAttempts { get; set; }
 }

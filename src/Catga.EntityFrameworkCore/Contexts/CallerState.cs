@@ -11,6 +11,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts scope, ContextRules rules) : IDisposable
 {
     private readonly List<ContextSnapshot> _contexts = [];
+    private readonly int _earlierConflicts = scope.ConflictCount;
 
     /// <summary>The command; null if it is never retried.</summary>
     internal object? Request { get; set; }
@@ -37,24 +38,20 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
         IReadOnlyList<EntityEntry> refused =
             (failure as DbUpdateException ?? failure?.InnerException as DbUpdateException)?.Entries ?? [];
         HashSet<object> listed = new(refused.Select(entry => entry.Entity), ReferenceEqualityComparer.Instance);
+        scope.Conflicts?.NoteRollback(_earlierConflicts);
+        EntryValues[] conflicts = failure is DbUpdateConcurrencyException
+            ? [.. refused.Where(entry => ScopeContexts.IsAlive(entry.Context)).Select(entry => new EntryValues(entry))]
+            : [];
         foreach (ContextSnapshot snapshot in _contexts.Where(each => ScopeContexts.IsAlive(each.Context)))
         {
+            (scope.Stale ??= new(scope)).Watch(snapshot.Context);
             List<(EntityEntry, EntryOrigin)> dropped =
                 snapshot.Clear(isRetry,
                     entity => (isRetry || rules.Defaults.RestoresEntities) && !listed.Contains(entity));
-            if (!isKept)
-                continue;
-
-            EntityEntry[] restored = snapshot.Restore();
-            if (!isRetry && !IsInner && rules.NamesKeptChanges)
-                (scope.Kept ??= new(rules)).Watch(snapshot.Context, restored, requestType);
-            foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
-                Dropped.Watch(entry, requestType, origin);
-            foreach (EntityEntry entry in failure is DbUpdateConcurrencyException ? refused : [])
-            {
-                if (ReferenceEquals(entry.Context, snapshot.Context))
-                    Dropped.Watch(entry, requestType, EntryOrigin.Conflict);
-            }
+            if (isKept)
+                RestoreEntities(snapshot, dropped, isRetry);
+            foreach (EntryValues conflict in conflicts.Where(each => snapshot.Context.Equals(each.Entry.Context)))
+                (scope.Conflicts ??= new(rules, Dropped)).Watch(conflict, requestType);
         }
     }
 
@@ -65,4 +62,13 @@ internal sealed class CallerState(bool isKept, Type requestType, ScopeContexts s
     internal void RestoreRequest() => _contexts.ForEach(static each => each.RestoreCarried());
 
     public void Dispose() => _contexts.ForEach(static each => each.Dispose());
+
+    private void RestoreEntities(ContextSnapshot snapshot, List<(EntityEntry, EntryOrigin)> dropped, bool isRetry)
+    {
+        EntityEntry[] restored = snapshot.Restore();
+        if (!isRetry && !IsInner && rules.NamesKeptChanges)
+            (scope.Kept ??= new(rules)).Watch(snapshot.Context, restored, requestType);
+        foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
+            Dropped.Watch(entry, requestType, origin);
+    }
 }

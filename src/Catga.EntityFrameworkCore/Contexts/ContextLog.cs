@@ -46,7 +46,7 @@ internal static partial class ContextLog
             + "AsNoTracking() in the caller")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
 
-    [LoggerMessage(EventId = 4807, Level = LogLevel.Warning, Message = "{Problem}")]
+    [LoggerMessage(EventId = 4807, Level = LogLevel.Warning, Message = "CATGA4807: {Problem}")]
     internal static partial void ChangedDetached(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 4808, Level = LogLevel.Warning,
@@ -140,15 +140,15 @@ internal static partial class ContextLog
     internal static partial void CommitsBrokenOffWork(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4838, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has caught the exception of a domain event handler, so Catga commits the "
-            + "changes that the event handlers had made until then. The event is not published again. Let the "
-            + "exception propagate, or catch it in the event handler")]
+        Message = "CATGA4838: The handler of {Request} has caught the exception of a domain event handler, or one of "
+            + "its behaviors has, so Catga commits the changes that the event handlers had made until then. The event "
+            + "is not published again. Let the exception propagate, or catch it in the event handler")]
     internal static partial void IgnoresFailedEvent(ILogger logger, Exception failure, string request);
 
     [LoggerMessage(EventId = 4839, Level = LogLevel.Warning,
-        Message = "The handler of {Request} did not succeed, but a behavior returned a success, so the changes of the "
-            + "failed attempt are committed. Await each call of next before you continue. For a nested command, set "
-            + "Catga:Defaults to 2. On SQL Server, turn off MultipleActiveResultSets")]
+        Message = "CATGA4839: The handler of {Request} did not succeed, but a behavior returned a success, so the "
+            + "changes of the failed attempt are committed. Await each call of next before you continue. For a nested "
+            + "command, set Catga:Defaults to 2. On SQL Server, turn off MultipleActiveResultSets")]
     internal static partial void CommitsFailedAttempt(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4840, Level = LogLevel.Warning,

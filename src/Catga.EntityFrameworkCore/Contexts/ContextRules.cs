@@ -1,5 +1,6 @@
 using System.Transactions;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
@@ -9,8 +10,13 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Decides whether a suspected loss of changes fails a handler, or causes a warning.</summary>
 internal sealed class ContextRules(
-    IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults, ILogger<ContextRules> logger)
+    IOptions<EntityFrameworkOptions> options,
+    DatabaseDefaults defaults,
+    ILogger<ContextRules> logger,
+    IServiceProvider services,
+    Pitfalls? pitfalls = null)
 {
+    private readonly WarningFilter _filter = new(services);
     private bool _hasWarnedOfIsolation;
 
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
@@ -67,14 +73,28 @@ internal sealed class ContextRules(
     internal void ReportDetached(Type request, Type entity, bool isCertain)
     {
         string problem = $"A change to a {entity.Name} was not saved, because the rollback of {request.Name} has "
-            + "detached its entry. If a service keeps the entity, load it before you send the command, or reload it. "
-            + "Resolve a conflict in the handler, or send the command again.";
+            + "detached its entry. If a service keeps the entity, load it before you send the command, or query it "
+            + "again. Resolve a conflict in the handler, or send the command again. For a behavior inside the "
+            + "transaction, you can set Catga:UndoesFailedAttempts to false, but its retries then keep the rows and "
+            + "events of failed attempts.";
 
         // A behavior that retries can swallow the exception.
-        ContextLog.ChangedDetached(logger, problem);
+        ContextLog.ChangedDetached(_filter.For(WarningCode.DetachedEntityChanged, logger), problem);
         if (isCertain && defaults.RestoresEntities && WatchesUnsavedChanges)
             throw new InvalidOperationException(problem);
     }
+
+    internal void ReportKeptAttempt(Type request) =>
+        ContextLog.CommitsFailedAttempt(_filter.For(WarningCode.FailedAttemptCommitted, Warnings), request.Name);
+
+    internal void ReportIgnoredEventFailure(Type request, Exception failure) => ContextLog.IgnoresFailedEvent(
+        _filter.For(WarningCode.DomainEventFailureIgnored, Warnings), failure, request.Name);
+
+    internal void ReportChangesAfterLastSave(Type request, string changes) => pitfalls?.Warn(
+        WarningCode.ChangesAfterLastSave,
+        $"Repeated saves of {TypeNames.Of(request)} keep leaving changes, so the commit misses the last ones: "
+        + $"{changes}. Their events are still published. Make these changes before the save, as in SavingChangesAsync, "
+        + "or call SaveChangesAsync in the code that makes them.");
 
     internal void NameInnerBehaviors(string behaviors) => ContextLog.RunInside(logger, behaviors);
 

@@ -21,6 +21,23 @@ internal sealed class DroppedEntities(ContextRules rules)
         entry.Context.SavingChanges += Check;
     }
 
+    /// <summary>Stops watching an entity. Returns where it came from, or null if it was not watched.</summary>
+    internal EntryOrigin? Forget(object entity) => _dropped.Remove(entity, out Dropped? known) ? known.Origin : null;
+
+    /// <summary>Returns an action that lets the changes so far be reported again.</summary>
+    /// <remarks>Undoing the attempt that received the error does not undo a change from before it.</remarks>
+    internal Action CreateSavepoint()
+    {
+        KeyValuePair<object, Dropped>[] changed =
+        [
+            .. _dropped.Where(each => each.Value is { Origin: EntryOrigin.Query, Entry: var entry }
+                && ScopeContexts.IsAlive(entry.Entry.Context) && IsChanged(entry)),
+        ];
+        return () => Array.ForEach(changed, each => _dropped.AddOrUpdate(each.Key, each.Value));
+    }
+
+    private static bool IsChanged(EntryValues entry) => entry.HasOtherValues || entry.HasOtherRelations;
+
     private void Check(object? context, SavingChangesEventArgs saving)
     {
         TrackedEntries now = new((DbContext)context!);
@@ -30,9 +47,7 @@ internal sealed class DroppedEntities(ContextRules rules)
                 continue;
 
             bool isTracked = now.FindNewest(entry.Entry) is not null;
-            bool isLost = origin == EntryOrigin.Conflict
-                ? entry.IsResolved
-                : !isTracked && (entry.HasOtherValues || entry.HasOtherRelations);
+            bool isLost = !isTracked && IsChanged(entry);
             if (isTracked || (isLost && origin != EntryOrigin.Query))
                 _dropped.Remove(entity);
             else if (isLost)
@@ -53,7 +68,4 @@ internal enum EntryOrigin
 
     /// <summary>The handler has added or attached it, and may do so again.</summary>
     Application,
-
-    /// <summary>An exception lists it. The caller may send the command again.</summary>
-    Conflict,
 }

@@ -51,10 +51,11 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         && new TrackedEntries(context) is var now && now.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(now));
 
-    internal async Task SaveAsync(DbContext context, CancellationToken cancellationToken)
+    /// <summary>Saves a context. Returns false if the remaining changes are old and must not be saved twice.</summary>
+    internal async Task<bool> SaveAsync(DbContext context, CancellationToken cancellationToken)
     {
         if (IsGivenUp(context))
-            return;
+            return false;
 
         if (_left.Remove(context, out var left))
         {
@@ -70,15 +71,24 @@ internal sealed class EarlierSaves(ContextRules rules, Type request) : IDisposab
         }
 
         (int before, bool wasAutomatic, IsAutomatic) = (_running++, IsAutomatic, true);
-        context.ChangeTracker.StateChanged += Keys.Note;
+
+        // An interceptor can suppress the save, and an override can leave its changes unaccepted.
+        bool isAccepted = !TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
+        EventHandler<EntityStateChangedEventArgs> noteChange = (sender, change) =>
+        {
+            Keys.Note(sender, change);
+            isAccepted |= change.NewState is EntityState.Unchanged or EntityState.Detached;
+        };
+        context.ChangeTracker.StateChanged += noteChange;
         try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            return isAccepted;
         }
         finally
         {
             (_running, IsAutomatic) = (before, wasAutomatic);
-            context.ChangeTracker.StateChanged -= Keys.Note;
+            context.ChangeTracker.StateChanged -= noteChange;
         }
     }
 

@@ -31,16 +31,14 @@ internal sealed class EntryValues
 
     internal IEntityType Type => Entry.Metadata;
 
+    internal EntityState State => _state;
+
     internal bool HasOtherValues => _values.Any(each => Differ(each.Property, each.Current, CurrentOf(each.Property)));
 
     internal bool HasOtherRelations => _related.Any(each =>
         !each.Items.SequenceEqual(ItemsOf(each.Navigation), ReferenceEqualityComparer.Instance));
 
-    /// <summary>Whether the application has given the entry new original values, and still wants to write it.</summary>
-    internal bool IsResolved => HasOtherOriginals && (Entry.State is EntityState.Deleted or EntityState.Modified
-        || _values.Any(each => Differ(each.Property, CurrentOf(each.Property), OriginalOf(each.Property))));
-
-    private bool HasOtherOriginals =>
+    internal bool HasOtherOriginals =>
         _values.Any(each => Differ(each.Property, each.Original, OriginalOf(each.Property)));
 
     /// <summary>Lists the entries of a context that wait for a save.</summary>
@@ -50,6 +48,21 @@ internal sealed class EntryValues
     /// <summary>Whether a save would write the same as at that moment, with no rollback since.</summary>
     internal bool IsSame(TrackedEntries now) =>
         IsTracked(now) && Entry.State == _state && !HasOtherValues && !HasOtherOriginals;
+
+    /// <summary>Whether the values of that moment differ from the original values that the entry has now.</summary>
+    internal bool DiffersFromRow() =>
+        _values.Any(each => Differ(each.Property, each.Current, OriginalOf(each.Property)));
+
+    /// <summary>Whether each value of that moment that a rollback has replaced has changed again since.</summary>
+    internal bool IsEditedAgain(EntryValues restored) => _values.Zip(restored._values, (edited, undone) =>
+        edited.Property.IsConcurrencyToken || !Differ(edited.Property, edited.Current, undone.Current)
+        || Differ(edited.Property, undone.Current, CurrentOf(edited.Property))).All(static isEdited => isEdited);
+
+    /// <summary>Whether another entry of the row changes each value that had changed at that moment.</summary>
+    internal bool IsEditedIn(EntityEntry other, bool needsSameValues) => _values.All(each =>
+        each.Property.IsConcurrencyToken || !Differ(each.Property, each.Current, each.Original)
+        || (!needsSameValues && other.Property(each.Property).IsModified)
+        || !Differ(each.Property, each.Current, other.Property(each.Property).CurrentValue));
 
     internal bool IsTracked(TrackedEntries now) =>
         ReferenceEquals(now.FindNewest(Entry)?.AsUpdateEntry(), Entry.AsUpdateEntry());

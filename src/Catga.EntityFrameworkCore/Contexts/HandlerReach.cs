@@ -25,6 +25,9 @@ internal sealed class HandlerReach(RouteCatalog catalog, MediatorRoot mediator, 
         service.IsAssignableTo(typeof(DbDataSource)) || service.IsAssignableTo(typeof(IDbConnection))
         || (service.IsGenericType && service.GetGenericTypeDefinition() == typeof(IDbContextFactory<>));
 
+    internal static bool IsBuiltIn(Type behavior) => behavior.Assembly.GetName().Name
+        is "Catga" or "Catga.Behaviors" or "Catga.FluentValidation" or "Catga.EntityFrameworkCore";
+
     /// <summary>Lists the behaviors of the application that run inside the transaction of a request.</summary>
     internal static IEnumerable<Type> InnerBehaviors(BehaviorPart[] chain) => chain
         .Where(part => part.Order > BehaviorOrder.Transaction).Select(part => part.Type)

@@ -21,9 +21,6 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
     private readonly List<BorrowedConnection> _inside = [];
     private readonly List<DbContext> _outside = [];
 
-    /// <summary>Whether another context takes part in the transaction.</summary>
-    internal bool AreInside => _inside.Count > 0;
-
     /// <summary>Whether any context of the scope has unsaved changes.</summary>
     internal bool HaveChanges => scope.All.Prepend(own).Any(ScopeContexts.HasChanges);
 
@@ -49,22 +46,20 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
 
     internal bool Contains(DbContext? context) => _inside.Exists(each => ReferenceEquals(each.Context, context));
 
-    /// <summary>Saves until no context has changes. Saving one can publish events that change another.</summary>
-    internal async Task SaveAsync(CancellationToken cancellationToken)
+    /// <summary>Saves the contexts that take part.</summary>
+    /// <param name="isLast">Whether the commit follows, so that changes which remain are lost.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    internal async Task SaveAsync(bool isLast, CancellationToken cancellationToken)
     {
-        for (int round = 0; round < MostSaves; round++)
+        if (await Saves.SaveAsync(own, cancellationToken).ConfigureAwait(false) && isLast && _inside.Count == 0
+            && ScopeContexts.HasChanges(own)
+            && await new FollowUpSaves(own, scope, Saves).RunAsync(cancellationToken).ConfigureAwait(false) is { } lost)
         {
-            await Saves.SaveAsync(own, cancellationToken).ConfigureAwait(false);
-            foreach (DbContext other in Inside.ToArray())
-                await Saves.SaveAsync(other, cancellationToken).ConfigureAwait(false);
-
-            if (Members.Where(ScopeContexts.HasChanges).All(Saves.IsGivenUp))
-                return;
+            rules.ReportChangesAfterLastSave(request, lost);
         }
 
-        throw new InvalidOperationException(
-            $"The contexts of {request.Name} still have changes after they were saved {MostSaves} times. Check for an "
-            + "interceptor that suppresses the save or changes entities afterward.");
+        if (_inside.Count > 0)
+            await SaveAllAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Throws an exception if the commit would leave changes of the handler behind.</summary>
@@ -111,6 +106,24 @@ internal sealed class OtherContexts(DbContext own, ScopeContexts scope, ContextR
         Saves.Dispose();
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Dispose());
+    }
+
+    /// <summary>Saves until no context has changes. Saving one can publish events that change another.</summary>
+    private async Task SaveAllAsync(CancellationToken cancellationToken)
+    {
+        for (int round = 0; round < MostSaves; round++)
+        {
+            await Saves.SaveAsync(own, cancellationToken).ConfigureAwait(false);
+            foreach (DbContext other in Inside.ToArray())
+                await Saves.SaveAsync(other, cancellationToken).ConfigureAwait(false);
+
+            if (Members.Where(ScopeContexts.HasChanges).All(Saves.IsGivenUp))
+                return;
+        }
+
+        throw new InvalidOperationException(
+            $"The contexts of {request.Name} still have changes after they were saved {MostSaves} times. Check for an "
+            + "interceptor that suppresses the save or changes entities afterward.");
     }
 
     private void Add(DbContext context)

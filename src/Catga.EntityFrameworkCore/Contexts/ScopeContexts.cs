@@ -17,8 +17,19 @@ internal sealed class ScopeContexts
     /// <summary>Is called for each further context.</summary>
     internal Action<DbContext>? Created { get; set; }
 
+    /// <summary>Is called for each event that the scope publishes during the saves of a commit.</summary>
+    internal Action<object>? OnPublished { get; set; }
+
     /// <summary>The entities that rollbacks have detached; null before the first one.</summary>
     internal DroppedEntities? Dropped { get; set; }
+
+    /// <summary>The concurrency conflicts that were rolled back; null before the first one.</summary>
+    internal UndoneConflicts? Conflicts { get; set; }
+
+    internal int ConflictCount => Conflicts?.Count ?? 0;
+
+    /// <summary>The unsaved entries that rollbacks have removed; null before the first rollback.</summary>
+    internal StaleEntries? Stale { get; set; }
 
     /// <summary>The unsaved changes that rollbacks have given back to the caller; null before the first one.</summary>
     internal KeptChanges? Kept { get; set; }

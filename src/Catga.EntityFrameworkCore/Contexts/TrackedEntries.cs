@@ -9,6 +9,8 @@ internal sealed class TrackedEntries(DbContext context)
     /// <summary>The entries that wait for a save.</summary>
     internal IEnumerable<EntityEntry> Unsaved => All.Where(IsUnsaved);
 
+    internal IEnumerable<object> Entities => All.Select(entry => entry.Entity);
+
     private EntityEntry[] All => field ??= WithoutDetection(context, () => context.ChangeTracker.Entries().ToArray());
 
     private ILookup<object, EntityEntry> ByEntity =>

@@ -98,6 +98,8 @@ internal sealed class UnsavedChanges(
 internal sealed class PublicationWatch(ScopeContexts scope, CommandScope commands, IServiceProvider services)
     : IPublicationWatch
 {
+    public Action<object>? OnPublished => scope.OnPublished;
+
     public void Watch(Type eventType)
     {
         if (scope.All.Count > 0 && commands.Context is { Transaction: null, IsDelivery: false })

@@ -116,11 +116,9 @@ internal sealed class UnsavedChangesRules(
     // A behavior of the application that runs further outside can be the one that saves.
     private static UnsavedRule Choose(BehaviorPart[] chain, bool isStrict) =>
         isStrict ? UnsavedRule.Refuse
-        : Array.Exists(chain, static part => part.Order < Order && !IsBuiltIn(part.Type)) ? UnsavedRule.Report
+        : Array.Exists(chain, static part => part.Order < Order && !HandlerReach.IsBuiltIn(part.Type))
+            ? UnsavedRule.Report
         : Array.Exists(chain, static part => part.Is(typeof(InboxBehavior<,>))) ? UnsavedRule.RefuseWithReply
         : Array.Exists(chain, static part => part.Is(typeof(OutboxBehavior<,>))) ? UnsavedRule.RefuseWithMessages
         : UnsavedRule.Report;
-
-    private static bool IsBuiltIn(Type behavior) =>
-        behavior.Assembly.GetName().Name is "Catga" or "Catga.Behaviors" or "Catga.FluentValidation";
 }

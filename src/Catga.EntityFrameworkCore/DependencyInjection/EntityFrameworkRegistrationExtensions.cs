@@ -128,6 +128,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<HandlerReach>();
         services.AddSingleton<CancellationPolicy>();
         CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
+        ResolvedConflictBehavior.AddTo(RouteCatalog.Of(services));
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
         services.AddSingleton(static provider => provider.GetRequiredService<ChosenDefaults>().ForDatabase());
         services.AddSingleton<ContextRules>();

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Data;
 using System.Data.Common;
 using System.Reflection;
 using System.Text;
@@ -6,18 +7,19 @@ using Npgsql;
 
 namespace Catga.EntityFrameworkCore.Dialects;
 
-/// <summary>Queues a query behind the BEGIN that Npgsql holds back until the first statement.</summary>
+/// <summary>Gives Npgsql a statement whose response it reads together with that of the next one.</summary>
 /// <remarks>
-/// Npgsql does this for its savepoints, but has no public method for it, and an interceptor would miss the statements
-/// of Dapper. So only the major version that the tests run is used in this way.
+/// Npgsql does this for BEGIN and for its savepoints, but has no public method for it, and an interceptor would miss
+/// the statements of Dapper. So only the major version that the tests run is used in this way.
 /// </remarks>
 internal static class NpgsqlPipeline
 {
     private const int TestedVersion = 10;
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
 
-    // RowDescription, CommandComplete and ReadyForQuery.
-    private const int Answers = 3;
+    // CommandComplete and ReadyForQuery. A query also has a RowDescription.
+    private const int StatementResponses = 2;
+    private const int QueryResponses = 3;
 
     private static readonly PropertyInfo? Connector =
         typeof(NpgsqlConnection).Assembly.GetName().Version?.Major == TestedVersion
@@ -27,16 +29,46 @@ internal static class NpgsqlPipeline
     private static readonly MethodInfo? Prepend =
         Connector?.PropertyType.GetMethod("PrependInternalMessage", Hidden, [typeof(byte[]), typeof(int)]);
 
+    private static readonly MethodInfo? Flush = Connector?.PropertyType.GetMethod("Flush", Hidden, []);
+
+    private static readonly PropertyInfo? InTransaction = Connector?.PropertyType.GetProperty("InTransaction", Hidden);
+
     /// <summary>Queues a short query that returns no row. Returns false if the caller has to send it.</summary>
     internal static bool TryQueue(DbConnection connection, string query)
     {
-        if (Prepend is null || connection is not NpgsqlConnection || Connector!.GetValue(connection) is not { } session)
+        if (FindSession(connection) is not { } session)
             return false;
 
-        // The message Query of the protocol has a letter, its length, and a text that ends with zero.
-        byte[] message = Encoding.ASCII.GetBytes($"Q\0\0\0\0{query}\0");
-        BinaryPrimitives.WriteInt32BigEndian(message.AsSpan(1), message.Length - 1);
-        Prepend.Invoke(session, [message, Answers]);
+        Queue(session, query, QueryResponses);
         return true;
+    }
+
+    /// <summary>Sends a short statement without waiting for it. Returns false if the caller has to send it.</summary>
+    /// <remarks>
+    /// If the statement fails, the server aborts the transaction, so it also rejects the statements that follow.
+    /// Outside a transaction, they would be committed.
+    /// </remarks>
+    internal static bool TrySend(DbConnection connection, string statement)
+    {
+        if (Flush is null || connection is not NpgsqlConnection { FullState: ConnectionState.Open }
+            || FindSession(connection) is not { } session || InTransaction?.GetValue(session) is not true)
+        {
+            return false;
+        }
+
+        Queue(session, statement, StatementResponses);
+        Flush.Invoke(session, BindingFlags.DoNotWrapExceptions, binder: null, [], culture: null);
+        return true;
+    }
+
+    private static object? FindSession(DbConnection connection) =>
+        Prepend is not null && connection is NpgsqlConnection ? Connector!.GetValue(connection) : null;
+
+    private static void Queue(object session, string text, int responses)
+    {
+        // The message Query of the protocol has a letter, its length, and a text that ends with zero.
+        byte[] message = Encoding.ASCII.GetBytes($"Q\0\0\0\0{text}\0");
+        BinaryPrimitives.WriteInt32BigEndian(message.AsSpan(1), message.Length - 1);
+        Prepend!.Invoke(session, [message, responses]);
     }
 }

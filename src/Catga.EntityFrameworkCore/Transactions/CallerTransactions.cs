@@ -42,7 +42,7 @@ internal sealed class CallerTransactions(CurrentTransaction current, Application
             return await call().ConfigureAwait(false);
 
         TransactionServices parts = scope.GetRequiredService<TransactionServices>();
-        UnitOfWork joined = new(new EnlistedBoundary(context), parts, scope, context.GetType())
+        UnitOfWork joined = new(new EnlistedBoundary(context, outer: null), parts, scope, context.GetType())
         {
             UsesOtherDatabase =
                 await parts.Served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),

@@ -14,6 +14,7 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt
 {
     private readonly bool _isPartOfCommit = work.IsEnding;
     private Savepoint? _savepoint;
+    private int _number;
 
     internal CallerState Entities { get; } = work.CreateSnapshot(request, attempt?.Request);
 
@@ -31,7 +32,9 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt
         foreach (DbContext context in work.Others.Members)
             Entities.Keep(context);
         work.Others.Joined += Entities.Keep;
+        OnUndone += work.Scope.Dropped?.CreateSavepoint();
         UnitOfWork.Position position = work.Enter(request, IsAttempt);
+        _number = work.SavepointNumbers.Take();
         (bool hasFailed, Exception? failure) = (false, null);
         try
         {
@@ -69,9 +72,10 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt
             Entities.Dispose();
             work.Others.Joined -= Entities.Keep;
             bool isUndone = hasFailed && CanUndo();
-            work.Leave(position, isUndone);
+            work.Leave(position, isUndone, IsAttempt);
             if (isUndone)
                 await UndoAsync(failure).ConfigureAwait(false);
+            work.SavepointNumbers.Return(_number);
         }
     }
 
@@ -81,7 +85,8 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt
             return;
 
         await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
-        _savepoint = await Savepoint.CreateAsync(work.Context, mayWait: IsAttempt, cancellationToken)
+        string name = $"catga_{work.Boundary.Depth}_{_number}";
+        _savepoint = await Savepoint.CreateAsync(work.Context, name, mayWait: IsAttempt, cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -107,7 +112,11 @@ internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt
         {
             Entities.Restore(failure);
             OnUndone?.Invoke();
-            await (_savepoint?.RollBackAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            if (_savepoint is not null)
+            {
+                await (IsAttempt ? _savepoint.RollBackWithoutReleaseAsync() : _savepoint.RollBackAsync())
+                    .ConfigureAwait(false);
+            }
         }
         catch (Exception refusal)
         {

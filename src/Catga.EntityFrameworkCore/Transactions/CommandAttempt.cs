@@ -17,6 +17,8 @@ namespace Catga.EntityFrameworkCore.Transactions;
 internal sealed class CommandAttempt<TResponse>(
     UnitOfWork work, TransactionServices parts, RunningCommand? command, CallerState caller, bool canRepeat)
 {
+    private const string Explained = "Catga.Explained";
+
     private readonly DbContext _context = work.Context;
     private readonly Type _request = work.Request;
     private ReplyKey? _key;
@@ -64,6 +66,18 @@ internal sealed class CommandAttempt<TResponse>(
                 + $"of {_request} and from its behaviors, or give the handler [NotTransactional] and no "
                 + "[Transactional].",
                 failure);
+        }
+        catch (InvalidOperationException failure)
+            when (TransactionBoundary.IsSecondTransaction(failure) && !failure.Data.Contains(Explained))
+        {
+            throw new InvalidOperationException(
+                $"{failure.Message.TrimEnd('.')}. The handler of {_request} already runs in Catga's transaction, so it "
+                + "cannot use a TransactionScope or begin a transaction on its connection. Remove it from the handler "
+                + "and its behaviors, or give the handler [NotTransactional] and no [Transactional].",
+                failure)
+            {
+                Data = { [Explained] = true },
+            };
         }
         catch (Exception failure) when (Commit.ExplainIdleEnd(failure) is { } remedy)
         {

@@ -1,4 +1,6 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
@@ -35,6 +37,7 @@ internal sealed class CommandRetries<TState, TResponse>(
         parts.Options.KeepsEntitiesOfCaller, requestType, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
 
     private CommandAttempt<TResponse>? _attempt;
+    private (AggregateException Failure, Exception Cause)? _wrapped;
 
     public void Dispose() => _caller.Dispose();
 
@@ -89,9 +92,13 @@ internal sealed class CommandRetries<TState, TResponse>(
                 return await strategy.ExecuteAsync(
                     (Run: this, strategy.RetriesOnFailure),
                     static (_, state, cancellationToken) =>
-                        state.Run.AttemptAsync(isEnlisted: false, state.RetriesOnFailure, cancellationToken),
+                        state.Run.AttemptForStrategyAsync(state.RetriesOnFailure, cancellationToken),
                     static (_, state, cancellationToken) => state.Run.VerifyAsync(cancellationToken),
                     cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (ReferenceEquals(failure, _wrapped?.Cause))
+            {
+                ExceptionDispatchInfo.Throw(_wrapped!.Value.Failure);
             }
             catch (Exception failure) when (_attempt?.Commit.Marker is { } marker)
             {
@@ -107,6 +114,24 @@ internal sealed class CommandRetries<TState, TResponse>(
                 if (repeats == MaxRepeats || !CommitFailure.IsTimeout(failure))
                     throw;
             }
+        }
+    }
+
+    // The publisher wraps the errors of event handlers, so the strategy would not recognize a transient one.
+    private async Task<CatgaResult<TResponse>> AttemptForStrategyAsync(
+        bool canRepeat, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AttemptAsync(isEnlisted: false, canRepeat, cancellationToken).ConfigureAwait(false);
+        }
+        catch (AggregateException failure) when (canRepeat && _attempt is { Commit.Marker: null }
+            && failure.Flatten().InnerExceptions is [var cause, ..]
+            && cause is DbException or { InnerException: DbException })
+        {
+            _wrapped = (failure, cause);
+            ExceptionDispatchInfo.Throw(cause);
+            throw;
         }
     }
 
@@ -126,8 +151,8 @@ internal sealed class CommandRetries<TState, TResponse>(
             _caller.Restore(isRetry: true);
 
         TransactionBoundary boundary = isEnlisted
-            ? new EnlistedBoundary(context)
-            : new OwnedBoundary(context, parts, isNested: parts.Current.Transaction is not null);
+            ? new EnlistedBoundary(context, parts.Current.Transaction)
+            : new OwnedBoundary(context, parts);
         UnitOfWork work = new(boundary, parts, services, requestType)
         {
             UsesOtherDatabase =

@@ -26,6 +26,7 @@ internal sealed class CommitPipeline(
 
     private readonly DbContext _context = work.Context;
     private readonly long _start = Stopwatch.GetTimestamp();
+    private readonly int _earlierConflicts = work.Scope.ConflictCount;
     private bool _isBatched;
     private object? _response;
 
@@ -57,6 +58,11 @@ internal sealed class CommitPipeline(
                     return refusal;
             }
 
+            // A correct program can continue in these cases, so only the application can make them errors.
+            if (work.KeptAttempt is { } kept)
+                parts.Contexts.ReportKeptAttempt(kept);
+            if (work.EventFailure is { } caught)
+                parts.Contexts.ReportIgnoredEventFailure(work.Request, caught);
             return await CommitAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (finished.Token.IsCancellationRequested
@@ -98,7 +104,8 @@ internal sealed class CommitPipeline(
 
         // An error now ends the transaction, so nothing returns to a savepoint.
         using SavepointScope savepoints = new(_context, isEnabled: false);
-        await work.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        await work.SaveChangesAsync(isLast: true, cancellationToken).ConfigureAwait(false);
+        work.Scope.Conflicts?.RequireNoneResolved(_earlierConflicts);
 
         // The handlers of domain events have run during the save, and may have caught an error too.
         await work.RequireAsync(cancellationToken).ConfigureAwait(false);
@@ -172,14 +179,12 @@ internal sealed class CommitPipeline(
             return command!.Withdraw();
 
         // A correct program can continue in these cases, so none is rolled back.
-        if (work.KeptAttempt is { } kept)
-            ContextLog.CommitsFailedAttempt(parts.Warnings, kept.Name);
+        if (work.UndoneWriter is { } undone)
+            parts.Undo?.WarnOfUndoneWrites(undone);
         if (work is { MayBeIncomplete: true, Others.Saves.Count: > 0 })
             ContextLog.CommitsBrokenOffWork(parts.Warnings, work.Request.Name);
         if (work is { MayBeIncomplete: false, CanceledRequest: { } canceled })
             ContextLog.AssumesFinished(parts.Warnings, canceled.Name);
-        if (work.EventFailure is { } caught)
-            ContextLog.IgnoresFailedEvent(parts.Warnings, caught, work.Request.Name);
         return null;
     }
 }

@@ -144,7 +144,7 @@ internal sealed class NestedChanges(UnitOfWork transaction, TransactionServices 
         {
             using SavepointScope savepoints = new(transaction.Context, isEnabled: true);
             using FinishedWork work = parts.Finish(wasCancelled: false, cancellationToken);
-            await transaction.SaveChangesAsync(work.Token).ConfigureAwait(false);
+            await transaction.SaveChangesAsync(isLast: false, work.Token).ConfigureAwait(false);
             _saved = (transaction.Request, _left.LastOrDefault());
             _left.Clear();
             if (_hasUnfinished)

@@ -1,3 +1,4 @@
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -7,40 +8,52 @@ using Npgsql;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>A savepoint of Catga. Unlike that of Entity Framework, it works in a <c>TransactionScope</c>.</summary>
-internal sealed class Savepoint(DbContext context)
+/// <remarks>
+/// Names are reused, because servers keep statistics for each distinct statement. A name refers to its newest
+/// savepoint, so it must differ only from the names of the savepoints that are still needed.
+/// </remarks>
+internal sealed class Savepoint(DbContext context, string name)
 {
-    // SQL Server allows 32 characters.
-    private readonly string _name = $"catga{Guid.NewGuid():N}"[..30];
-    private readonly ISqlGenerationHelper _sql = context.GetService<ISqlGenerationHelper>();
+    private ISqlGenerationHelper Sql => context.GetService<ISqlGenerationHelper>();
 
     /// <summary>SQL Server has no savepoints with <c>MultipleActiveResultSets</c>.</summary>
     internal static bool IsPossible(DbContext context) =>
         context.Database.CurrentTransaction?.SupportsSavepoints != false;
 
-    internal static Task<Savepoint> CreateAsync(DbContext context, CancellationToken cancellationToken) =>
-        CreateAsync(context, mayWait: false, cancellationToken);
+    internal static Task<Savepoint> CreateAsync(DbContext context, string name, CancellationToken cancellationToken) =>
+        CreateAsync(context, name, mayWait: false, cancellationToken);
 
     /// <summary>Creates a savepoint. If it may wait, Npgsql sends it with the next statement.</summary>
     internal static async Task<Savepoint> CreateAsync(
-        DbContext context, bool mayWait, CancellationToken cancellationToken)
+        DbContext context, string name, bool mayWait, CancellationToken cancellationToken)
     {
-        Savepoint savepoint = new(context);
-        string statement = savepoint._sql.GenerateCreateSavepointStatement(savepoint._name);
+        Savepoint savepoint = new(context, name);
         await (mayWait && context.Database.CurrentTransaction?.GetDbTransaction() is NpgsqlTransaction postgres
-            ? postgres.SaveAsync(savepoint._name, cancellationToken)
-            : context.AskSessionAsync(statement, cancellationToken)).ConfigureAwait(false);
+            ? postgres.SaveAsync(name, cancellationToken)
+            : context.AskSessionAsync(savepoint.Sql.GenerateCreateSavepointStatement(name), cancellationToken))
+            .ConfigureAwait(false);
         return savepoint;
     }
 
+    /// <summary>Rolls back to the savepoint, and releases it.</summary>
     internal async Task RollBackAsync()
     {
-        await context.AskSessionAsync(_sql.GenerateRollbackToSavepointStatement(_name), CancellationToken.None)
+        await context.AskSessionAsync(Sql.GenerateRollbackToSavepointStatement(name), CancellationToken.None)
             .ConfigureAwait(false);
         await ReleaseAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Rolls back to a savepoint that ends with an outer one. On PostgreSQL, this does not wait.</summary>
+    internal Task RollBackWithoutReleaseAsync()
+    {
+        string statement = Sql.GenerateRollbackToSavepointStatement(name);
+        return NpgsqlPipeline.TrySend(context.Database.GetDbConnection(), statement)
+            ? Task.CompletedTask
+            : context.AskSessionAsync(statement, CancellationToken.None);
+    }
+
     internal Task ReleaseAsync() =>
         context.Dialect().ReleasesSavepoints
-            ? context.AskSessionAsync(_sql.GenerateReleaseSavepointStatement(_name), CancellationToken.None)
+            ? context.AskSessionAsync(Sql.GenerateReleaseSavepointStatement(name), CancellationToken.None)
             : Task.CompletedTask;
 }

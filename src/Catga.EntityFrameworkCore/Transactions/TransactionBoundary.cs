@@ -8,15 +8,27 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Begins and ends a <see cref="UnitOfWork"/> in the database.</summary>
-internal abstract class TransactionBoundary(DbContext context)
+/// <param name="context">The context of the handler.</param>
+/// <param name="outer">The unit of work of the sender, which can use the same connection.</param>
+internal abstract class TransactionBoundary(DbContext context, UnitOfWork? outer)
 {
     // The drivers have no common type or code for this error.
     private static readonly string[] BusyConnection =
-        ["Connection is busy", "already in progress", "already in use", "an open DataReader"];
+        ["Connection is busy", "command is already in progress", "already in use", "an open DataReader"];
+
+    // The errors of Npgsql, MySqlConnector, SqlClient and Entity Framework for a second transaction on a connection.
+    private static readonly string[] SecondTransaction =
+    [
+        "nested/concurrent transactions aren't supported", "Can't enlist in a Transaction",
+        "a local transaction is in progress", "ambient transaction has been detected",
+    ];
 
     internal DbContext Context => context;
 
     internal IdleLimit Limit { get; } = new(context);
+
+    /// <summary>The number of units of work around this one. It is part of the names of its savepoints.</summary>
+    internal int Depth { get; } = outer is null ? 0 : outer.Boundary.Depth + 1;
 
     /// <summary>Whether the transaction has a connection, so that the interceptors must guard it.</summary>
     internal bool HasBegun { get; private protected set; }
@@ -30,8 +42,9 @@ internal abstract class TransactionBoundary(DbContext context)
         + "and does not retry the command. Let database errors propagate, or use [NotTransactional].",
         cause);
 
-    internal static bool IsBusy(Exception failure) => Array.Exists(
-        BusyConnection, text => failure.GetBaseException().Message.Contains(text, StringComparison.Ordinal));
+    internal static bool IsBusy(Exception failure) => Mentions(failure.GetBaseException(), BusyConnection);
+
+    internal static bool IsSecondTransaction(Exception failure) => Mentions(failure, SecondTransaction);
 
     internal async Task BeginAsync(Type request, CancellationToken cancellationToken)
     {
@@ -65,7 +78,8 @@ internal abstract class TransactionBoundary(DbContext context)
         try
         {
             // Outside a transaction, a savepoint is gone at once.
-            Savepoint probe = await Savepoint.CreateAsync(context, CancellationToken.None).ConfigureAwait(false);
+            Savepoint probe =
+                await Savepoint.CreateAsync(context, "catga_probe", CancellationToken.None).ConfigureAwait(false);
             await probe.ReleaseAsync().ConfigureAwait(false);
             return false;
         }
@@ -85,14 +99,16 @@ internal abstract class TransactionBoundary(DbContext context)
     internal abstract ValueTask EndAsync(Exception? rollbackCause);
 
     private protected abstract Task OpenAsync(CancellationToken cancellationToken);
+
+    private static bool Mentions(Exception failure, string[] texts) =>
+        Array.Exists(texts, text => failure.Message.Contains(text, StringComparison.Ordinal));
 }
 
 /// <summary>A transaction that Catga begins and commits.</summary>
 /// <param name="context">The context of the handler.</param>
 /// <param name="parts">The services that all transactions share.</param>
-/// <param name="isNested">Whether a handler with a transaction in another scope waits for this one.</param>
-internal sealed class OwnedBoundary(DbContext context, TransactionServices parts, bool isNested)
-    : TransactionBoundary(context)
+internal sealed class OwnedBoundary(DbContext context, TransactionServices parts)
+    : TransactionBoundary(context, parts.Current.Transaction)
 {
     private SemaphoreSlim? _slot;
     private IDbContextTransaction? _transaction;
@@ -137,7 +153,8 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices parts
 
     private protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
-        if (!isNested)
+        // A handler with a transaction in another scope has a slot, and waits for this one.
+        if (Depth == 0)
             _slot = await parts.Slots.TakeAsync(Context, cancellationToken).ConfigureAwait(false);
         _transaction = await Context.Database.BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken)
             .ConfigureAwait(false);
@@ -149,12 +166,12 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices parts
 
         // A savepoint ends with its transaction. Nothing else shows a deadlock that Dapper has met on MariaDB.
         if (parts.Defaults.NoticesLostTransactions && Context.Dialect().LosesTransactions)
-            _probe = await Savepoint.CreateAsync(Context, cancellationToken).ConfigureAwait(false);
+            _probe = await Savepoint.CreateAsync(Context, "catga_begin", cancellationToken).ConfigureAwait(false);
     }
 }
 
 /// <summary>A savepoint in a transaction that the application has begun.</summary>
-internal sealed class EnlistedBoundary(DbContext context) : TransactionBoundary(context)
+internal sealed class EnlistedBoundary(DbContext context, UnitOfWork? outer) : TransactionBoundary(context, outer)
 {
     private Savepoint? _savepoint;
 
@@ -195,6 +212,6 @@ internal sealed class EnlistedBoundary(DbContext context) : TransactionBoundary(
     {
         await Context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         HasBegun = true;
-        _savepoint = await Savepoint.CreateAsync(Context, cancellationToken).ConfigureAwait(false);
+        _savepoint = await Savepoint.CreateAsync(Context, $"catga_{Depth}", cancellationToken).ConfigureAwait(false);
     }
 }

@@ -5,6 +5,7 @@ using Catga.Execution;
 using Catga.Outbox;
 using Catga.ResultTypes;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -22,6 +23,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     private readonly Sender _scope = new(outer: null);
     private readonly AsyncLocal<Sender?> _sender = new();
     private readonly AsyncLocal<int> _joinedAround = new();
+    private readonly ScopeContexts _contexts = services.GetRequiredService<ScopeContexts>();
     private int _joined;
 
     private bool HasSavepoints => parts.Defaults.NestsWithSavepoints && Savepoint.IsPossible(context);
@@ -37,7 +39,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         TState state,
         CancellationToken cancellationToken)
     {
-        if (FindOuter() is { } sending && state is ITuple { Length: 2 } items && items[0] is { } request)
+        if (FindOuter() is { } sending && RequestOf(state) is { } request)
             sending.NoteCreated($"the command {requestType.Name}", request);
         if (FindOuter() is { Nested.Exist: false } shared && !HasSavepoints)
             return await JoinAsync(shared, requestType, handler, state, cancellationToken).ConfigureAwait(false);
@@ -45,9 +47,12 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         // A context does one thing at a time, so the commands that one sender begins in parallel take turns.
         Sender sender = (_sender.Value ?? _scope).Running;
         Sender own = _sender.Value = new(sender);
+        int conflicts = int.MaxValue;
         try
         {
             await sender.Follow(own).WaitAsync(cancellationToken).ConfigureAwait(false);
+            conflicts = _contexts.ConflictCount;
+            _contexts.Conflicts?.NoteRetry(requestType, RequestOf(state));
             if (FindOuter() is { } outer)
             {
                 return HasSavepoints
@@ -60,6 +65,11 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             using CommandRetries<TState, TResponse> run =
                 new(context, parts, services, requestType, command, handler, state);
             return await run.RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DbUpdateConcurrencyException)
+        {
+            _contexts.Conflicts?.NoteFailure(conflicts, RequestOf(state));
+            throw;
         }
         finally
         {
@@ -88,6 +98,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             }
         }
 
+        _contexts.Conflicts?.NoteRetry(attempt.RequestType, message: null);
+
         // Only a retry needs its request as it was. A caller that gets the failure sees what the handler has set.
         Sender command = _sender.Value!;
         command.Undone?.RestoreRequest();
@@ -100,6 +112,25 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         });
         return await checkpoint.RunAsync(handler, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Reads the contexts of the scope, unless a command that was sent in parallel is using them.</summary>
+    internal void Inspect(Action read)
+    {
+        Sender sender = (_sender.Value ?? _scope).Running;
+        Sender own = new(sender);
+        try
+        {
+            if (sender.Follow(own).IsCompleted)
+                read();
+        }
+        finally
+        {
+            own.SetResult();
+        }
+    }
+
+    // The behavior passes the request together with the next step.
+    private static object? RequestOf<TState>(TState state) => state is ITuple { Length: 2 } items ? items[0] : null;
 
     private UnitOfWork? FindOuter() =>
         parts.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context) ? outer : null;
@@ -166,12 +197,15 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
         _sender.Value!.Before = before ?? [];
-        int replies = outer.Replies.Count;
+        (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
         CatgaResult<TResponse> result = await new Checkpoint(outer, requestType, attempt: null).RunAsync(
             async token =>
             {
                 await KeyLock.TakeAsync(outer, parts.Commands, requestType, token).ConfigureAwait(false);
-                return await handler(state, token).ConfigureAwait(false);
+                CatgaResult<TResponse> handled = await handler(state, token).ConfigureAwait(false);
+                if (handled.FindError(requestType) is null)
+                    _contexts.Conflicts?.RequireNoneResolved(conflicts);
+                return handled;
             },
             cancellationToken).ConfigureAwait(false);
         if (result.FindError(requestType) is not null)

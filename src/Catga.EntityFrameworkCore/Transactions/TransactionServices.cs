@@ -3,6 +3,7 @@ using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
+using Catga.Outbox;
 using Catga.Starting;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -22,7 +23,8 @@ internal sealed record TransactionServices(
     KeyFences Keys,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
-    Pitfalls? Pitfalls = null) : IRecordsAnswers
+    Pitfalls? Pitfalls = null,
+    UndoRules? Undo = null) : IRecordsAnswers
 {
     internal TransactionSlots Slots { get; } = new();
 

@@ -27,7 +27,7 @@ internal sealed class UnitOfWork(
     private Action<bool>? _onEnded;
     private Func<Task>? _onStarted;
     private Type? _runningAttempt;
-    private bool _hasWritten;
+    private int _writes;
     private bool _hasEvents;
 
     internal UnitOfWorkState State => _state;
@@ -36,8 +36,11 @@ internal sealed class UnitOfWork(
 
     internal DbContext Context => boundary.Context;
 
-    internal OtherContexts Others =>
-        field ??= new(Context, services.GetRequiredService<ScopeContexts>(), parts.Contexts, Request);
+    internal ScopeContexts Scope { get; } = services.GetRequiredService<ScopeContexts>();
+
+    internal OtherContexts Others => field ??= new(Context, Scope, parts.Contexts, Request);
+
+    internal SavepointNumbers SavepointNumbers => field ?? LazyInitializer.EnsureInitialized(ref field);
 
     /// <summary>Whether the context has other tables than those that the relay and the jobs read.</summary>
     internal bool UsesOtherDatabase { get; init; }
@@ -81,6 +84,9 @@ internal sealed class UnitOfWork(
     /// <summary>A request whose handler has failed where no savepoint could undo the attempt.</summary>
     internal Type? KeptAttempt { get; private set; }
 
+    /// <summary>A request whose handler has written rows that were undone, and has not run again since.</summary>
+    internal Type? UndoneWriter { get; private set; }
+
     /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
     internal BatchedCommit? Batch { get; private set; }
 
@@ -97,7 +103,7 @@ internal sealed class UnitOfWork(
     internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Others.Contains(other);
 
     /// <summary>Whether the handler can succeed although the database has rolled its transaction back.</summary>
-    internal bool ToleratesRollback() => !_hasWritten && Messages.Count == 0 && !Context.ChangeTracker.HasChanges()
+    internal bool ToleratesRollback() => _writes == 0 && Messages.Count == 0 && !Context.ChangeTracker.HasChanges()
         && parts.Contexts.ToleratesRollback(Request);
 
     /// <summary>Begins the transaction if necessary, and makes sure that the next statement belongs to it.</summary>
@@ -115,7 +121,7 @@ internal sealed class UnitOfWork(
         if (_state != UnitOfWorkState.NotStarted)
             return;
 
-        _state = UnitOfWorkState.Active;
+        MoveTo(UnitOfWorkState.Active);
         await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
         Others.Begin();
         await (_onStarted?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
@@ -129,27 +135,29 @@ internal sealed class UnitOfWork(
     }
 
     /// <summary>Uses the transaction of the application as it is, without a savepoint.</summary>
-    internal void Attach() => _state = UnitOfWorkState.Active;
+    internal void Attach() => MoveTo(UnitOfWorkState.Active);
 
     /// <summary>Rules out the commit. Returns the first cause, which may be an earlier one.</summary>
     internal Exception Doom(Exception cause)
     {
-        if (_state != UnitOfWorkState.Ended)
-            _state = UnitOfWorkState.Doomed;
-        return _rollbackCause ??= cause;
+        _rollbackCause ??= cause;
+
+        // A task that the handler has left running can fail after the end.
+        _ = TryMoveTo(UnitOfWorkState.Doomed);
+        return _rollbackCause;
     }
 
     internal void UseBatch(BatchedCommit batch) => Batch = batch;
 
     internal Task CommitAsync()
     {
-        _state = UnitOfWorkState.Committing;
+        MoveTo(UnitOfWorkState.Committing);
         return boundary.CommitAsync();
     }
 
     public ValueTask DisposeAsync()
     {
-        _state = UnitOfWorkState.Ended;
+        MoveTo(UnitOfWorkState.Ended);
         return boundary.EndAsync(_rollbackCause);
     }
 
@@ -192,7 +200,7 @@ internal sealed class UnitOfWork(
     }
 
     /// <summary>Notes that the transaction contains changes. Catga does not see those of Dapper.</summary>
-    internal void NoteWrite() => _hasWritten = true;
+    internal void NoteWrite() => _writes++;
 
     internal void NoteWriteOutside(Type context) => WrittenOutside = context;
 
@@ -240,14 +248,18 @@ internal sealed class UnitOfWork(
     {
         Position position = new(
             Request, _runningAttempt, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest,
-            KeptAttempt);
+            KeptAttempt, UndoneWriter, _writes);
+        if (isAttempt && UndoneWriter == nested)
+            UndoneWriter = null;
         (Request, _runningAttempt) = (nested, isAttempt ? nested : _runningAttempt);
         return position;
     }
 
     /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
-    internal void Leave(Position position, bool isUndone)
+    internal void Leave(Position position, bool isUndone, bool isAttempt)
     {
+        if (isUndone)
+            UndoneWriter = isAttempt && _writes > position.Writes ? Request : position.UndoneWriter;
         (Request, _runningAttempt, _onStarted) = (position.Request, position.Attempt, null);
         if (!isUndone)
             return;
@@ -260,7 +272,7 @@ internal sealed class UnitOfWork(
     }
 
     internal CallerState CreateSnapshot(Type nested, object? retried) =>
-        new(isKept: true, nested, services.GetRequiredService<ScopeContexts>(), parts.Contexts)
+        new(isKept: true, nested, Scope, parts.Contexts)
         {
             IsInner = true,
             Request = retried,
@@ -281,22 +293,20 @@ internal sealed class UnitOfWork(
     /// <summary>Saves the changes of the handlers and their messages.</summary>
     internal async Task SaveAsync(CancellationToken cancellationToken)
     {
-        await SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        await SaveChangesAsync(isLast: false, cancellationToken).ConfigureAwait(false);
         OutboxRow[] messages = await Messages.TakeAsync(Context, cancellationToken).ConfigureAwait(false);
         await Context.InsertAsync(messages, cancellationToken).ConfigureAwait(false);
     }
 
     // The outbox of the handler can be closed already, but an interceptor of the save can still enqueue messages.
-    internal async Task SaveChangesAsync(CancellationToken cancellationToken)
+    internal async Task SaveChangesAsync(bool isLast, CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
         Others.Saves.HasEvents = Messages.Count > 0 || _hasEvents;
         OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
         try
         {
-            await Others.Saves.SaveAsync(Context, cancellationToken).ConfigureAwait(false);
-            if (Others.AreInside)
-                await Others.SaveAsync(cancellationToken).ConfigureAwait(false);
+            await Others.SaveAsync(isLast, cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateException) when (Context.Database.AutoSavepointsEnabled && _rollbackCause is null)
         {
@@ -310,6 +320,28 @@ internal sealed class UnitOfWork(
         }
 
         await AppendAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    private void MoveTo(UnitOfWorkState next)
+    {
+        if (TryMoveTo(next))
+            return;
+
+        // A task that the handler has left running can rule out the commit at any time.
+        if (_state == UnitOfWorkState.Doomed)
+            ExceptionDispatchInfo.Throw(_rollbackCause!);
+        throw new InvalidOperationException($"The transaction of {Request.Name} cannot go from {_state} to {next}.");
+    }
+
+    private bool TryMoveTo(UnitOfWorkState next)
+    {
+        for (UnitOfWorkState current = _state; current.CanMoveTo(next); current = _state)
+        {
+            if (Interlocked.CompareExchange(ref _state, next, current) == current)
+                return true;
+        }
+
+        return false;
     }
 
     private async Task AppendAsync(OutboxSession session, CancellationToken cancellationToken)
@@ -329,5 +361,7 @@ internal sealed class UnitOfWork(
         int Actions,
         Exception? EventFailure,
         Type? FailedRequest,
-        Type? Kept);
+        Type? Kept,
+        Type? UndoneWriter,
+        int Writes);
 }

@@ -18,3 +18,16 @@ internal enum UnitOfWorkState
     /// <summary>The transaction is over, although tasks that the handler has started can still run.</summary>
     Ended,
 }
+
+/// <summary>Lists the legal transitions of a unit of work.</summary>
+internal static class UnitOfWorkTransitions
+{
+    internal static bool CanMoveTo(this UnitOfWorkState current, UnitOfWorkState next) => next switch
+    {
+        UnitOfWorkState.Active => current is UnitOfWorkState.NotStarted,
+        UnitOfWorkState.Committing => current is UnitOfWorkState.Active,
+        UnitOfWorkState.Doomed => current is not (UnitOfWorkState.Doomed or UnitOfWorkState.Ended),
+        UnitOfWorkState.Ended => current is not UnitOfWorkState.Ended,
+        _ => false,
+    };
+}

@@ -50,7 +50,7 @@ internal sealed class HandlerTransactions(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         CancellationToken cancellationToken)
     {
-        Action? undo = current.Transaction?.CreateSavepoint() + attempt.DiscardMessages;
+        Action? undo = current.Transaction?.CreateSavepoint(attempt.RequestType) + attempt.DiscardMessages;
         try
         {
             CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);

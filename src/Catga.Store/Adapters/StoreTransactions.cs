@@ -2,6 +2,7 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
+using Catga.Outbox;
 using Catga.Starting;
 using Catga.Store.Machine;
 using Catga.Store.State;
@@ -20,7 +21,8 @@ internal sealed class StoreTransactions(
     CommandScope commands,
     RouteCatalog catalog,
     IOptions<StoreOptions> options,
-    Pitfalls? pitfalls = null)
+    Pitfalls? pitfalls = null,
+    UndoRules? undo = null)
 {
     internal ValueTask<CatgaResult<T>> RunAsync<T>(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
@@ -51,6 +53,8 @@ internal sealed class StoreTransactions(
                     commands.Leadership?.Lost,
                     cancellationToken);
                 error = await EndAsync(transaction, hasSucceeded, finished, cancellationToken).ConfigureAwait(false);
+                if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)
+                    undo?.WarnOfUndoneWrites(undone);
                 if (error is null)
                     return result;
                 if (error.Code == CatgaErrorCodes.Invalid)

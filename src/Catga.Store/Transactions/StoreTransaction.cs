@@ -30,6 +30,9 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
     /// <summary>Whether its new entries may use the last tenth of the store, which keeps a full one working.</summary>
     internal bool UsesReserve { get; set; }
 
+    /// <summary>A request whose handler has written entries that were undone, and has not run again since.</summary>
+    internal Type? UndoneWriter { get; private set; }
+
     public void Put<T>(string key, T value) => Put(key, value, mostOfTransaction: null);
 
     public void Delete(string key) => Write(StoreKeys.Of(key, Options), value: null);
@@ -108,12 +111,17 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
     }
 
     /// <summary>Returns an action that takes back what is written after this call.</summary>
-    internal Action CreateSavepoint()
+    /// <param name="request">The request whose handler is about to run; null for work of Catga.</param>
+    internal Action CreateSavepoint(Type? request = null)
     {
         lock (_lock)
         {
             (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes, int messages) =
                 (_entries, [.. _writes], _writtenBytes, _messages.Count);
+
+            // A retry replaces the writes of the attempt before it.
+            Type? writer = UndoneWriter;
+            UndoneWriter = writer == request ? null : writer;
             return () =>
             {
                 lock (_lock)
@@ -121,6 +129,7 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
                     if (_isClosed)
                         return;
 
+                    UndoneWriter = request is null || _entries == entries ? writer : request;
                     (_entries, _writtenBytes) = (entries, bytes);
                     _messages.RemoveRange(messages, _messages.Count - messages);
                     _writes.Clear();

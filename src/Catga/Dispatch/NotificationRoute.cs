@@ -112,12 +112,13 @@ public class NotificationRoute<TNotification> : NotificationRoute
             }
         }
 
-        if (bound.IsWatched)
-            services.GetRequiredService<IPublicationWatch>().Watch(MessageType);
+        IPublicationWatch? watch = bound.IsWatched ? services.GetRequiredService<IPublicationWatch>() : null;
+        watch?.Watch(MessageType);
 
         INotificationPublisher publisher = services.GetRequiredService<INotificationPublisher>();
-        return GeneratedChainFor(instances, handlers, publisher)
+        NotificationChain<TNotification> chain = GeneratedChainFor(instances, handlers, publisher)
             ?? new PublisherChain<TNotification>([.. handlers], publisher);
+        return watch is null ? chain : new WatchedNotificationChain<TNotification>(chain, watch);
     }
 
     internal override Chain CreateScopeOpeningChain(BoundRoute bound, IServiceScopeFactory scopes) =>

@@ -119,14 +119,17 @@ internal sealed class RouteCatalog(IServiceCollection services)
     /// Lists all behaviors of a request in the order in which they run. If none was added at run time, the result is
     /// the array of the route itself.
     /// </summary>
-    internal BehaviorPart[] BehaviorsOf(HandlerRoute route, RunTimeBehavior? except = null)
+    /// <param name="route">The request.</param>
+    /// <param name="declaredOnly">Whether to omit the behaviors that Catga adds because of the others.</param>
+    internal BehaviorPart[] BehaviorsOf(HandlerRoute route, bool declaredOnly = false)
     {
         if (_runTimeBehaviors.Count == 0)
             return route.Behaviors;
 
         BehaviorPart[] all = BehaviorOrdering.Merge(
             route.Behaviors,
-            _runTimeBehaviors.Where(each => each != except).Select(each => each.PartFor(route)).OfType<BehaviorPart>());
+            _runTimeBehaviors.Where(each => !declaredOnly || !each.DependsOnChain)
+                .Select(each => each.PartFor(route)).OfType<BehaviorPart>());
         return all.Length == route.Behaviors.Length ? route.Behaviors : all;
     }
 

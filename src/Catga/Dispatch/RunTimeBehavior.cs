@@ -9,6 +9,9 @@ internal abstract class RunTimeBehavior(ChainPart service)
     /// <summary>The only request that the behavior is for; null when it is for all requests that it fits.</summary>
     internal virtual Type? MessageType => null;
 
+    /// <summary>Whether Catga adds the behavior because of the other behaviors of a request.</summary>
+    internal bool DependsOnChain { get; init; }
+
     /// <summary>The part that the behavior adds to the chain of a request, or null when it does not apply.</summary>
     internal abstract BehaviorPart? PartFor(HandlerRoute route);
 }

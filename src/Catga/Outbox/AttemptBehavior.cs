@@ -4,19 +4,26 @@ using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Starting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Outbox;
 
 /// <summary>Undoes a failed handler before the behaviors inside its transaction see the failure.</summary>
 /// <remarks>Such a behavior can retry the handler or return a fallback, and the transaction then commits.</remarks>
 internal sealed class AttemptBehavior<TRequest, TResponse>(
-    IAttemptRunner attempts, CommandScope commands, Pitfalls? pitfalls = null) : IPipelineBehavior<TRequest, TResponse>
+    IAttemptRunner attempts, CommandScope commands, UndoRules rules, Pitfalls? pitfalls = null)
+    : IPipelineBehavior<TRequest, TResponse>
 {
     private readonly List<Attempt> _running = [];
     private readonly AsyncLocal<Attempt?> _outer = new();
     private Attempt? _lastSuccess;
 
-    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+    public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse> =>
+        rules.IsEnabled ? RunAsync(request, next, cancellationToken) : next.InvokeAsync(request, cancellationToken);
+
+    private async ValueTask<CatgaResult<TResponse>> RunAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
@@ -70,14 +77,14 @@ internal static class AttemptBehavior
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
-        OpenBehavior? attempt = null;
-        attempt = new(typeof(AttemptBehavior<,>), ServiceLifetime.Scoped, int.MaxValue)
+        catalog.Services.TryAddSingleton<UndoRules>();
+        catalog.Add(new OpenBehavior(typeof(AttemptBehavior<,>), ServiceLifetime.Scoped, int.MaxValue)
         {
-            Applies = route => !route.IsInternal && catalog.BehaviorsOf(route, except: attempt)
+            DependsOnChain = true,
+            Applies = route => !route.IsInternal && catalog.BehaviorsOf(route, declaredOnly: true)
                 .SkipWhile(part => !part.Is(typeof(TransactionalBehavior<,>)))
                 .Any(part => part.Type.Assembly.GetName().Name
                     is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Store")),
-        };
-        catalog.Add(attempt);
+        });
     }
 }

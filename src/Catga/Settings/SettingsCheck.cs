@@ -24,6 +24,7 @@ internal sealed class SettingsCheck(
         SettingsReader root = new(configuration.GetSection(SettingsSection.Root));
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
         _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
+        _ = root.Value(nameof(CatgaOptions.UndoesFailedAttempts), typeof(bool));
         root.Leave(nameof(CatgaOptions.NoWarn), nameof(CatgaOptions.WarningsAsErrors));
         root.CheckNames();
 

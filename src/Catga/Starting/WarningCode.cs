@@ -1,6 +1,6 @@
 namespace Catga.Starting;
 
-/// <summary>The warnings that <see cref="WarningFilter"/> handles. Users see each number with the prefix CATGA.</summary>
+/// <summary>The warnings that an application can configure. Users see each number with the prefix CATGA.</summary>
 /// <remarks>
 /// Never change or reuse a number. A number below 7000 is the ID of the warning's own log event, and all others are
 /// logged as event 1401. Each code has a row in docs/reference/warnings.md.
@@ -218,6 +218,21 @@ internal enum WarningCode
     /// <summary>The transaction of an owner's handler blocks the lease renewals in SQLite.</summary>
     OwnerBlocksSqlite = 7416,
 
+    /// <summary>Repeated saves keep leaving changes, so the last ones are lost.</summary>
+    ChangesAfterLastSave = 7417,
+
+    /// <summary>A behavior returned a success after Catga undid what the failed handler had saved.</summary>
+    SavedRowsUndone = 7418,
+
+    /// <summary>A save misses a change to an entity that a rollback has detached.</summary>
+    DetachedEntityChanged = 4807,
+
+    /// <summary>A handler succeeds after it has caught the exception of a domain event handler.</summary>
+    DomainEventFailureIgnored = 4838,
+
+    /// <summary>A behavior returns a success for a failed attempt that can't be undone.</summary>
+    FailedAttemptCommitted = 4839,
+
     // HTTP
 
     /// <summary>A member of a mapped request has no setter.</summary>
@@ -340,6 +355,18 @@ internal enum WarningCode
 
     /// <summary>A resent command gets the recorded failure of a handler without a transaction.</summary>
     FailureRepeated = 7906,
+
+    /// <summary>A transaction sends a command that joins it only on the leader.</summary>
+    LeaderCommandInTransaction = 7907,
+
+    /// <summary>A command saves its sender's pending changes only on the leader.</summary>
+    LeaderCommandWithUnsavedChanges = 7908,
+
+    /// <summary>A command changes the context of its sender only on the leader.</summary>
+    LeaderCommandChangesSenderContext = 7909,
+
+    /// <summary>A command for the leader contains an entity, which a follower sends as a copy.</summary>
+    LeaderCommandContainsEntity = 7910,
 
     /// <summary>A command handler injects a DbContext, which the replicated store does not save.</summary>
     ContextWithReplicatedStore = 7921,

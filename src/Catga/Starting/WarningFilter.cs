@@ -24,11 +24,13 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.ReturnedAfterCancellation,
         WarningCode.LateEnqueue,
         WarningCode.IdleTransactionEnded,
+        WarningCode.SavedRowsUndone,
         WarningCode.ResultStatusIgnored,
         WarningCode.ResultWithoutRequest,
         WarningCode.EnqueuedBeforeSave,
         WarningCode.TimerAlreadyRunning,
         WarningCode.FailureRepeated,
+        WarningCode.LeaderCommandChangesSenderContext,
         WarningCode.RolledBackAfterCancellation,
         WarningCode.DeadLettersFull,
     ];
@@ -43,8 +45,8 @@ internal sealed class WarningFilter(IServiceProvider services)
     internal static string Format(WarningCode code, string text) => $"{NameOf(code)}: {text}";
 
     /// <summary>Adds the reason for an error to the message of a warning.</summary>
-    internal static string AsError(string message) =>
-        $"{message.TrimEnd('.')}. Catga stopped before this took effect, because Catga:WarningsAsErrors lists the code.";
+    internal static string AsError(string message) => message.TrimEnd('.')
+        + ". Catga stopped before this took effect, because Catga:WarningsAsErrors lists the code.";
 
     /// <summary>Reports the listed codes that have no effect.</summary>
     internal void CheckLists(StartReport report)
@@ -67,7 +69,7 @@ internal sealed class WarningFilter(IServiceProvider services)
     internal bool IsError(WarningCode code) =>
         _errors.Count > 0 && _errors.Contains(NameOf(code)) && Allows(code) && Array.IndexOf(LogOnly, code) < 0;
 
-    /// <summary>Returns the logger for a warning. It discards a suppressed one, and throws one that is an error.</summary>
+    /// <summary>Returns a logger that discards a suppressed warning, and throws one that is an error.</summary>
     internal ILogger For(WarningCode code, ILogger logger) =>
         IsError(code) ? new ThrowingLogger() : Allows(code) ? logger : NullLogger.Instance;
 
@@ -80,8 +82,9 @@ internal sealed class WarningFilter(IServiceProvider services)
 
     private static void CheckUnknown(StartReport report, HashSet<string> listed, string setting)
     {
-        if (listed.Count > 0
-            && listed.Except(Enum.GetValues<WarningCode>().Select(NameOf), listed.Comparer).ToArray() is [_, ..] unknown)
+        string[] unknown =
+            listed.Count == 0 ? [] : [.. listed.Except(Enum.GetValues<WarningCode>().Select(NameOf), listed.Comparer)];
+        if (unknown.Length > 0)
         {
             report.Warn(
                 WarningCode.UnknownWarningCode,
@@ -91,7 +94,8 @@ internal sealed class WarningFilter(IServiceProvider services)
     }
 
     // An environment variable can give the setting a value while a file gives it an array, so both count.
-    private static HashSet<string> Read(IServiceProvider services, string name, Func<CatgaOptions, IList<string>> inCode)
+    private static HashSet<string> Read(
+        IServiceProvider services, string name, Func<CatgaOptions, IList<string>> inCode)
     {
         IConfigurationSection? setting = services.GetService<IConfiguration>()?.GetSection($"Catga:{name}");
         string?[] lists =

@@ -4,6 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Catga.TestKit.Network;
 
@@ -38,6 +39,9 @@ public sealed class Gateway : IDisposable
 
     /// <summary>The next request with this text loses its last five bytes, and its connection is forgotten.</summary>
     public string? CutsShort { get; set; }
+
+    /// <summary>The response to a request that matches waits until its client has sent the next request.</summary>
+    public Regex? DelaysResponseTo { get; set; }
 
     /// <summary>Forgets open connections, chosen by their last request, and returns their number.</summary>
     public int Drop(Func<string, bool> isMeant, int most = int.MaxValue)
@@ -100,11 +104,19 @@ public sealed class Gateway : IDisposable
         while (await from.ReceiveAsync(buffer) is > 0 and var count && link.IsSound)
         {
             string text = Encoding.Latin1.GetString(buffer.Span[..count]);
+            if (from == link.Server && link.NextRequest is { } next)
+                await next.Task;
             if (from == link.Server)
                 link.IsTerminated |= text.Contains("\0C57P01\0", StringComparison.Ordinal);
             else if (link.IsAnswered)
                 Requests.Enqueue(link.Request = text);
             link.IsAnswered = from == link.Server;
+            if (from == link.Client)
+            {
+                link.NextRequest?.SetResult();
+                link.NextRequest = DelaysResponseTo?.IsMatch(text) == true ? new() : null;
+            }
+
             if (CutsShort is { } meant && text.Contains(meant, StringComparison.Ordinal))
                 (CutsShort, link.IsSound, count) = (null, false, count - 5);
             await to.SendAsync(buffer[..count]);
@@ -114,6 +126,8 @@ public sealed class Gateway : IDisposable
     private sealed record Link(Socket Client, Socket Server)
     {
         public string Request { get; set; } = "";
+
+        public TaskCompletionSource? NextRequest { get; set; }
 
         public bool IsSound { get; set; }
 
