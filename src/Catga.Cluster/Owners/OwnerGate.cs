@@ -45,7 +45,8 @@ internal sealed class OwnerGate(
         if (running?.Owner?.Resource == route.Resource)
             return null;
 
-        if (commands.Context.Transaction is not null && targets.Find(messageType) is { IsTransactional: true })
+        if (commands.Context is { Transaction: not null } or { SenderHasTransaction: true }
+            && targets.Find(messageType) is { IsTransactional: true })
         {
             pitfalls?.Warn(
                 WarningCode.OwnerCommitsSeparately,

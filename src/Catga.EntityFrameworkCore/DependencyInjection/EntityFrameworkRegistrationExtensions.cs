@@ -81,6 +81,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton(new SharedDatabase(ElectsLeader: false));
         DatabaseCheck.AddTo(services);
         services.AddSingleton<IStartCheck, OwnershipCheck>();
+        services.AddSingleton<IStartCheck, ForwardedEntityCheck>();
         ProcessPart.AddTo(services, PartKind.Store, DatabaseCheck.Describe);
         AddOptions(services, configure);
         return services;
@@ -129,6 +130,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<CancellationPolicy>();
         CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
         ResolvedConflictBehavior.AddTo(RouteCatalog.Of(services));
+        ForwardedRoutes.AddTo(services);
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
         services.AddSingleton(static provider => provider.GetRequiredService<ChosenDefaults>().ForDatabase());
         services.AddSingleton<ContextRules>();

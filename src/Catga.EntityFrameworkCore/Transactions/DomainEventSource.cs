@@ -1,3 +1,4 @@
+using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 
@@ -8,6 +9,9 @@ internal abstract class DomainEventSource
 {
     /// <summary>Returns the events that the entities have collected, and removes them from the entities.</summary>
     internal abstract IEnumerable<INotification> Take(DbContext context);
+
+    /// <summary>Whether an entity has events that the next save would publish.</summary>
+    internal abstract bool HasEvents(DbContext context);
 }
 
 /// <summary>Takes the events from the entities of one type.</summary>
@@ -18,6 +22,9 @@ internal sealed class DomainEventSource<TEntity>(
     Func<TEntity, IEnumerable<INotification>?> events, Action<TEntity> clear) : DomainEventSource
     where TEntity : class
 {
+    internal override bool HasEvents(DbContext context) =>
+        new TrackedEntries(context).Entities.OfType<TEntity>().Any(entity => events(entity)?.Any() == true);
+
     internal override IEnumerable<INotification> Take(DbContext context)
     {
         List<INotification> taken = [];

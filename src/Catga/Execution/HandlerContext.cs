@@ -19,6 +19,9 @@ internal sealed record HandlerContext
     /// <summary>The transaction, or the state that a query reads. Its type belongs to the store.</summary>
     internal object? Transaction { get; init; }
 
+    /// <summary>Whether the sender of a command for an owner is in a transaction, which can be its own.</summary>
+    internal bool SenderHasTransaction { get; init; }
+
     /// <summary>Collects the messages of the handler. Its type belongs to the outbox.</summary>
     internal object? OutboxSession { get; init; }
 

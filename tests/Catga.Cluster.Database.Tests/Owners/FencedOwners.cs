@@ -9,6 +9,7 @@ using Catga.TestKit.Logs;
 using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -25,6 +26,22 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
     private static CancellationToken Canceled => TestContext.Current.CancellationToken;
 
     public void Dispose() => _log.Dispose();
+
+    [Fact]
+    public async Task A_command_that_is_sent_in_a_transaction_of_the_application_causes_a_warning()
+    {
+        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite);
+        await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
+        DatabaseFacade database = scope.ServiceProvider.GetRequiredService<NoteContext>().Database;
+
+        await database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using IDbContextTransaction transaction = await database.BeginTransactionAsync(Canceled);
+            _ = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new Bill("unknown"), Canceled);
+        });
+
+        Assert.Single(_log.Lines, line => line.Contains("CATGA7905: A transaction sends Bill", StringComparison.Ordinal));
+    }
 
     [Theory]
     [InlineData(DatabaseKind.Sqlite)]
