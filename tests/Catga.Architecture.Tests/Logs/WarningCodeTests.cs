@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Catga.Architecture.Tests.Reading;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -17,9 +19,28 @@ public sealed partial class WarningCodeTests
     [Fact]
     public void The_reference_has_exactly_one_row_for_each_code() => Assert.Equal(
         Codes.Select(each => each.Code).Order(StringComparer.Ordinal),
-        Row().Matches(Repository.Read("docs/reference/warnings.md")).Select(row => row.Groups["code"].Value)
-            .Order(StringComparer.Ordinal),
+        FindRows().Select(row => row.Code).Order(StringComparer.Ordinal),
         StringComparer.Ordinal);
+
+    [Fact]
+    public void The_reference_marks_exactly_the_codes_that_cannot_be_errors() => Assert.Equal(
+        Use().Matches(Repository.Source.Single(file => file.Name == "WarningFilter").Root.DescendantNodes()
+                .OfType<VariableDeclaratorSyntax>().Single(each => each.Identifier.ValueText == "LogOnly").ToString())
+            .Select(use => Codes.Single(each => each.Name == use.Groups["code"].Value).Code).Order(StringComparer.Ordinal),
+        FindRows().Where(row => row.IsLogOnly).Select(row => row.Code).Order(StringComparer.Ordinal),
+        StringComparer.Ordinal);
+
+    [Theory]
+    [InlineData("catga-service")]
+    [InlineData("catga-cluster")]
+    public void A_template_lists_only_codes_that_can_be_errors(string template)
+    {
+        string settings = Repository.Read($"templates/Catga.Templates/content/{template}/My-Service/appsettings.json");
+        string[] listed = JsonNode.Parse(settings)!["Catga"]!["WarningsAsErrors"].Deserialize<string[]>()!;
+
+        Assert.NotEmpty(listed);
+        Assert.Empty(listed.Except(FindRows().Where(row => !row.IsLogOnly).Select(row => row.Code), StringComparer.Ordinal));
+    }
 
     [Fact]
     public void No_two_warnings_share_a_code() => Assert.Distinct(Codes.Select(each => each.Code), StringComparer.Ordinal);
@@ -34,10 +55,14 @@ public sealed partial class WarningCodeTests
         FindInSource(EventWithCode()).Order(StringComparer.Ordinal),
         StringComparer.Ordinal);
 
+    private static IEnumerable<(string Code, bool IsLogOnly)> FindRows() =>
+        Row().Matches(Repository.Read("docs/reference/warnings.md"))
+            .Select(row => (row.Groups["code"].Value, row.Groups["logOnly"].Success));
+
     private static IEnumerable<string> FindInSource(Regex pattern) =>
         Repository.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
 
-    [GeneratedRegex(@"^\| (?<code>CATGA\d+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\| (?<code>CATGA\d+)(?<logOnly> \*log only\*)?", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Row();
 
     [GeneratedRegex(@"WarningCode\.(?<code>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

@@ -1,0 +1,159 @@
+// Runs each situation of the table "What is saved" in the transactions guide, and compares the outcome with its row.
+// Uses: Cases
+// Uses: Ledger
+// Uses: Scripts
+using System.Text.RegularExpressions;
+using Catga.TestKit.Versions;
+using ErrorOr;
+
+string database = await NewPostgresAsync();
+WebApplication leader = await StartReplicaAsync(database);
+WebApplication follower = await StartReplicaAsync(database, beside: leader);
+WebApplication keeping = await StartReplicaAsync(await NewPostgresAsync(), ["Catga:UndoesFailedAttempts=false"]);
+
+// Each situation writes the note "it" and enqueues the event "it".
+Dictionary<string, (WebApplication Node, Func<Request, Task<bool>> Run)> situations = new()
+{
+    ["The handler succeeds, with or without SaveChangesAsync"] = (leader, request => request.SendAsync(async () => Change(request))),
+    ["The handler saves, and then returns an error"] = (leader, request => request.SendAsync(() => SaveAsync(request), refuses: true)),
+    ["The handler saves, and then returns a failure in a result type"] = (leader, async request =>
+        (await request.Get<ISender>().SendAsync(new Decline(() => SaveAsync(request)))).FindError() is null),
+    ["The handler saves, and then throws"] = (leader, request => request.SendAsync(() => ThrowAsync(request))),
+    ["The caller cancels, but the handler completes"] = (leader, async request =>
+    {
+        using CancellationTokenSource caller = new();
+        Do command = new(() => Task.WhenAll(SaveAsync(request), caller.CancelAsync()), Refuses: false);
+        return (await request.Get<ISender>().SendAsync(command, caller.Token)).IsSuccess;
+    }),
+    ["An interceptor or its event handler makes the change after the save"] = (leader, request => request.SendAsync(async () =>
+        request.Get<AfterSave>().Action = async () =>
+        {
+            request.Get<AfterSave>().Action = null;
+            Change(request);
+        })),
+    ["An IAfterCommit action makes the change"] = (leader, request => request.SendAsync(() =>
+        request.Get<IAfterCommit>().RunAsync(async () => Change(request)).AsTask())),
+    ["A nested command succeeds, and its sender then fails"] = (leader, request =>
+        request.SendAsync(() => request.SendAsync(() => SaveAsync(request)), refuses: true)),
+    ["A nested command fails, and its sender succeeds"] = (leader, request =>
+        request.SendAsync(() => request.SendAsync(() => SaveAsync(request), refuses: true))),
+    ["The handler succeeds, and the caller rolls back its own transaction"] = (leader, async request =>
+    {
+        bool hasSucceeded = false;
+        await request.InTransactionAsync(async transaction =>
+        {
+            hasSucceeded = await request.SendAsync(() => SaveAsync(request));
+            await transaction.RollbackAsync();
+        });
+        return hasSucceeded;
+    }),
+    ["The handler succeeds, and a behavior then throws"] = (leader, request => request.SendAsync(new Inside(
+        () => SaveAsync(request),
+        async next =>
+        {
+            await next();
+            throw new IOException();
+        }))),
+    ["The handler fails, and a behavior returns a fallback"] = (leader, FallBackAsync),
+    ["The same, with Catga:UndoesFailedAttempts set to false"] = (keeping, FallBackAsync),
+    ["A behavior catches a concurrency conflict, and calls next again"] = (leader, request => ConflictAsync(request, async (conflict, next) =>
+    {
+        await conflict.Entries[0].ReloadAsync();
+        await next();
+    })),
+    ["A behavior resolves that conflict, and saves without calling next"] = (leader, request => ConflictAsync(request, async (conflict, _) =>
+    {
+        conflict.Entries[0].OriginalValues.SetValues((await conflict.Entries[0].GetDatabaseValuesAsync())!);
+        await request.Ledger.SaveChangesAsync();
+    })),
+    ["A [NotTransactional] handler saves, and then returns an error"] = (leader, request => request.SendAsync(new Unguarded(() => SaveAsync(request), Refuses: true))),
+    ["A [NotTransactional] handler succeeds without saving"] = (leader, request => request.SendAsync(new Unguarded(async () => Change(request), Refuses: false))),
+    ["On the leader, a handler sends a [ForwardToLeader] command, and then fails"] = (leader, ForwardAndFailAsync),
+    ["The same, on a follower"] = (follower, ForwardAndFailAsync),
+};
+
+string[][] rows =
+[
+    .. File.ReadLines(Path.Combine(Release.Repository, "docs", "guides", "entity-framework.md"))
+        .SkipWhile(line => line != "## What is saved").SkipWhile(line => !line.StartsWith("|---")).Skip(1).TakeWhile(line => line.StartsWith('|'))
+        .Select(line => Regex.Replace(line, @"\[([^\[\]]+)\]\([^)]+\)", "$1").Replace("`", "").Replace("**", "").Trim('|').Split('|', StringSplitOptions.TrimEntries)),
+];
+Assert.Equal(situations.Keys, rows.Select(row => row[0]));
+
+using Cases cases = new();
+foreach (string[] row in rows)
+{
+    await cases.RunAsync(row[0], async () =>
+    {
+        (WebApplication node, Func<Request, Task<bool>> run) = situations[row[0]];
+        string result = "An exception";
+        await using (Request request = await node.BeginAsync())
+            _ = await Record.ExceptionAsync(async () => result = await run(request) ? "A success" : "An error");
+
+        await using Request reader = new(node);
+        Assert.Equal((row[1], row[2], row[3]), (Describe(await reader.ReadNotesAsync()), Describe(await reader.ReadHeardAsync()), result));
+    });
+}
+
+static string Describe(List<string> found) => found switch { [] => "No", ["it"] => "Yes", _ => string.Join(", ", found) };
+
+static void Change(Request request)
+{
+    request.Write("it");
+    request.Enqueue("it");
+}
+
+static Task SaveAsync(Request request)
+{
+    Change(request);
+    return request.Ledger.SaveChangesAsync();
+}
+
+static async Task ThrowAsync(Request request)
+{
+    await SaveAsync(request);
+    throw new IOException("The bank is offline.");
+}
+
+static Task<bool> FallBackAsync(Request request) =>
+    request.SendAsync(new Inside(() => ThrowAsync(request), next => Assert.ThrowsAsync<IOException>(next)));
+
+static Task<bool> ForwardAndFailAsync(Request request) => request.SendAsync(() => request.SendAsync(new AddNote("it")), refuses: true);
+
+Task<bool> ConflictAsync(Request request, Func<DbUpdateConcurrencyException, Func<Task>, Task> resolve)
+{
+    int attempts = 0;
+    return request.SendAsync(new Inside(
+        async () =>
+        {
+            (await request.LoadSeatAsync()).Holder = "ann";
+            if (++attempts == 1)
+                await leader.InterfereAsync();
+            await SaveAsync(request);
+        },
+        async next => await resolve(await Assert.ThrowsAsync<DbUpdateConcurrencyException>(next), next)));
+}
+
+record Decline(Func<Task> Work) : ICommand<ErrorOr<int>>;
+
+record Unguarded(Func<Task> Work, bool Refuses) : ICommand;
+
+class DeclineHandler : IRequestHandler<Decline, ErrorOr<int>>
+{
+    public async ValueTask<CatgaResult<ErrorOr<int>>> HandleAsync(Decline command, CancellationToken cancellationToken)
+    {
+        await command.Work();
+        return (ErrorOr<int>)Error.Conflict();
+    }
+}
+
+[NotTransactional]
+class UnguardedHandler(Ledger ledger) : IRequestHandler<Unguarded>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Unguarded command, CancellationToken cancellationToken)
+    {
+        Assert.Null(ledger.Database.CurrentTransaction);
+        await command.Work();
+        return command.Refuses ? CatgaError.Conflict("The card is declined.") : Unit.Value;
+    }
+}
