@@ -22,13 +22,40 @@ public sealed record CommandPlan(CommandKind Kind, ImmutableArray<Step> Steps)
 
     /// <summary>Whether the sending handler continues after a failure. Otherwise, that handler fails too.</summary>
     public bool IsFailureIgnored { get; init; }
+
+    /// <summary>Whether the handler has <c>[ForwardToLeader]</c>.</summary>
+    public bool IsForwarded { get; init; }
+
+    /// <summary>The entity in a <see cref="CommandKind.Plain"/> command. The handler changes it first.</summary>
+    public CarriedEntity Entity { get; init; }
+
+    /// <summary>How the sender resolves a concurrency conflict.</summary>
+    public Resolution Resolution { get; init; }
 }
 
 /// <summary>Describes a pipeline behavior of the application.</summary>
 /// <param name="Kind">How the behavior calls the rest of the pipeline.</param>
 /// <param name="Before">The steps that run first.</param>
 /// <param name="After">The steps that run before a retry, in a fallback, or after a success.</param>
-public sealed record BehaviorPlan(BehaviorKind Kind, ImmutableArray<Step> Before, ImmutableArray<Step> After);
+public sealed record BehaviorPlan(BehaviorKind Kind, ImmutableArray<Step> Before, ImmutableArray<Step> After)
+{
+    /// <summary>How the behavior resolves a concurrency conflict. This precedes <see cref="Kind"/>.</summary>
+    public Resolution Resolution { get; init; }
+}
+
+public enum CarriedEntity
+{
+    None,
+
+    /// <summary>An entry that the sender creates and the handler adds.</summary>
+    NewEntry,
+
+    /// <summary>An account that the sender's context tracks, as after a model binder has loaded it.</summary>
+    TrackedAccount,
+
+    /// <summary>A stock item that the sender loads without tracking and the handler attaches.</summary>
+    UntrackedStock,
+}
 
 public enum CommandKind
 {

@@ -20,7 +20,7 @@ public sealed class DifferentialSensitivityTests(Servers servers) : IClassFixtur
 
         for (int seed = 1; seed <= MaxSeeds && (missing.Count > 0 || seed <= SurveyedSeeds); seed++)
         {
-            Comparison comparison = await Comparison.RunAsync(ScenarioGenerator.Create(seed), older, newer);
+            Comparison comparison = await Comparison.RunAsync(ScenarioGenerator.CreateBasic(seed), older, newer);
             foreach (KnownChange change in missing.FindAll(each => each.HasSymptom(comparison)))
             {
                 Comparison reduced = await ReduceAsync(comparison, change.HasSymptom);

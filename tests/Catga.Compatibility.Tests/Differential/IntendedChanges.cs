@@ -1,25 +1,24 @@
 namespace Catga.Compatibility.Tests.Differential;
 
-/// <summary>Lists the intended differences from the previous release. Clear the list at each release.</summary>
-internal static class IntendedChanges
+/// <summary>The intended differences from the previous release. Each release removes them.</summary>
+/// <remarks>
+/// The application emulates each change on the previous release, in <c>Samples/Emulation.cs</c>. Today's build must
+/// give exactly that outcome, so a change can't hide an unrelated difference.
+/// </remarks>
+[Flags]
+public enum IntendedChanges
 {
-    internal static IReadOnlyList<IntendedChange> All { get; } =
-    [
-        new("A failed attempt below a behavior is undone", UndoneAttempts.PredictAsync),
-    ];
-}
+    None = 0,
 
-/// <summary>A change that predicts the new outcome exactly, so that it can't hide an unrelated difference.</summary>
-/// <param name="Name">Describes the change.</param>
-/// <param name="PredictAsync">
-/// Gets a comparison and the previous release. Returns null if the change doesn't apply to the scenario.
-/// </param>
-internal sealed record IntendedChange(string Name, Func<Comparison, Build, Task<Prediction?>> PredictAsync);
+    /// <summary>The commit saves again if an interceptor leaves changes after the save.</summary>
+    CommitSavesAgain = 1,
 
-/// <summary>The outcome that an intended change requires.</summary>
-/// <param name="Expected">The required lines.</param>
-/// <param name="Project">Converts an outcome to the lines that are compared.</param>
-internal sealed record Prediction(string[] Expected, Func<Outcome, string[]> Project)
-{
-    internal bool Matches(Outcome outcome) => Expected.SequenceEqual(Project(outcome), StringComparer.Ordinal);
+    /// <summary>Reloading or detaching an entry of an undone attempt applies to the tracked entity, if any.</summary>
+    UndoneEntriesAreRepaired = 2,
+
+    /// <summary>A command throws if "client wins" resolves a conflict of an undone attempt.</summary>
+    LostResolutionThrows = 4,
+
+    /// <summary>An earlier change to a detached entity still fails the next save after an undo.</summary>
+    DetachedChangeFailsAgain = 8,
 }

@@ -17,8 +17,20 @@ public sealed record Outcome(
     ImmutableArray<Observation> Observations,
     int Saves)
 {
-    /// <summary>The handler attempts that failed, in the order in which they ended.</summary>
-    public ImmutableArray<FailedAttempt> FailedAttempts { get; init; } = [];
+    /// <summary>The final stock items.</summary>
+    public ImmutableArray<string> Stock { get; init; } = [];
+
+    /// <summary>The changes of successful commands that a new context doesn't find.</summary>
+    public ImmutableArray<string> LostChanges { get; init; } = [];
+
+    /// <summary>
+    /// The codes of the warnings and refusals, such as <c>CATGA7907</c>, or else their log event IDs. A host logs most
+    /// warnings only once, so an earlier scenario can hide one.
+    /// </summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>The changes that the application has emulated.</summary>
+    public IntendedChanges EmulatedChanges { get; init; }
 
     internal bool Matches(Outcome other) => ToLines().SequenceEqual(other.ToLines(), StringComparer.Ordinal);
 
@@ -26,6 +38,7 @@ public sealed record Outcome(
     [
         .. Observations.Select(each => $"{each.Attempt}{each.Source}: {each.Value}"),
         .. Totals.Select(account => $"account {account.Key} = {account.Value}"),
+        .. Stock,
         .. Entries.OrderBy(entry => entry.Name, StringComparer.Ordinal)
             .ThenBy(entry => entry.Amount).ThenBy(entry => entry.Id)
             .Select(entry => $"entry '{entry.Name}' = {entry.Amount}, #{entry.Id}"),

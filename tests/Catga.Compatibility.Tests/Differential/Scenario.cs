@@ -8,9 +8,14 @@ namespace Catga.Compatibility.Tests.Differential;
 /// <param name="Steps">The steps of the caller, which continues after a failure.</param>
 public sealed record Scenario(int Defaults, CallerTransaction Transaction, ImmutableArray<Step> Steps)
 {
-    /// <summary>The handler attempts that run no steps and fail immediately, by their paths.</summary>
-    public ImmutableDictionary<string, FailedAttempt> ImmediateFailures { get; init; } =
-        ImmutableDictionary<string, FailedAttempt>.Empty;
+    /// <summary>What the application's <c>SaveChanges</c> interceptor does.</summary>
+    public Interceptors Interceptors { get; init; }
+
+    /// <summary>Whether the application produces the <see cref="IntendedChanges"/> itself.</summary>
+    public bool EmulatesChanges { get; init; }
+
+    /// <summary>Whether the emulation assumes that Catga doesn't undo failed attempts below behaviors.</summary>
+    public bool KeepsFailedAttempts { get; init; }
 
     /// <summary>The steps of the caller, the handlers, and the behaviors.</summary>
     internal IEnumerable<Step> AllSteps => Flatten(Steps);
@@ -29,4 +34,21 @@ public enum CallerTransaction
     None,
     Committed,
     RolledBack,
+}
+
+[Flags]
+public enum Interceptors
+{
+    None = 0,
+
+    /// <summary>Adds an audit row for each modified account before the save.</summary>
+    AuditsBeforeSave = 1,
+
+    /// <summary>
+    /// Publishes an event for each modified account after the save. Its handler adds a history row and an outbox event.
+    /// </summary>
+    PublishesAfterSave = 2,
+
+    /// <summary>Adds a row after every save, so the context always has unsaved changes.</summary>
+    AddsRowAfterEverySave = 4,
 }

@@ -12,6 +12,9 @@ internal sealed class ScenarioGenerator
     private const int MaxCommands = 9;
     private const int MaxDepth = 3;
 
+    private static readonly StepKind[] BasicKinds =
+        Array.FindAll(Enum.GetValues<StepKind>(), kind => kind <= StepKind.Send);
+
     private static readonly StepKind[] CallerKinds =
     [
         StepKind.Insert, StepKind.Update, StepKind.Update, StepKind.Delete, StepKind.RaiseEvent, StepKind.Save,
@@ -38,14 +41,21 @@ internal sealed class ScenarioGenerator
         // Consecutive seeds of Random produce correlated sequences, so the seed is scrambled first.
         uint mixed = unchecked((uint)seed * 2654435761);
         _random = new(unchecked((int)((mixed ^ (mixed >> 15)) * 2246822519 >> 1)));
-        _handlerKinds = [StepKind.Insert, StepKind.Update, .. Enum.GetValues<StepKind>().Where(IsEnabled)];
+        _handlerKinds = [StepKind.Insert, StepKind.Update, .. BasicKinds.Where(IsEnabled)];
         _commandKinds = [CommandKind.Plain, .. Enum.GetValues<CommandKind>().Where(_ => Chance(0.5))];
         _failureRate = Pick(0, 0.2, 0.5);
         _behaviorRate = Pick(0, 0.3, 0.8);
         _nestingRate = Pick(0.1, 0.3, 0.5);
     }
 
-    internal static Scenario Create(int seed) => new ScenarioGenerator(seed).CreateScenario();
+    internal static Scenario Create(int seed)
+    {
+        ScenarioGenerator generator = new(seed);
+        return ScenarioExtender.Extend(generator.CreateScenario(), generator._random);
+    }
+
+    /// <summary>Creates the scenario without the features of <see cref="ScenarioExtender"/>.</summary>
+    internal static Scenario CreateBasic(int seed) => new ScenarioGenerator(seed).CreateScenario();
 
     private bool IsEnabled(StepKind kind) => Chance(kind switch
     {

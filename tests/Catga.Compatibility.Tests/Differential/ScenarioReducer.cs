@@ -27,6 +27,12 @@ internal static class ScenarioReducer
     {
         if (scenario.Transaction != CallerTransaction.None)
             yield return scenario with { Transaction = CallerTransaction.None };
+        foreach (Interceptors each in Enum.GetValues<Interceptors>())
+        {
+            if (each != Interceptors.None && scenario.Interceptors.HasFlag(each))
+                yield return scenario with { Interceptors = scenario.Interceptors & ~each };
+        }
+
         foreach (ImmutableArray<Step> steps in Simplify(scenario.Steps))
             yield return scenario with { Steps = steps };
 
@@ -56,6 +62,12 @@ internal static class ScenarioReducer
             yield return command with { IsSentTwice = false };
         if (command.IsFailureIgnored)
             yield return command with { IsFailureIgnored = false };
+        if (command.IsForwarded)
+            yield return command with { IsForwarded = false };
+        if (command.Entity != CarriedEntity.None)
+            yield return command with { Entity = CarriedEntity.None };
+        if (command.Resolution != Resolution.None)
+            yield return command with { Resolution = Resolution.None };
         if (command.Kind != CommandKind.Plain)
         {
             Ending failure = command.Failure == Ending.ForeignError ? Ending.Error : command.Failure;
@@ -71,9 +83,15 @@ internal static class ScenarioReducer
         }
     }
 
-    private static IEnumerable<BehaviorPlan> Simplify(BehaviorPlan behavior) =>
-    [
-        .. Simplify(behavior.Before).Select(steps => behavior with { Before = steps }),
-        .. Simplify(behavior.After).Select(steps => behavior with { After = steps }),
-    ];
+    private static IEnumerable<BehaviorPlan> Simplify(BehaviorPlan behavior)
+    {
+        if (behavior.Resolution != Resolution.None)
+            yield return behavior with { Resolution = Resolution.None };
+        if (behavior.Kind != BehaviorKind.PassThrough)
+            yield return behavior with { Kind = BehaviorKind.PassThrough };
+        foreach (ImmutableArray<Step> steps in Simplify(behavior.Before))
+            yield return behavior with { Before = steps };
+        foreach (ImmutableArray<Step> steps in Simplify(behavior.After))
+            yield return behavior with { After = steps };
+    }
 }

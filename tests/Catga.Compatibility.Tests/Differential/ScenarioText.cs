@@ -5,7 +5,9 @@ internal static class ScenarioText
 {
     internal static string Of(Scenario scenario) => string.Join(
         '\n',
-        [$"Defaults {scenario.Defaults}, caller transaction: {scenario.Transaction}", .. Describe(scenario.Steps)]);
+        Describe(scenario.Steps).Prepend(
+            $"Defaults {scenario.Defaults}, caller transaction: {scenario.Transaction}, "
+            + $"interceptors: {scenario.Interceptors}"));
 
     /// <summary>Formats an outcome. An asterisk marks each line that the other outcome doesn't contain.</summary>
     internal static string Of(string title, Outcome outcome, Outcome other) =>
@@ -29,11 +31,13 @@ internal static class ScenarioText
             .. Describe(command.Steps),
         ],
         { Kind: StepKind.Update or StepKind.ExecuteUpdate } => [$"{step.Number} {step.Kind} account {step.Account}"],
+        { Kind: StepKind.LoadStock or StepKind.EditStock } => [$"{step.Number} {step.Kind} {step.Account}"],
         _ => [$"{step.Number} {step.Kind}"],
     };
 
     private static string Describe(BehaviorPlan behavior) =>
-        $"    [{behavior.Kind} behavior; before: {Join(behavior.Before)}; after: {Join(behavior.After)}]";
+        $"    [{behavior.Kind} behavior; before: {Join(behavior.Before)}; after: {Join(behavior.After)}"
+        + (behavior.Resolution == Resolution.None ? "]" : $"; conflict: {behavior.Resolution}]");
 
     private static string Join(IEnumerable<Step> steps) =>
         string.Join(", ", steps.SelectMany(Describe).DefaultIfEmpty("nothing"));
@@ -41,6 +45,10 @@ internal static class ScenarioText
     private static IEnumerable<string> ListOptions(CommandPlan command)
     {
         yield return $"{command.Kind}";
+        if (command.IsForwarded)
+            yield return "forwarded to the leader";
+        if (command.Entity != CarriedEntity.None)
+            yield return $"contains {command.Entity}";
         if (command.Pipeline != Pipeline.None)
             yield return $"pipeline {command.Pipeline}";
         if (command.FailingAttempts > 0)
@@ -49,5 +57,7 @@ internal static class ScenarioText
             yield return "sent twice";
         if (command.IsFailureIgnored)
             yield return "sender ignores a failure";
+        if (command.Resolution != Resolution.None)
+            yield return $"sender resolves a conflict with {command.Resolution}";
     }
 }

@@ -3,7 +3,7 @@ namespace Catga.Compatibility.Tests.Differential;
 /// <summary>One statement of a caller, a handler, or a behavior.</summary>
 /// <param name="Number">Identifies the step in its scenario. An update also adds this number to a total.</param>
 /// <param name="Kind">What the step does.</param>
-/// <param name="Account">The account that an update changes, from 1 to 3.</param>
+/// <param name="Account">The account or stock item that the step uses, from 1 to 3.</param>
 /// <param name="Command">The command of a <see cref="StepKind.Send"/> step.</param>
 public sealed record Step(int Number, StepKind Kind, int Account = 1, CommandPlan? Command = null);
 
@@ -53,4 +53,13 @@ public enum StepKind
 
     /// <summary>Sends a command and observes the response or the exception.</summary>
     Send,
+
+    /// <summary>Increases the total of account 1, which a scoped service loads once and then caches.</summary>
+    UpdateCached,
+
+    /// <summary>Loads a stock item. A rival changes each item right after the scenario first loads it.</summary>
+    LoadStock,
+
+    /// <summary>Loads a stock item, adds a note, and changes its concurrency token.</summary>
+    EditStock,
 }

@@ -8,9 +8,12 @@ class SecondBehavior<TRequest, TResponse>(StepRunner steps, Journal journal)
 abstract class PlannedBehavior<TRequest, TResponse>(StepRunner steps, Journal journal, int index)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    private const int MaxAttempts = 3;
+    public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse> =>
+        journal.Emulation.RunAsync(isHandler: false, () => FollowPlanAsync(request, next, cancellationToken));
 
-    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+    private async ValueTask<CatgaResult<TResponse>> FollowPlanAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
@@ -23,13 +26,21 @@ abstract class PlannedBehavior<TRequest, TResponse>(StepRunner steps, Journal jo
 
         for (int attempt = 1; ; attempt++)
         {
-            bool handlesFailure =
-                plan.Kind == BehaviorKind.Fallback || (plan.Kind == BehaviorKind.Retry && attempt < MaxAttempts);
+            bool handlesFailure = plan.Kind == BehaviorKind.Fallback
+                || (plan.Kind == BehaviorKind.Retry && attempt < Conflicts.MaxAttempts);
             CatgaResult<TResponse>? result = null;
             try
             {
-                result = await next.InvokeAsync(request, cancellationToken);
+                result = await journal.Expected.TrackAsync(() => next.InvokeAsync(request, cancellationToken));
                 journal.Observe(name, Results.Describe(result.Value));
+            }
+            catch (DbUpdateConcurrencyException conflict)
+                when (Conflicts.CanResolve(conflict, plan.Resolution, attempt))
+            {
+                journal.Observe(name, Results.Describe(conflict));
+                if (await Conflicts.ResolveAsync(journal, send, plan.Resolution, conflict, cancellationToken))
+                    return Results.Success<TResponse>(own! with { Name = name });
+                continue;
             }
             catch (Exception failure)
             {

@@ -11,9 +11,13 @@ class Books(DbContextOptions<Books> options) : DbContext(options)
 
     public DbSet<Entry> Entries => Set<Entry>();
 
+    public DbSet<StockItem> Stock => Set<StockItem>();
+
     protected override void OnModelCreating(ModelBuilder model)
     {
         model.Entity<Account>().Ignore(account => account.Events).Property(account => account.Id).ValueGeneratedNever();
+        model.Entity<StockItem>().Property(item => item.Id).ValueGeneratedNever();
+        model.Entity<StockItem>().Property(item => item.Version).IsConcurrencyToken();
         model.AddCatgaModel(version: 2);
     }
 }
@@ -24,9 +28,27 @@ class Account
 
     public int Total { get; set; }
 
+    /// <summary>The names of the tracked updates, each followed by a semicolon.</summary>
+    public string Notes { get; set; } = "";
+
+    /// <summary>The same for <c>ExecuteUpdate</c>. A tracked update would overwrite a shared column.</summary>
+    public string DirectNotes { get; set; } = "";
+
     public List<INotification> Events { get; } = [];
 
     public override string ToString() => $"account {Id} = {Total} with {Events.Count} event(s)";
+}
+
+class StockItem
+{
+    public int Id { get; set; }
+
+    public int Version { get; set; }
+
+    /// <summary>The names of the edits, each followed by a semicolon.</summary>
+    public string Notes { get; set; } = "";
+
+    public override string ToString() => $"stock {Id} = '{Notes}', version {Version}";
 }
 
 class Entry
@@ -60,12 +82,16 @@ class InvoiceHandler(Books books, IOutbox outbox, Journal journal) : INotificati
         int entries = await books.Entries.CountAsync(cancellationToken);
         journal.Observe($"event of {requested.Name}", $"total {account.Total}, {entries} entries");
         books.Add(new Entry { Name = $"invoice {requested.Name}", Amount = account.Total });
+        journal.Expected.Add("entry", $"invoice {requested.Name}");
         if (requested.IsAnnounced)
+        {
             outbox.Enqueue(new Announced($"invoice {requested.Name} for {account.Total}"));
+            journal.Expected.Add("message", $"invoice {requested.Name} for {account.Total}");
+        }
     }
 }
 
-// The host never starts, so the messages and jobs stay in their tables.
+// No relay or worker runs, so the messages and jobs stay in their tables.
 class BackgroundHandler : INotificationHandler<Announced>, IRequestHandler<Remind>
 {
     public ValueTask HandleAsync(Announced announced, CancellationToken cancellationToken) =>

@@ -1,11 +1,25 @@
-/// <summary>The state of the running scenario. All of its code runs sequentially in one scope.</summary>
-class Journal
+/// <summary>The state of the running scenario. All of its code runs sequentially, even on two hosts.</summary>
+class Journal(Scenario scenario, bool isOnFollower)
 {
-    public Scenario Scenario { get; set; } = null!;
+    public Scenario Scenario => scenario;
+
+    /// <summary>Whether the caller runs on the follower.</summary>
+    public bool IsOnFollower => isOnFollower;
+
+    public ExpectedChanges Expected { get; } = new();
+
+    public Emulation Emulation => field ??= new(this);
+
+    /// <summary>The codes of the warnings and refusals. Background tasks can log too.</summary>
+    public ConcurrentQueue<string> Warnings { get; } = [];
+
+    /// <summary>The types of the commands that were sent.</summary>
+    public HashSet<Type> SentTypes { get; } = [];
+
+    /// <summary>The IDs of the stock items that the rival has changed.</summary>
+    public HashSet<int> RivalChanges { get; } = [];
 
     public List<Observation> Observations { get; } = [];
-
-    public List<FailedAttempt> FailedAttempts { get; } = [];
 
     /// <summary>The sends that haven't returned, with the innermost one on top.</summary>
     public Stack<RunningSend> Sends { get; } = [];

@@ -2,11 +2,10 @@ static class Sending
 {
     /// <summary>Sends the command of a step. Returns false if the sending handler must return an error.</summary>
     public static async Task<bool> SendAsync(
-        ISender sender, Journal journal, Step step, CancellationToken cancellationToken)
+        ISender sender, Books books, Journal journal, Step step, CancellationToken cancellationToken)
     {
         CommandPlan plan = step.Command!;
         bool continues = plan.IsFailureIgnored || journal.Sends.Count == 0;
-        object command = Commands.Create(plan, journal.MessageIds.GetOrAdd(step.Number, _ => Guid.NewGuid()));
         journal.Sends.Push(new(step));
         try
         {
@@ -14,12 +13,14 @@ static class Sending
             {
                 try
                 {
-                    if (!await SendOnceAsync() && !continues)
+                    if (!await SendAndResolveAsync(sender, books, journal, step, cancellationToken) && !continues)
                         return false;
                 }
                 catch (Exception failure)
                 {
                     journal.Observe($"{step.Number}", Results.Describe(failure));
+                    if (WarningLog.FindCode(failure.Message) is { } refusal)
+                        journal.Warnings.Enqueue(refusal);
                     if (!continues)
                         throw;
                 }
@@ -31,57 +32,60 @@ static class Sending
         {
             journal.Sends.Pop();
         }
+    }
 
-        Task<bool> SendOnceAsync()
+    private static async Task<bool> SendAndResolveAsync(
+        ISender sender, Books books, Journal journal, Step step, CancellationToken cancellationToken)
+    {
+        CommandPlan plan = step.Command!;
+        Command command = Commands.Create(plan, journal.MessageIds.GetOrAdd(step.Number, _ => Guid.NewGuid()));
+        command.Number = step.Number;
+        journal.SentTypes.Add(command.GetType());
+        if (command is Carrying carrying)
+            await carrying.FillAsync(books, journal, step, cancellationToken);
+        if (plan.IsForwarded)
+            RequireNoWriteLock(books, journal);
+
+        for (int attempt = 1; ; attempt++)
         {
             CancellationToken token =
                 journal.Sends.Count == 1 ? (journal.Cancellation = new()).Token : cancellationToken;
-            return command switch
+            try
             {
-                IRequest<Receipt> request => ObserveAsync(sender.SendAsync(request, token)),
-                IRequest<Unit> request => ObserveAsync(sender.SendAsync(request, token)),
-                _ => ObserveAsync(sender.SendAsync((IRequest<ErrorOr<Receipt>>)command, token)),
-            };
+                return await (command switch
+                {
+                    IRequest<Receipt> request => ObserveAsync(request, token),
+                    IRequest<Unit> request => ObserveAsync(request, token),
+                    _ => ObserveAsync((IRequest<ErrorOr<Receipt>>)command, token),
+                });
+            }
+            catch (DbUpdateConcurrencyException conflict)
+                when (Conflicts.CanResolve(conflict, plan.Resolution, attempt))
+            {
+                journal.Observe($"{step.Number}", Results.Describe(conflict));
+
+                // The caller has seen its command fail, so no success covers what it does with the entries.
+                RunningSend? resolver = journal.Sends.ElementAtOrDefault(1);
+                if (resolver is null)
+                    journal.Expected.Forget(conflict);
+                if (await Conflicts.ResolveAsync(journal, resolver, plan.Resolution, conflict, cancellationToken))
+                    return true;
+            }
         }
 
-        async Task<bool> ObserveAsync<T>(ValueTask<CatgaResult<T>> sending)
+        async Task<bool> ObserveAsync<T>(IRequest<T> request, CancellationToken token)
         {
-            CatgaResult<T> result = await sending;
+            CatgaResult<T> result = await journal.Expected.TrackSendAsync(plan, () => sender.SendAsync(request, token));
             journal.Observe($"{step.Number}", Results.Describe(result));
             return !Results.IsFailure(result);
         }
     }
-}
 
-static class Results
-{
-    public static bool IsFailure<T>(CatgaResult<T> result) =>
-        !result.IsSuccess || result.Value is IErrorOr { IsError: true };
-
-    public static CatgaResult<T> Success<T>(Receipt receipt) => CatgaResult<T>.Success((T)(
-        typeof(T) == typeof(Unit) ? Unit.Value
-        : typeof(T) == typeof(Receipt) ? receipt
-        : (object)(ErrorOr<Receipt>)receipt));
-
-    public static CatgaResult<T> Failure<T>(Ending ending) => ending switch
+    // On SQLite, the leader would wait for the follower's transaction until its timeout, which is at least a second.
+    private static void RequireNoWriteLock(Books books, Journal journal)
     {
-        Ending.Error => CatgaError.Conflict("The handler refused."),
-        Ending.ForeignError => CatgaResult<T>.Success((T)(object)(ErrorOr<Receipt>)Error.Unauthorized()),
-        _ => throw new HandlerException(),
-    };
-
-    public static string Describe<T>(CatgaResult<T> result) => !result.IsSuccess
-        ? $"error {result.Error!.Code}"
-        : result.Value switch
-        {
-            ErrorOr<Receipt> foreign => foreign.IsError ? "ErrorOr failure" : $"success {foreign.Value}",
-            Receipt receipt => $"success {receipt}",
-            _ => "success",
-        };
-
-    // The derived type of a cancellation depends on which call notices the token first.
-    public static string Describe(Exception failure) =>
-        $"throws {(failure is OperationCanceledException ? "OperationCanceledException" : failure.GetType().Name)}";
+        bool isOnLeader = !journal.IsOnFollower || journal.Sends.Skip(1).Any(send => send.Command.IsForwarded);
+        if (!isOnLeader && books.Database.IsSqlite() && books.Database.CurrentTransaction is not null)
+            throw new TimeoutException("The leader can't write during the transaction of the sender.");
+    }
 }
-
-class HandlerException : Exception;

@@ -1,0 +1,47 @@
+using System.Diagnostics;
+using System.Globalization;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Compatibility.Tests.Differential;
+
+internal static class Seeds
+{
+    /// <summary>How many failed seeds a test reduces and prints. <c>CATGA_REPORTS</c> changes the default.</summary>
+    private static int MaxReports { get; } =
+        int.Parse(Environment.GetEnvironmentVariable("CATGA_REPORTS") ?? "3", CultureInfo.InvariantCulture);
+
+    /// <summary><c>CATGA_SEEDS</c> lists seeds and ranges, such as <c>17</c> or <c>1-500,731</c>.</summary>
+    private static IEnumerable<int> Select() =>
+        Environment.GetEnvironmentVariable("CATGA_SEEDS") is { Length: > 0 } selected
+            ? selected.Split(',').SelectMany(ParseRange)
+            : Enumerable.Range(1, Rounds.Of(80, 2000));
+
+    private static IEnumerable<int> ParseRange(string text)
+    {
+        int[] range = Array.ConvertAll(text.Split('-'), part => int.Parse(part, CultureInfo.InvariantCulture));
+        return Enumerable.Range(range[0], range[^1] - range[0] + 1);
+    }
+
+    /// <summary>Checks the selected seeds, prints reduced examples, and returns the failed seeds.</summary>
+    internal static async Task<int[]> FindViolationsAsync(string provider, Func<Scenario, Task<Verdict>> check)
+    {
+        List<(int Seed, Verdict Verdict)> results = [];
+        long start = Stopwatch.GetTimestamp();
+        foreach (int seed in Select())
+            results.Add((seed, await check(ScenarioGenerator.Create(seed))));
+
+        Write($"{provider}: {results.Count} seeds in {Stopwatch.GetElapsedTime(start).TotalSeconds:F1} s.");
+        foreach ((string summary, int count) in results.CountBy(result => result.Verdict.Summary))
+            Write($"{summary}: {count}");
+        int[] failed = [.. results.Where(result => result.Verdict.IsViolation).Select(result => result.Seed)];
+        foreach (int seed in failed.Take(MaxReports))
+        {
+            (_, string report) = await Verdict.ReduceAsync(ScenarioGenerator.Create(seed), check);
+            Write($"\nSeed {seed}, reduced: {report}");
+        }
+
+        return failed;
+    }
+
+    private static void Write(string text) => TestContext.Current.TestOutputHelper?.WriteLine(text);
+}
