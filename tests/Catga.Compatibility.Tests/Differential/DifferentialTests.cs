@@ -34,17 +34,22 @@ public sealed class DifferentialTests(Servers servers) : IClassFixture<Servers>
         Assert.True(failed.Length == 0, $"These seeds have unintended differences: {string.Join(", ", failed)}.");
     }
 
-    // 456fcfd reports only the first change to a detached entity, and loses later ones. Since f72347e, each one fails.
     private static async Task<Verdict> CompareWith456fcfdAsync(Scenario scenario, Build older, Build today)
     {
         Verdict verdict = await CompareAsync(scenario, older, today);
-        bool isExplained = verdict.IsViolation && scenario.Defaults == 2
-            && scenario.AllSteps.Any(step => step.Kind == StepKind.UpdateCached)
-            && CountReports(await older.RunAsync(scenario)) is > 0 and var reports
-            && CountReports(await today.RunAsync(scenario)) > reports;
-        return isExplained ? new("456fcfd misses a later change to a cached entity") : verdict;
+        if (!verdict.IsViolation)
+            return verdict;
 
-        static int CountReports(Outcome outcome) => outcome.Warnings.Count(each => each is "4807" or "CATGA4807");
+        // The emulation expects a failed handler's edit to be gone, but without the undo, "client wins" still saves it.
+        Outcome actual = await today.RunAsync(scenario);
+        if ((await older.RunAsync(scenario)).Matches(actual))
+            return new("Equal to the unchanged release");
+
+        // 456fcfd rejects only the first change to a detached entity, and loses later ones. Since f72347e, each fails.
+        return scenario.Defaults == 2 && scenario.AllSteps.Any(step => step.Kind == StepKind.UpdateCached)
+            && actual.Warnings.Count(warning => warning == "CATGA4807") > 1
+                ? new("456fcfd misses a later change to a cached entity")
+                : verdict;
     }
 
     private static async Task<Verdict> CompareAsync(Scenario scenario, Build release, Build today)

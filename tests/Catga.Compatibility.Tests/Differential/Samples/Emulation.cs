@@ -52,8 +52,11 @@ class Emulation(Journal journal)
 
     public void NoteCachedUpdate(Books books, Account account)
     {
+        // Detecting the changes here would make Catga save them before the next nested command.
+        books.ChangeTracker.AutoDetectChangesEnabled = false;
         if (IsEnabled && books.ChangeTracker.Entries().All(each => each.Entity != account))
             _changedDetached = account;
+        books.ChangeTracker.AutoDetectChangesEnabled = true;
     }
 
     public void NoteSave() => _changedDetached = null;

@@ -61,7 +61,7 @@ class Node : IAsyncDisposable
     }
 
     // Only PostgreSQL has a retrying execution strategy, so the two providers cover both kinds of strategy. Its limits
-    // end a forwarded command that waits for a row lock of its own sender.
+    // end a forwarded command that waits for its sender's row lock.
     private static void UseProvider(DbContextOptionsBuilder options, string connection) =>
         _ = connection.StartsWith("Host")
             ? options.UseNpgsql(
