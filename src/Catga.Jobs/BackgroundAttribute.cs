@@ -55,4 +55,11 @@ public sealed class BackgroundAttribute : Attribute, IRunsInBackground
     /// </summary>
     /// <value>Default: false.</value>
     public bool KeepsResult { get; set; }
+
+    /// <summary>
+    /// Whether a failed run can be retried manually after Catga has sent its <see cref="RunFailed{TCommand}"/>. Set it
+    /// if the event's handlers only report the failure, and do not compensate for it.
+    /// </summary>
+    /// <value>Default: false.</value>
+    public bool AllowsRetryAfterFailureEvent { get; set; }
 }

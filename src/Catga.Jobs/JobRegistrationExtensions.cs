@@ -58,7 +58,7 @@ public static class JobRegistrationExtensions
         services.AddHostedService<QueueHost>();
         services.AddHostedService<HandlerRegistration>();
         services.AddHostedService(static provider => provider.GetRequiredService<EarlyJobs>());
-        services.AddSingleton<IStartCheck, QueueCheck>();
+        services.AddSingleton<IStartCheck, QueueCheck>().AddSingleton<IStartCheck, FailureEventCheck>();
         ProcessPart.AddTo(services, PartKind.Jobs, Describe);
         AddOptions(services);
         return services
@@ -137,6 +137,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunningProcesses>()
         .AddSingleton<RepeatedIds>()
         .AddSingleton<IDeliveryRuns, DeliveryRuns>()
+        .AddSingleton<IFailureEvents, FailureEvents>()
         .AddSingleton<NewRuns>()
         .AddSingleton<EarlyJobs>()
         .AddSingleton<JobChangeHandler>()

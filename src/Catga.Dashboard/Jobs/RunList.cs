@@ -124,6 +124,7 @@ internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProv
         RunProgress? progress = state == ItemState.Running ? run.Progress : null;
         bool lacksHandler = run is { IsDelivery: true, State: JobRunState.Waiting }
             && rules is not null && rules.Find(run.Message) is null;
+        bool isFinal = state == ItemState.Failed && rules?.MayRetry(run) == false;
         return new()
         {
             Id = run.Id,
@@ -145,6 +146,7 @@ internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProv
             {
                 (ItemState.Running, { IsStopping: true }) => "A stop was requested, but its handler is still running.",
                 _ when lacksHandler => "It is waiting for a process that has its handler. This process does not.",
+                _ when isFinal => "It cannot be retried, because the application got its failure event.",
                 (ItemState.Waiting, { IsBlocked: true }) => "It is waiting for an earlier run with the same key.",
                 _ => ContentText.Shorten(progress?.Text),
             },
@@ -152,6 +154,7 @@ internal sealed class RunList(IJobScheduler scheduler, RunRules? rules, TimeProv
             Acts = state switch
             {
                 ItemState.Running when run.IsStopping => [],
+                _ when isFinal => [Act.Discard],
                 _ when lacksHandler => [.. FindActs(state), Act.Retire],
                 ItemState.Waiting when run.StartAt > clock.GetUtcNow() => [Act.Start, .. FindActs(state)],
                 _ => FindActs(state),

@@ -7,6 +7,7 @@ namespace Catga.Jobs.Operating;
 internal sealed class RunChangeHandler(
     IRunStore store,
     JobWriter writer,
+    RunRules rules,
     JobHistory history,
     ActiveRuns process,
     RepeatedIds repeats,
@@ -168,8 +169,13 @@ internal sealed class RunChangeHandler(
             (RunAction.Stop, JobRunState.Running) => To(run with { Error = JobRun.StopRequested, StackTrace = null }),
             (RunAction.Stop, _) => CatgaError.Conflict($"The run has already ended: its state is {run.State}."),
             (RunAction.Discard, JobRunState.Failed) => new JobChanges { RemovedRuns = [run] },
+            (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) when !rules.MayRetry(run) =>
+                CatgaError.Conflict(
+                    $"The run cannot be retried, because the application got RunFailed<{run.Message}> and may have "
+                    + "compensated for it. Discard the run. If the event only reports failures, add "
+                    + "[Background(AllowsRetryAfterFailureEvent = true)] to the command's handler."),
             (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) =>
-                To(run.WithResult(null) with
+                To(run.WithResult(null).WithHeader(JobRun.FailureEventHeader, null) with
                 {
                     State = JobRunState.Waiting,
                     StartAt = now,

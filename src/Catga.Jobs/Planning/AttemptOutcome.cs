@@ -18,6 +18,10 @@ internal sealed record AttemptOutcome(JobRun Run, AttemptEnd End, string? Error 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Result { get; init; }
 
+    /// <summary>The error that the handler returned; null if it threw an exception or did not fail.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CatgaError? ReturnedError { get; init; }
+
     /// <summary>How long a postponed run waits; null for the usual time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan? Delay { get; init; }

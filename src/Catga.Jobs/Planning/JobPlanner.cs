@@ -76,7 +76,10 @@ internal static class JobPlanner
             },
             NextStep.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
                 counted with { State = JobRunState.Waiting, StartAt = now + delay },
-            _ => counted.WithResult(outcome.Result) with { State = JobRunState.Failed, EndedAt = now },
+            _ => counted.WithResult(outcome.Result) with
+            {
+                State = JobRunState.Failed, EndedAt = now, ReturnedError = outcome.ReturnedError,
+            },
         };
     }
 

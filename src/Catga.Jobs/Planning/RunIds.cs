@@ -47,5 +47,9 @@ internal static class RunIds
     /// <summary>Returns the id by which the inbox tells one run of a job from the others.</summary>
     internal static Guid OfMessage(JobRun run) => Digest($"message {run.Id}");
 
+    /// <summary>Returns the message ID of a failure event. A run can fail again, and its ID can be reused.</summary>
+    internal static Guid OfFailure(JobRun run) => Digest(
+        string.Create(CultureInfo.InvariantCulture, $"failure {OfWork(run)} {run.Version} {run.EndedAt?.UtcTicks}"));
+
     private static Guid Digest(string text) => AttemptIds.Of(Encoding.UTF8.GetBytes(text));
 }

@@ -213,7 +213,7 @@ internal sealed class JobAttempt(
             // A device that disconnects is an ordinary failure, and the next attempt has the same ID.
             _ => target.NeedsOwner ? AttemptEnd.Failed : AttemptEnd.Unknown,
         };
-        return new(run, end, error.ToString());
+        return new(run, end, error.ToString()) { ReturnedError = StoredResults.Shorten(error, LongestStackTrace) };
     }
 
     private ValueTask<bool> EndAsync(ActiveRun active, RunRule rule, object? response)

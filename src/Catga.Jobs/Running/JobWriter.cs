@@ -4,11 +4,41 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Jobs.Running;
 
 /// <summary>Stores many changes together. If one of them is wrong or too large, the others are still stored.</summary>
-internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<JobWriter> logger)
+internal sealed class JobWriter(
+    IRunStore store, JobHistory history, IFailureEvents failureEvents, ILogger<JobWriter> logger)
 {
-    /// <summary>Stores changes.</summary>
-    /// <returns>The runs that are stored, with their new versions.</returns>
+    /// <summary>Stores changes. A run that fails is stored atomically with its failure events.</summary>
+    /// <returns>The runs of the changes that are stored, with their new versions.</returns>
     internal async Task<IReadOnlyList<JobRun>> SaveAsync(JobChanges[] changes, CancellationToken cancellationToken)
+    {
+        if (!Array.Exists(changes, static change => change.Runs.Any(static run => run.State == JobRunState.Failed)))
+            return await SaveTogetherAsync(changes, cancellationToken).ConfigureAwait(false);
+
+        var complete = new JobChanges[changes.Length];
+        for (int index = 0; index < changes.Length; index++)
+            complete[index] = await AddFailureEventsAsync(changes[index], cancellationToken).ConfigureAwait(false);
+        HashSet<Guid> given = [.. changes.SelectMany(change => change.Runs).Select(run => run.Id)];
+        IReadOnlyList<JobRun> saved = await SaveTogetherAsync(complete, cancellationToken).ConfigureAwait(false);
+        return [.. saved.Where(run => given.Contains(run.Id))];
+    }
+
+    private async Task<JobChanges> AddFailureEventsAsync(JobChanges change, CancellationToken cancellationToken)
+    {
+        List<JobRun> runs = [];
+        foreach (JobRun run in change.Runs)
+        {
+            JobRun[] events = run.State == JobRunState.Failed
+                ? await failureEvents.CreateAsync(run, cancellationToken).ConfigureAwait(false)
+                : [];
+            JobRun stored = run with { ReturnedError = null };
+            runs.AddRange([events is [] ? stored : stored.WithHeader(JobRun.FailureEventHeader, "stored"), .. events]);
+        }
+
+        return change with { Runs = runs };
+    }
+
+    private async Task<IReadOnlyList<JobRun>> SaveTogetherAsync(
+        JobChanges[] changes, CancellationToken cancellationToken)
     {
         if (changes.Length == 0)
             return [];
@@ -34,8 +64,8 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
 
         return
         [
-            .. await SaveAsync(changes[..(changes.Length / 2)], cancellationToken).ConfigureAwait(false),
-            .. await SaveAsync(changes[(changes.Length / 2)..], cancellationToken).ConfigureAwait(false),
+            .. await SaveTogetherAsync(changes[..(changes.Length / 2)], cancellationToken).ConfigureAwait(false),
+            .. await SaveTogetherAsync(changes[(changes.Length / 2)..], cancellationToken).ConfigureAwait(false),
         ];
     }
 
@@ -134,7 +164,7 @@ internal sealed class JobWriter(IRunStore store, JobHistory history, ILogger<Job
 
         JobRun[] rest = [.. change.Runs.Where(run => run.Version > 0 || stored.All(other => other.Id != run.Id))];
         return rest.Length < change.Runs.Count
-            ? await SaveAsync([change with { Runs = rest }], cancellationToken).ConfigureAwait(false)
+            ? await SaveTogetherAsync([change with { Runs = rest }], cancellationToken).ConfigureAwait(false)
             : [];
     }
 

@@ -59,6 +59,9 @@ internal sealed class RunRules(
     /// <summary>The attempts and pauses of a run in a queue. A leader can lack the handler of a newer node.</summary>
     internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;
 
+    /// <summary>Whether an operator may retry a failed run.</summary>
+    internal bool MayRetry(JobRun run) => !run.HasFailureEvent || SettingsOf(run).AllowsRetryAfterFailureEvent;
+
     internal AttemptPolicy PolicyOf(JobRun run)
     {
         BackgroundAttribute settings = SettingsOf(run);

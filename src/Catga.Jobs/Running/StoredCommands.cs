@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
@@ -63,14 +64,30 @@ internal sealed class StoredCommands(
             MessageEnvelope envelope = RunMessages.Read(run, content);
             if (!registry.TryGetType(envelope.Name, out _))
                 envelope = envelope with { Name = MessageNames.Of(target.Type) };
+
+            // A failure event must not compensate for a command whose members have lost their values.
+            if (FailureEventNames.FindCommand(target.Type) is { } failed)
+            {
+                JsonElement original = JsonElement.Parse(content).GetProperty(FailureEventNames.Command);
+                _ = Deserialize(MessageNames.Of(failed), failed, Encoding.UTF8.GetBytes(original.GetRawText()));
+            }
+
             return ofBus is null || RunMessages.OriginOf(run) == CommandContext.OutboxOrigin
                 ? reader.Read(envelope)
                 : ofBus.Read(envelope);
         }
 
-        object command = serializer.Deserialize(content, target.Type);
-        JsonTypeInfo contract = options.Value.Json.GetTypeInfo(target.Type);
-        byte[] again = run.Content == "{}" ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
+        object command = Deserialize(target.Name, target.Type, content);
+        return run.Job.Length > 0 && target.IsHandledOnce
+            ? WithOwnId(run, command, options.Value.Json.GetTypeInfo(target.Type))
+            : command;
+    }
+
+    private object Deserialize(string name, Type type, byte[] content)
+    {
+        object command = serializer.Deserialize(content, type);
+        JsonTypeInfo contract = options.Value.Json.GetTypeInfo(type);
+        byte[] again = "{}"u8.SequenceEqual(content) ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
         if (jobs.Value.RefusesRenamedMembers != false && !again.AsSpan().SequenceEqual(content)
             && RenamedMembers.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
         {
@@ -81,11 +98,11 @@ internal sealed class StoredCommands(
                 throw new JsonException(renamed);
             }
 
-            if (_warned.TryAdd($"{target.Name} {renamed}", true))
-                JobLog.MayBeRenamed(logger, target.Name, renamed);
+            if (_warned.TryAdd($"{name} {renamed}", true))
+                JobLog.MayBeRenamed(logger, name, renamed);
         }
 
-        return run.Job.Length > 0 && target.IsHandledOnce ? WithOwnId(run, command, contract) : command;
+        return command;
     }
 
     // All runs of a job have the same content, so the inbox would take all but the first one for repeats.

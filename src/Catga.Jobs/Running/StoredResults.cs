@@ -46,6 +46,12 @@ internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, 
         return $"{Lost} {reason}";
     }
 
+    /// <summary>Drops the details and cuts the message if the JSON of an error exceeds a size.</summary>
+    internal static CatgaError Shorten(CatgaError error, int maxBytes) =>
+        LimitedJson.Write(error, ErrorJson.Default.CatgaError, maxBytes) is not null
+            ? error
+            : new(error.Code, Texts.Cut(error.Message, LongestMessage));
+
     /// <summary>Returns what the caller of <see cref="IJobScheduler.GetResultAsync"/> gets.</summary>
     internal CatgaResult<TResponse> Read<TResponse>(RunOutcome run) => (run.State, run.Result?.Split(' ', 2)) switch
     {

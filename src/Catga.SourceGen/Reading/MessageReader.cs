@@ -17,10 +17,11 @@ internal static class MessageReader
     /// Determines the name outside the process. The library's MessageNames must give the same result at run time.
     /// </summary>
     internal static string WireName(INamedTypeSymbol message) =>
-        message.GetAttributes()
-            .FirstOrDefault(each => each.AttributeClass.Is(Names.MessageNameAttribute))
-            ?.ConstructorArguments.FirstOrDefault().Value as string
-        ?? DefaultName(message);
+        message.OriginalDefinition.Is(Names.RunFailed) && message.TypeArguments[0] is INamedTypeSymbol command
+            ? $"RunFailed<{WireName(command)}>"
+            : message.GetAttributes()
+                .FirstOrDefault(each => each.AttributeClass.Is(Names.MessageNameAttribute))
+                ?.ConstructorArguments.FirstOrDefault().Value as string ?? DefaultName(message);
 
     /// <summary>The base types and interfaces of a notification that are also notifications.</summary>
     internal static EquatableArray<string> NotificationBases(INamedTypeSymbol notification) =>

@@ -14,6 +14,7 @@ internal static class Names
     internal const string PipelineBehaviorAttribute = "Catga.PipelineBehaviorAttribute";
     internal const string LifetimeAttribute = "Catga.LifetimeAttribute";
     internal const string HandlerOrderAttribute = "Catga.HandlerOrderAttribute";
+    internal const string RunFailed = "Catga.RunFailed`1";
     internal const string MessageNameAttribute = "Catga.MessageNameAttribute";
     internal const string NotRegisteredAttribute = "Catga.NotRegisteredAttribute";
     internal const string Outbox = "Catga.Outbox.IOutbox";

@@ -51,7 +51,7 @@ internal sealed class EventTargets(
     /// Whether each node gets the event. A transaction, which takes effect once, is then never the default.
     /// </param>
     internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
-        (eventType, defaults.EventsGetTransactions && !isForEachNode),
+        (eventType, !isForEachNode && (defaults.EventsGetTransactions || eventType.IsAssignableTo(typeof(IRunFailed)))),
         static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
     /// <summary>Lists the named event's handlers; none if this process does not know the event.</summary>

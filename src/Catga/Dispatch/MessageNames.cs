@@ -7,12 +7,14 @@ namespace Catga.Dispatch;
 /// </summary>
 internal static class MessageNames
 {
-    internal static string Of(Type messageType) =>
-        messageType.GetCustomAttribute<MessageNameAttribute>()?.Name ?? FullName(messageType);
+    internal static string Of(Type messageType) => FailureEventNames.FindCommand(messageType) is { } command
+        ? FailureEventNames.Of(Of(command))
+        : messageType.GetCustomAttribute<MessageNameAttribute>()?.Name ?? FullName(messageType);
 
     /// <summary>The former names, with the oldest first. They can include the current one.</summary>
-    internal static string[] FormerOf(Type messageType) =>
-        messageType.GetCustomAttribute<MessageNameAttribute>()?.FormerNames ?? [];
+    internal static string[] FormerOf(Type messageType) => FailureEventNames.FindCommand(messageType) is { } command
+        ? Array.ConvertAll(FormerOf(command), FailureEventNames.Of)
+        : messageType.GetCustomAttribute<MessageNameAttribute>()?.FormerNames ?? [];
 
     /// <summary>The name in recorded replies. It is the oldest one, which all releases of a program know.</summary>
     internal static string RecordedOf(Type messageType) => FormerOf(messageType).FirstOrDefault() ?? Of(messageType);

@@ -18,6 +18,9 @@ public sealed record JobRun
     /// <summary>The header that stores the result of a run. Applications never see it.</summary>
     internal const string ResultHeader = "catga-run-result";
 
+    /// <summary>The header of a failed run whose failure event is stored.</summary>
+    internal const string FailureEventHeader = "catga-run-failure-event";
+
     /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }
 
@@ -131,6 +134,13 @@ public sealed record JobRun
     [JsonIgnore]
     public bool IsStopping => State == JobRunState.Running && Error == StopRequested;
 
+    /// <summary>Whether the run has failed, and Catga stored a <see cref="RunFailed{TCommand}"/> for it.</summary>
+    [JsonIgnore]
+    public bool HasFailureEvent => Headers?.ContainsKey(FailureEventHeader) == true;
+
+    /// <summary>The error that the last attempt returned, for the failure event. It is never stored.</summary>
+    internal CatgaError? ReturnedError { get; init; }
+
     /// <summary>Whether the run delivers a message of the outbox or of a bus.</summary>
     internal bool IsDelivery => Headers?.ContainsKey(MessageIdHeader) == true;
 
@@ -160,16 +170,19 @@ public sealed record JobRun
         this with { State = JobRunState.Running, Starts = Starts + 1, Worker = worker, Node = node, BeganAt = now };
 
     /// <summary>Replaces the result, or removes it if the argument is null.</summary>
-    internal JobRun WithResult(string? result)
+    internal JobRun WithResult(string? result) => WithHeader(ResultHeader, result);
+
+    /// <summary>Replaces a header, or removes it if the value is null.</summary>
+    internal JobRun WithHeader(string name, string? value)
     {
-        if (result == Result)
+        if (value == Headers?.GetValueOrDefault(name))
             return this;
 
         Dictionary<string, string> headers = Headers?.ToDictionary() ?? [];
-        if (result is null)
-            headers.Remove(ResultHeader);
+        if (value is null)
+            headers.Remove(name);
         else
-            headers[ResultHeader] = result;
+            headers[name] = value;
         return this with { Headers = headers.Count == 0 ? null : headers };
     }
 }

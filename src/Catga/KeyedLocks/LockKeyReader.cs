@@ -28,6 +28,7 @@ internal sealed class LockKeyReader(PropertyInfo member)
     {
         string name = handler.Find<OneAtATimeAttribute>()?.Member ?? throw new InvalidOperationException(
             $"{handler.Type.Name} does not specify a key. Add [OneAtATime] to it.");
+        message = FailureEventNames.FindCommand(message) ?? message;
         foreach (Type type in (Type[])[message, .. message.GetInterfaces()])
         {
             if (Array.Find(type.GetProperties(), each => each.Name == name && each.CanRead) is { } found)
@@ -40,7 +41,7 @@ internal sealed class LockKeyReader(PropertyInfo member)
     }
 
     // Many databases ignore case in their keys. To let too many handlers wait is harmless, unlike the opposite.
-    internal string Read(object message) => member.GetValue(message) switch
+    internal string Read(object message) => member.GetValue((message as IRunFailed)?.Command ?? message) switch
     {
         decimal number => number.ToString("0.############################", CultureInfo.InvariantCulture),
         DateTimeOffset time => time.UtcDateTime.ToString(CultureInfo.InvariantCulture),

@@ -1,0 +1,48 @@
+using Catga.Dispatch;
+using Catga.Jobs.Running;
+using Catga.Messaging;
+using Catga.Starting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Refuses the handlers of <see cref="RunFailed{TCommand}"/> that Catga cannot serve.</summary>
+internal sealed class FailureEventCheck(IServiceProvider services) : IStartCheck
+{
+    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    {
+        foreach (Route route in services.GetRequiredService<RouteCatalog>().Routes.DistinctBy(each => each.MessageType))
+        {
+            if (FailureEventNames.FindCommand(route.MessageType) is { } command
+                && FindMistake(route.MessageType, command) is { } mistake)
+            {
+                report.Refuse($"The handler of RunFailed<{TypeNames.Of(command)}> cannot be used. {mistake}");
+            }
+        }
+
+        return default;
+    }
+
+    private string? FindMistake(Type failure, Type command)
+    {
+        if (command.IsAbstract || command == typeof(object) || command.IsAssignableTo(typeof(INotification)))
+        {
+            return "Catga sends this event only for the exact type of a command. To learn that an event handler has "
+                + "failed, let it enqueue a command that does the work.";
+        }
+
+        MessageSerializerOptions messages = services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value;
+        if (!messages.Json.TryGetTypeInfo(failure, out _))
+        {
+            return "The JSON options do not contain the event. Add it to a JsonSerializerContext in "
+                + "MessageSerializerOptions.Json.TypeInfoResolverChain.";
+        }
+
+        // The table of runs outside queues has no column for the mark that prevents a manual retry.
+        return services.GetRequiredService<IRunStore>().WhyNoQueues
+            ?? (services.GetRequiredService<RunRules>().Find(MessageNames.Of(command)) is { IsQueued: false } rule
+                ? $"Add [Background] to {TypeNames.Of(rule.Target.HandlerType)}, or set Catga:Defaults to 2."
+                : null);
+    }
+}
