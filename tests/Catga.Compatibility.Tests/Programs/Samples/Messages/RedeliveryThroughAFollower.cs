@@ -1,0 +1,106 @@
+// Each origin repeats a command as it did in the release, through a follower that shares the leader's database.
+// Release: f72347e
+// Uses: Ledger
+// Uses: Cases
+// Uses: Redeliveries
+using Catga.Cluster;
+using Catga.Cluster.DependencyInjection;
+
+// The first attempt:                 success throws  503     409     custom  permanent
+const string Version2 = """
+    client, transaction               new     new     new     new     new     new
+    custom source, transaction        stored  same    same    same    same    same
+    broker, transaction               stored  same    same    same    same    same
+    queue, transaction                stored  new     new     new     new!    new!
+    delayed, transaction              stored  new     new     new     new!    new!
+    client, no transaction            new     new     new     new     new     new
+    custom source, no transaction     stored  stored  stored  stored  stored  stored
+    broker, no transaction            stored  new     new     new     new     new
+    queue, no transaction             stored  new     new     new     new!    new!
+    delayed, no transaction           stored  new     new     new     new!    new!
+    client, IIdentified               stored  same    same    stored  stored  stored
+    custom source, IIdentified        stored  same    same    stored  stored  stored
+    broker, IIdentified               stored  same    same    same    same    same
+    queue, IIdentified                stored  new     new     new     new!    new!
+    delayed, IIdentified              stored  new     new     new     new!    new!
+    client, owner, transaction        new     new     new     new     new     new
+    custom source, owner, transaction stored  same    same    same    same    same
+    broker, owner, transaction        stored  same    same    same    same    same
+    queue, owner, transaction         stored  same    same    same    same!   same!
+    delayed, owner, transaction       stored  same    same    same    same!   same!
+    client, owner, none               new     new     new     new     new     new
+    custom source, owner, none        stored  same    same    stored  stored  stored
+    broker, owner, none               stored  new     new     new     new     new
+    queue, owner, none                stored  same    same    same    same!   same!
+    delayed, owner, none              stored  same    same    same    same!   same!
+    event, transaction                stored  same    same    same    same    same
+    event, no transaction             new     new     new     new     new     new
+    queued event, transaction         stored  same    same    same    same    same!
+    """;
+const string Version1 = """
+    delayed, transaction              stored  new     new     new     new     new!
+    delayed, no transaction           stored  new     new     new     new     new!
+    delayed, IIdentified              stored  new     new     new     new     new!
+    delayed, owner, transaction       stored  same    same    same    same    same!
+    delayed, owner, none              stored  same    same    same    same    same!
+    """;
+
+using Cases cases = new();
+foreach (int defaults in (int[])[1, 2])
+    await cases.RunAsync($"Version {defaults}", () => CheckAsync(defaults));
+
+async Task CheckAsync(int defaults)
+{
+    (Attempts attempts, string database) = ([], await NewPostgresAsync());
+    WebApplication leader = await LaunchAsync();
+    await UntilAsync("a leader", () => leader.Services.GetRequiredService<IClusterCoordinator>().IsLeader);
+    WebApplication follower = await LaunchAsync();
+    await using KeyClaim claim = await leader.Services.GetRequiredService<IKeyClaims<Device>>().ClaimAsync("east", new());
+    Redeliveries table = new(follower, attempts);
+    table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
+    table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
+    table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
+    table.AddCommand("owner, transaction", (id, outcome) => new StoredForOwner(id, outcome, "east"));
+    table.AddCommand("owner, none", (id, outcome) => new PlainForOwner(id, outcome, "east"));
+    table.AddEvents();
+    Redeliveries.Check(await table.ReadAsync(), defaults, Version2, Version1);
+
+    Task<WebApplication> LaunchAsync()
+    {
+        WebApplicationBuilder builder = CreateNodeBuilder("Cluster:Lease=00:01:00", $"Catga:Defaults={defaults}");
+        builder.Logging.AddFilter("Microsoft", LogLevel.None);
+        builder.Services.AddSingleton(attempts).AddSingleton<Steps>().AddSingleton<Heard>()
+            .AddDbContext<Ledger>(options => Ledger.Connect(options, database));
+        builder.Services.AddCatga().UseDatabase<Ledger>().UseLeader();
+        builder.Services.AddKeyClaims<Device>().AddMessageReceiver();
+        return StartAsync<Ledger>(builder.Build());
+    }
+}
+
+[ForwardToLeader]
+partial class StoredHandler;
+
+[ForwardToLeader]
+partial class PlainHandler;
+
+class Device;
+
+[FromBus]
+record StoredForOwner(Guid MessageId, string Outcome, string Key) : Case(MessageId, Outcome), ICommand;
+
+[FromBus]
+record PlainForOwner(Guid MessageId, string Outcome, string Key) : Case(MessageId, Outcome), ICommand;
+
+[ForwardToOwner<Device>(nameof(StoredForOwner.Key))]
+[Transactional]
+class StoredForOwnerHandler(Steps steps) : IRequestHandler<StoredForOwner>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(StoredForOwner command, CancellationToken cancellationToken) => steps.RunAsync(command);
+}
+
+[ForwardToOwner<Device>(nameof(PlainForOwner.Key))]
+[NotTransactional]
+class PlainForOwnerHandler(Steps steps) : IRequestHandler<PlainForOwner>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(PlainForOwner command, CancellationToken cancellationToken) => steps.RunAsync(command);
+}
