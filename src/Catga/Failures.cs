@@ -29,13 +29,6 @@ internal static class Failures
     /// <summary>Returns the name of a class without its namespace and the number of its type parameters.</summary>
     internal static string ShortName(Type type) => type.Name.Split('`')[0];
 
-    /// <summary>Whether each handler that has failed says that no retry can help.</summary>
-    internal static bool IsPermanent(Exception thrown) => thrown switch
-    {
-        AggregateException several => several.InnerExceptions.Count > 0 && several.InnerExceptions.All(IsPermanent),
-        _ => thrown is CatgaException { Error.Code: CatgaErrorCodes.Permanent },
-    };
-
     private static string Explain(Exception thrown) => thrown switch
     {
         AggregateException several => string.Join("; ", several.Flatten().InnerExceptions.Select(Describe)),

@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Jobs.Planning;
+using Catga.Redelivery;
 
 namespace Catga.Jobs.Tests;
 
@@ -140,8 +141,10 @@ public sealed class JobPlannerTests
     {
         JobRun run = Plan(Nightly, Three)!.Runs[0] with { State = JobRunState.Running, Starts = 1 };
 
-        Assert.Equal(RunIds.OfCommand(run), RunIds.OfCommand(JobPlanner.Repeat(run, "crash", Three)));
-        Assert.NotEqual(RunIds.OfCommand(run), RunIds.OfCommand(Fail(run, "no", null, Three)));
+        Assert.Equal(IdOf(run), IdOf(JobPlanner.Repeat(run, "crash", Three)));
+        Assert.NotEqual(IdOf(run), IdOf(Fail(run, "no", null, Three)));
+
+        static Guid IdOf(JobRun run) => RedeliveryPolicy.Queue.IdOf(run.Id, run.Failures, hasTransaction: true);
     }
 
     [Fact]

@@ -1,7 +1,6 @@
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
-using Catga.Inbox;
 using Catga.Starting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -48,7 +47,7 @@ internal sealed class CommandAttempt<TResponse>(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
         parts.Current.Enter(work);
-        _key = command?.Recording is { } recording && (Commit.EndRun is null || command.KeepsReply)
+        _key = command?.FindRecording(endsRun: Commit.EndRun is not null) is { } recording
             ? ReplyKey.Of(recording)
             : null;
         CatgaResult<TResponse> result = default;
@@ -185,13 +184,8 @@ internal sealed class CommandAttempt<TResponse>(
         CatgaResult<TResponse> result, CatgaError error, CancellationToken cancellationToken)
     {
         await work.Replies.StoreRefusalAsync(result, cancellationToken).ConfigureAwait(false);
-
-        // A run repeats its command for an owner with the same ID, and must reach the handler again.
-        if (_key is null || command is not { Recording.MayHaveRun: true, HasCertainAnswer: false }
-            || !FinalReplies.Contains(error) || command.Context.IsDelivery)
-        {
+        if (_key is null || command is not { HasCertainAnswer: false } || !command.RecordsError(error))
             return result;
-        }
 
         // An earlier attempt can still run on the former leader. It must find this refusal, unless it was faster.
         ReplyRow? earlier = await parts.Replies

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Catga.Background;
-using Catga.Inbox;
 using Catga.Jobs.Queues;
+using Catga.Redelivery;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Catga.Cluster.Receiving;
+using Catga.Redelivery;
 
 namespace Catga.Jobs.Planning;
 
@@ -34,15 +34,6 @@ internal static class RunIds
     /// <summary>Returns the id of the run that is due at this time.</summary>
     internal static Guid Of(string job, DateTimeOffset due) =>
         Digest(string.Create(CultureInfo.InvariantCulture, $"{due.UtcTicks} {job}"));
-
-    /// <summary>
-    /// Returns the id under which the command of a run is sent. After a crash, the same attempt is repeated with the
-    /// same id, so that it takes effect once. After a failure, a new attempt needs another id, because the failure is
-    /// recorded as the answer to the first one.
-    /// </summary>
-    internal static Guid OfCommand(JobRun run) => run.Failures == 0
-        ? OfWork(run)
-        : Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Failures} {OfWork(run)}"));
 
     /// <summary>Returns the id by which the inbox tells one run of a job from the others.</summary>
     internal static Guid OfMessage(JobRun run) => Digest($"message {run.Id}");

@@ -1,7 +1,7 @@
 using System.Text;
-using Catga.Cluster.Receiving;
 using Catga.Delivering;
 using Catga.Messaging;
+using Catga.Redelivery;
 
 namespace Catga.Jobs.Planning;
 

@@ -3,9 +3,9 @@ using System.Text;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Execution;
-using Catga.Inbox;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -129,18 +129,19 @@ internal sealed class JobAttempt(
     {
         (JobRun run, CommandTarget target) = (active.Run, rule.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
+        RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
         CatgaResult<object?>? answer = null;
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, commands.Describe(run, rule, content), content)
+            new(target, commands.Describe(run, rule, policy, content), content)
             {
                 Leadership = leadership,
-                RecordedSince = run.IsDelivery ? long.MaxValue : run.CommitIndex,
+                Policy = policy,
+                History = run.IsDelivery ? ReplyHistory.Retained : new ReplyHistory(run.CommitIndex),
                 MayHaveRun = !run.IsDelivery && run.Starts - run.Failures > 1,
                 Run = active,
                 EndRun = run.Queue is not null || store.CanEndInTransaction(run)
                     ? response => EndAsync(active, rule, response)
                     : null,
-                KeepsReply = run.Queue is null || run.IsDelivery,
             },
             async (services, token) =>
             {
@@ -149,12 +150,8 @@ internal sealed class JobAttempt(
                 CatgaResult<object?> result =
                     await target.SendAsync(services, commands.Read(run, target, content), token).ConfigureAwait(false);
                 answer = result;
-                if (!active.IsCommitting && (run.Queue is not null || !target.IsTransactional))
-                {
-                    // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
-                    RequireFinished(rule, active.Cancelled.IsCancellationRequested ? active.Cancelled : token);
-                }
-
+                if (!active.IsCommitting)
+                    RequireFinished(active, target, isCommitting: false);
                 return result;
             },
             active.Cancelled).ConfigureAwait(false);
@@ -179,17 +176,25 @@ internal sealed class JobAttempt(
     }
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.
-    private static void RequireFinished(RunRule rule, CancellationToken cancellationToken)
+    private void RequireFinished(ActiveRun active, CommandTarget target, bool isCommitting)
     {
-        if (cancellationToken.IsCancellationRequested && TokenUse.MayRead(rule.Target))
-            throw new OperationCanceledException(cancellationToken);
+        // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
+        bool isStopped = active.Cancelled.IsCancellationRequested;
+        CancellationToken token = isStopped ? active.Cancelled : active.OfHandler!.Value;
+        LateSuccess success = new(target.IsTransactional, isCommitting, isStopped);
+        if (token.IsCancellationRequested && TokenUse.MayRead(target)
+            && !rules.RedeliveryOf(active.Run, target).Accepts(success, defaults.RefusesLateSuccesses))
+        {
+            throw new OperationCanceledException(token);
+        }
     }
 
     private AttemptOutcome Describe(JobRun run, CommandTarget target, CommandOutcome<object?> outcome, CatgaError error)
     {
+        RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
         if (outcome.Exception is { } failure)
         {
-            AttemptEnd thrown = Failures.IsPermanent(failure) ? AttemptEnd.Refused : AttemptEnd.Failed;
+            AttemptEnd thrown = policy.IsFinal(failure) ? AttemptEnd.Refused : AttemptEnd.Failed;
 
             // If a behavior has thrown after the commit, only an attempt with the same id gets the recorded answer.
             return new(run, outcome.IsCertain ? AttemptEnd.Unknown : thrown, error.Message)
@@ -199,14 +204,9 @@ internal sealed class JobAttempt(
         }
 
         JobLog.ReturnedError(logger, run.Message, run.Id, Texts.Cut(error.ToString(), LongestError));
-
-        // A conflict, or the exception of a handler on another node, says nothing about the next attempt.
-        bool isFinal = error.Code == CatgaErrorCodes.Permanent
-            || ((run.Queue is not null || defaults.TreatsRunsAlike) && FinalReplies.Contains(error)
-                && error.Code is not (CatgaErrorCodes.Conflict or CatgaErrorCodes.HandlerFailed));
         AttemptEnd end = outcome.End switch
         {
-            CommandEnd.Answered when isFinal => AttemptEnd.Refused,
+            CommandEnd.Answered when policy.IsFinal(error) => AttemptEnd.Refused,
             CommandEnd.TimedOut when outcome.IsCertain => AttemptEnd.Unknown,
             CommandEnd.Answered or CommandEnd.TimedOut => AttemptEnd.Failed,
 
@@ -218,10 +218,7 @@ internal sealed class JobAttempt(
 
     private ValueTask<bool> EndAsync(ActiveRun active, RunRule rule, object? response)
     {
-        // An older handler can use its time limit as a budget, and commit what it has done until then.
-        RequireFinished(rule, active.Cancelled);
-        if (defaults.RefusesLateSuccesses)
-            RequireFinished(rule, active.OfHandler!.Value);
+        RequireFinished(active, rule.Target, isCommitting: true);
         string? result = results.Write(active.Run, rule, CatgaResult<object?>.Success(response));
         (active.IsCommitting, active.Handover) = (true, successors.Offer(active, rule));
         return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow(), result), active.Handover);

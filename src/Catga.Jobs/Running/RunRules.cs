@@ -5,6 +5,7 @@ using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.KeyedLocks;
+using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Running;
@@ -58,6 +59,14 @@ internal sealed class RunRules(
 
     /// <summary>The attempts and pauses of a run in a queue. A leader can lack the handler of a newer node.</summary>
     internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;
+
+    internal RedeliveryPolicy RedeliveryOf(JobRun run, CommandTarget target)
+    {
+        RedeliveryPolicy queued = run.IsDelivery ? RedeliveryPolicy.QueuedMessage
+            : target.NeedsOwner ? RedeliveryPolicy.QueueForOwner
+            : RedeliveryPolicy.Queue;
+        return run.Queue is null ? queued.OutsideQueue(defaults.TreatsRunsAlike) : queued;
+    }
 
     /// <summary>Whether an operator may retry a failed run.</summary>
     internal bool MayRetry(JobRun run) => !run.HasFailureEvent || SettingsOf(run).AllowsRetryAfterFailureEvent;

@@ -9,6 +9,7 @@ using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -29,13 +30,12 @@ internal sealed class StoredCommands(
     private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
 
     /// <summary>Returns what the handler learns of its command. A message has the id that it has come with.</summary>
-    internal CommandContext Describe(JobRun run, RunRule rule, byte[] content)
+    internal CommandContext Describe(JobRun run, RunRule rule, RedeliveryPolicy policy, byte[] content)
     {
         MessageEnvelope? envelope = run.IsDelivery ? RunMessages.Read(run, content) : null;
         return new()
         {
-            // A failed attempt may have committed on an owner, which records no failures of runs.
-            CommandId = envelope?.Id ?? (rule.Target.NeedsOwner ? RunIds.OfWork(run) : RunIds.OfCommand(run)),
+            CommandId = policy.IdOf(envelope?.Id ?? RunIds.OfWork(run), run.Failures, rule.Target.IsTransactional),
             Timeout = rule.Settings.TimeLimitSeconds > 0
                 ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
                 : Timeout.InfiniteTimeSpan,

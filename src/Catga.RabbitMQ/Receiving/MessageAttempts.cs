@@ -1,6 +1,7 @@
 using Catga.Background;
 using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
+using Catga.Redelivery;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
 
@@ -139,7 +140,7 @@ internal sealed record Failure(MessageEnvelope Envelope, Exception Cause, bool W
 
     /// <summary>Says whether another attempt can help.</summary>
     internal AttemptEnd End =>
-        Cause is UndeliverableMessageException { IsUnknown: false } || Failures.IsPermanent(Cause)
+        Cause is UndeliverableMessageException { IsUnknown: false } || RedeliveryPolicy.Broker.IsFinal(Cause)
             ? AttemptEnd.Refused
             : AttemptEnd.Failed;
 

@@ -1,6 +1,5 @@
 using Catga.Cluster;
 using Catga.Execution;
-using Catga.Inbox;
 using Catga.Outbox;
 using Catga.Starting;
 using Catga.Store.Inboxes;
@@ -96,7 +95,7 @@ internal sealed class HandlerTransactions(
             cancellationToken).ConfigureAwait(false);
         if (ReferenceEquals(result.Error, handlerError))
         {
-            if (IsFinal(result.FindError(command.MessageType), mayHaveRun))
+            if (IsFinal(command, result.FindError(command.MessageType)))
                 command.Reach(CommandProgress.Answered);
             return result;
         }
@@ -142,28 +141,24 @@ internal sealed class HandlerTransactions(
             return refusal;
 
         CatgaResult<TResponse> answer = await HandleAsync().ConfigureAwait(false);
-        if (IsFinal(answer.FindError(command.MessageType), recording.MayHaveRun))
+        if (IsFinal(command, answer.FindError(command.MessageType)))
             transaction.RecordCommand(Write(recording, key, answer), recording.MayHaveRun || recording.IsOfEvent);
         return answer;
     }
 
     private static CommandRecording? RecordingOf(RunningCommand command) =>
-        command.EndRun is null || command.KeepsReply ? command.Recording : null;
+        command.FindRecording(endsRun: command.EndRun is not null);
 
     /// <summary>Whether every attempt must get this answer.</summary>
-    /// <remarks>
-    /// An error changes nothing, so the command can run again. But if an earlier attempt may still run, it must find
-    /// this error.
-    /// </remarks>
-    private static bool IsFinal(CatgaError? error, bool mayHaveRun) =>
-        error is null || (mayHaveRun && FinalReplies.Contains(error));
+    private static bool IsFinal(RunningCommand command, CatgaError? error) =>
+        error is null || (RecordingOf(command) is not null && command.RecordsError(error));
 
     /// <summary>
     /// Returns an error if it is not certain whether an earlier attempt has run, because its reply may be removed.
     /// </summary>
     private CatgaError? FindRefusal(RunningCommand command, CommandRecording recording, byte[] key, StoreState state)
     {
-        if (ReplyTable.Commands.FindLastRemoval(state) <= recording.Since
+        if (!recording.History.MayBeIncomplete(ReplyTable.Commands.FindLastRemoval(state))
             || ReplyTable.FindHandled(key, state, log.Time) is not null)
         {
             return null;

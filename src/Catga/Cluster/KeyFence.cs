@@ -54,7 +54,7 @@ internal sealed record KeyFence(string Task, string Key, long Token)
     {
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {
-            [Inbox.FinalReplies.FormerHolder] = [Key],
+            [Redelivery.FinalReplies.FormerHolder] = [Key],
         },
     };
 }

@@ -5,6 +5,7 @@ using Catga.Cluster;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -200,9 +201,8 @@ internal sealed class EventDeliveries(
     private async ValueTask<Exception?> SendAsync(
         ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
     {
-        // Without a transaction, the leader would remember a failure as the answer to the id.
-        CommandContext context = arrived.Describe(
-            target.IsTransactional ? arrived.Envelope.Id : Guid.CreateVersion7(clock.GetUtcNow()));
+        CommandContext context = arrived.Describe(RedeliveryPolicy.Event.IdOf(
+            arrived.Envelope.Id, arrived.Delivery.FailedAttempts, target.IsTransactional, clock.GetUtcNow()));
         if (target.NeedsLeader)
         {
             TimeSpan timeout = context.Timeout == Timeout.InfiniteTimeSpan ? relay.Value.Timeout : context.Timeout;
@@ -214,7 +214,7 @@ internal sealed class EventDeliveries(
 
         // The limit of the delivery covers all handlers.
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, context, arrived.Envelope.Payload.Span) { RecordedSince = 0, HasOwnLimit = false },
+            new(target, context, arrived.Envelope.Payload.Span) { History = ReplyHistory.Whole, HasOwnLimit = false },
             (scope, token) => target.SendAsync(scope, arrived.Event, token),
             cancellationToken).ConfigureAwait(false);
         return outcome.Exception ?? (outcome.Result.Error is { } error ? new CatgaException(error) : null);

@@ -4,6 +4,7 @@ using Catga.Cluster;
 using Catga.Cluster.Receiving;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Delivering;
@@ -141,11 +142,7 @@ internal sealed class MessageReceiver(
         if (delivery.Progress?.Succeeded.Contains(command.RecordedName) == true)
             return Unit.Value;
 
-        // A transaction records only successes, so that the next attempt runs. Without one, a node of a cluster also
-        // remembers the failure as the answer to this id.
-        Guid id = command.IsTransactional || delivery.FailedAttempts == 0
-            ? envelope.Id
-            : AttemptIds.Of(envelope.Id, delivery.FailedAttempts);
+        Guid id = RedeliveryPolicy.Broker.IdOf(envelope.Id, delivery.FailedAttempts, command.IsTransactional);
         long start = Stopwatch.GetTimestamp();
         CatgaError? error;
         try

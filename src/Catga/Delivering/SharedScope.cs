@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Delivering;
@@ -30,7 +31,7 @@ internal sealed class SharedScope(
             // What a hook makes ambient, such as the culture, ends with this method.
             commands.Headers = ContextHeaders.Restore(scope, arrived.Headers, arrived.Envelope);
             await target.CallAsync(scope, arrived.Event, cancellationToken).ConfigureAwait(false);
-            services.GetRequiredService<LateSuccesses>().Check(target, cancellationToken);
+            services.GetRequiredService<LateSuccesses>().Check(target, RedeliveryPolicy.Event, cancellationToken);
         }
         catch
         {

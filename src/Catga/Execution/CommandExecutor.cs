@@ -2,6 +2,7 @@ using System.Data.Common;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Execution;
@@ -25,12 +26,15 @@ internal sealed class CommandExecutor(
         CancellationToken cancellationToken)
     {
         CommandContext context = received.Context;
-        CommandRecording? recording = received.RecordedSince is { } since
-            ? new(received.Key, since, received.MayHaveRun, context.IsFirst) { IsOfEvent = received.Target.IsEvent }
+        CommandRecording? recording = received.History is { } history
+            ? new(received.Key, received.Policy, history, received.MayHaveRun, context.IsFirst)
+            {
+                IsOfEvent = received.Target.IsEvent,
+            }
             : null;
         RunningCommand command = new(context, received.Target.Type, received.Leadership, recording)
         {
-            EndRun = received.EndRun, KeepsReply = received.KeepsReply, Owner = received.Owner,
+            EndRun = received.EndRun, Owner = received.Owner,
         };
 
         // The command does not belong to the transaction of the code that has handed it in.
@@ -47,8 +51,8 @@ internal sealed class CommandExecutor(
         using IDisposable? watch = received is { HasOwnLimit: true, Run: null, Context.Envelope: not null }
             ? hung?.Watch(received.Target.HandlerType, context.CommandId, whenHung: null, limit.Token)
             : null;
-        if (late is not null && received is { Run: null, Context.Envelope: not null })
-            command.CheckSuccess = () => late.Check(received.Target, command.SenderLeft);
+        if (late is not null && received.Policy.LateSuccess == LateSuccessRule.Message)
+            command.CheckSuccess = () => late.Check(received.Target, received.Policy, command.SenderLeft);
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();
@@ -155,7 +159,7 @@ internal sealed class CommandExecutor(
     // Any other answer of a former owner stands, because its state ends with it anyway.
     private static bool IsFencedOut(RunningCommand command, CatgaError? error) =>
         error is not null && command is { Owner.IsOver: true, Progress: CommandProgress.InTransaction }
-        && error.Details?.ContainsKey(Inbox.FinalReplies.FormerHolder) == true;
+        && error.Details?.ContainsKey(FinalReplies.FormerHolder) == true;
 
     // No rollback undoes what a handler has done with its owner, such as sending to a device.
     private static CommandOutcome<T> RoleLost<T>(RunningCommand command) =>

@@ -1,4 +1,5 @@
 using Catga.Inbox;
+using Catga.Redelivery;
 
 namespace Catga.Execution;
 
@@ -7,14 +8,14 @@ namespace Catga.Execution;
 /// finds the record and knows that the command has run.
 /// </summary>
 /// <param name="Key">The id of the command, its message and its caller, and a digest of its content.</param>
-/// <param name="Since">
-/// The commit index that the sender knew before its first attempt. Every record of the command has a higher index.
-/// </param>
+/// <param name="Policy">The rules of the command's origin.</param>
+/// <param name="History">Where the reply to an earlier attempt can be.</param>
 /// <param name="MayHaveRun">Whether an earlier attempt may have run, on this leader or on another one.</param>
 /// <param name="IsFirst">
 /// Whether no command before had this id. The record can then be written together with the changes.
 /// </param>
-internal sealed record CommandRecording(InboxKey Key, long Since, bool MayHaveRun, bool IsFirst = false)
+internal sealed record CommandRecording(
+    InboxKey Key, RedeliveryPolicy Policy, ReplyHistory History, bool MayHaveRun, bool IsFirst = false)
 {
     /// <summary>Whether an event is handled. Its success is recorded even if it has changed nothing.</summary>
     internal bool IsOfEvent { get; init; }

@@ -1,3 +1,4 @@
+using Catga.Redelivery;
 using Catga.Starting;
 
 namespace Catga.Execution;
@@ -7,11 +8,11 @@ namespace Catga.Execution;
 internal sealed class LateSuccesses(CoreDefaults defaults, Pitfalls pitfalls)
 {
     /// <summary>Throws if the success counts as a cancellation.</summary>
-    internal void Check(CommandTarget target, CancellationToken cancellationToken)
+    internal void Check(CommandTarget target, RedeliveryPolicy policy, CancellationToken cancellationToken)
     {
         if (!cancellationToken.IsCancellationRequested || !TokenUse.MayRead(target))
             return;
-        if (defaults.RefusesLateSuccesses)
+        if (!policy.Accepts(new(target.IsTransactional), defaults.RefusesLateSuccesses))
             throw new OperationCanceledException(cancellationToken);
 
         pitfalls.Warn(

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Catga.Cluster;
 using Catga.Inbox;
+using Catga.Redelivery;
 
 namespace Catga.Execution;
 
@@ -23,8 +24,13 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
     /// <summary>The ownership under which the command has to run; null if it needs none.</summary>
     internal Ownership? Owner { get; init; }
 
-    /// <summary>The value of <see cref="CommandRecording.Since"/>; null if the answer need not be recorded.</summary>
-    internal long? RecordedSince { get; init; }
+    /// <summary>The rules for repeats. A run sets its own.</summary>
+    internal RedeliveryPolicy Policy { get; init; } = context.Envelope is null ? RedeliveryPolicy.Sender
+        : target.IsEvent ? RedeliveryPolicy.Event
+        : RedeliveryPolicy.Broker;
+
+    /// <summary>Where an earlier reply can be; null if the reply need not be recorded.</summary>
+    internal ReplyHistory? History { get; init; }
 
     /// <summary>Whether the executor watches the time. Otherwise, the origin cancels the command in time.</summary>
     internal bool HasOwnLimit { get; init; } = true;
@@ -37,7 +43,4 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
 
     /// <inheritdoc cref="RunningCommand.EndRun"/>
     internal Func<object?, ValueTask<bool>>? EndRun { get; init; }
-
-    /// <inheritdoc cref="RunningCommand.KeepsReply"/>
-    internal bool KeepsReply { get; init; }
 }

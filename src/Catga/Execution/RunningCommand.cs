@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Redelivery;
 
 namespace Catga.Execution;
 
@@ -41,9 +42,6 @@ internal sealed class RunningCommand(
     /// <summary>Throws if the success of the handler must not be committed; null if each success counts.</summary>
     public Action? CheckSuccess { get; set; }
 
-    /// <summary>Whether the answer is recorded all the same, for processes that do not look at the run.</summary>
-    public bool KeepsReply { get; init; }
-
     /// <summary>Whether the transaction has found that the next leader must run the command.</summary>
     public bool IsWithdrawn { get; private set; }
 
@@ -66,6 +64,15 @@ internal sealed class RunningCommand(
 
     /// <summary>Whether a request of its type is the unanswered command, and not one that its handler sends.</summary>
     public bool Is(object request) => ReferenceEquals(Request ??= request, request) && !HasCertainAnswer;
+
+    /// <summary>Returns what the transaction must record; null if it records no reply.</summary>
+    /// <param name="endsRun">Whether the transaction calls <see cref="EndRun"/>.</param>
+    public CommandRecording? FindRecording(bool endsRun) =>
+        recording?.Policy.RecordsSuccess(endsRun) == true ? recording : null;
+
+    /// <summary>Whether the transaction must record an error as the reply.</summary>
+    public bool RecordsError(CatgaError error) =>
+        RedeliveryPolicy.TransactionRecords(error, recording?.MayHaveRun == true, context.IsDelivery);
 
     public void Reach(CommandProgress progress)
     {

@@ -1,4 +1,5 @@
 using Catga.Dispatch;
+using Catga.Redelivery;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Inbox;
@@ -76,7 +77,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
 
             CatgaResult<TResponse> reply = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
             if (reply.FindError(typeof(TRequest)) is not { } error
-                || (FinalReplies.Contains(error) && keys is not IKnowsDelivery { IsDelivery: true }))
+                || RedeliveryPolicy.InboxRecords(error, keys is IKnowsDelivery { IsDelivery: true }))
             {
                 await store.RecordAsync(key, reply, cancellationToken).ConfigureAwait(false);
                 isRecorded = true;

@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 
@@ -91,7 +92,7 @@ internal sealed class MessagePublisher(
         _streaks.Extend(message.Name);
         int attempts = message.Attempts + 1;
         AttemptEnd end = thrown is BusUnavailableException ? AttemptEnd.Unavailable
-            : Failures.IsPermanent(thrown) ? AttemptEnd.Refused
+            : RedeliveryPolicy.Event.IsFinal(thrown) ? AttemptEnd.Refused
             : AttemptEnd.Failed;
         TimeSpan? retryAfter = Policy.Decide(end, message.Id, message.Attempts).RetryAfter;
         if (logger is not null && retryAfter is { } delay)

@@ -1,5 +1,6 @@
 using Catga.Execution;
 using Catga.Raft.Hosting;
+using Catga.Redelivery;
 using Catga.Store;
 using Catga.Store.State;
 
@@ -229,7 +230,7 @@ public sealed class CommandRepliesTests : IDisposable
 
     private CommandRecording Recording(
         bool mayHaveRun, string digest = Digest, Guid? id = null, long since = 0, string? caller = null) => new(
-            new("shop.sell", id ?? _id) { Caller = caller, Digest = Convert.FromHexString(digest) }, since, mayHaveRun);
+            new("shop.sell", id ?? _id) { Caller = caller, Digest = Convert.FromHexString(digest) }, RedeliveryPolicy.Sender, new(since), mayHaveRun);
 
     private static TestStore Open(Action<StoreOptions>? configure = null) =>
         new(configure: configure, more: services => services.AddSales());

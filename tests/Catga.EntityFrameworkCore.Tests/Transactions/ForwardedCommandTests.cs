@@ -2,6 +2,7 @@ using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Tests.Databases;
 using Catga.Execution;
+using Catga.Redelivery;
 using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -91,5 +92,5 @@ public sealed class ForwardedCommandTests(TestServers servers)
         TestDatabase node, bool mayHaveRun, string digest = "00ff") =>
         node.ReceiveAsync(
             new Work(Guid.NewGuid()),
-            new(new("work", _id) { Digest = Convert.FromHexString(digest) }, Since: 0, mayHaveRun));
+            new(new("work", _id) { Digest = Convert.FromHexString(digest) }, RedeliveryPolicy.Sender, ReplyHistory.Whole, mayHaveRun));
 }

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Text.Json;
 using Catga.Cluster.Forwarding.Values;
 using Catga.Execution;
-using Catga.Inbox;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Catga.Starting;
 
 namespace Catga.Cluster.Forwarding.Receiving;
@@ -164,7 +164,7 @@ internal sealed class ForwardedCommandRunner(
         {
             Leadership = target.NeedsLeader ? status.LeadershipTerm : null,
             Owner = owner,
-            RecordedSince = command.RecordedSince,
+            History = command.RecordedSince is { } since ? new(since) : null,
             MayHaveRun = command.BegunTerm is not null,
         };
         RecordedAnswers answers = owner is not null ? _answersOfOwners
@@ -227,9 +227,9 @@ internal sealed class ForwardedCommandRunner(
         // A queue repeats a failed message with the same ID.
         if (message is IRepeatable || (command.IsDelivery && answer.Outcome == ForwardedOutcome.Failed))
             answers.Withdraw(record, answer);
-        else if (received.RecordedSince is null && command.SendId is not null && !record.IsFinal)
+        else if (received.History is null && command.SendId is not null && !record.IsFinal)
             answers.CompleteSends(record, answer);
-        else if (received.RecordedSince is null)
+        else if (received.History is null)
             answers.Complete(record, answer);
         else if (!received.MayHaveRun || outcome.IsCertain)
             answers.Withdraw(record, answer); // If the command has changed anything, the transaction has recorded it.
@@ -260,7 +260,7 @@ internal sealed class ForwardedCommandRunner(
 
             // If this node has forwarded the command to an owner, the handler's exception arrives as an error.
             CatgaError? error = command.SendId is null ? result.Error : target.FindError(result);
-            record.IsFinal = FinalReplies.Contains(error) && error?.Code != CatgaErrorCodes.HandlerFailed;
+            record.IsFinal = RedeliveryPolicy.IsReusable(error);
 
             // A response can still need the services of its scope while it is written.
             if (!result.IsSuccess)

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -22,7 +23,7 @@ internal sealed class LocalCommandReceiver(
         CommandTarget target = targets.Find(command.GetType()) ?? throw new MissingHandlerException(command.GetType());
         ReadOnlyMemory<byte> content = context.Envelope?.Payload ?? serializer.Serialize(command);
         CommandOutcome<TResponse> outcome = await executor.ExecuteAsync(
-            new(target, context, content.Span) { RecordedSince = 0 },
+            new(target, context, content.Span) { History = ReplyHistory.Whole },
             (services, token) => services.GetRequiredService<ISender>().SendAsync(command, token),
             cancellationToken).ConfigureAwait(false);
 

@@ -19,7 +19,7 @@ internal sealed class MemoryTransactions(Replica replica, MemoryDatabase databas
         command?.Reach(CommandProgress.InTransaction);
         MemoryTransaction transaction = new();
         commands.Context = commands.Context with { Transaction = transaction };
-        (string, Guid)? reply = command is { Recording.Key: var key } && (command.EndRun is null || command.KeepsReply)
+        (string, Guid)? reply = command?.FindRecording(endsRun: command.EndRun is not null) is { Key: var key }
             ? (key.MessageName, key.MessageId)
             : null;
         await replica.TravelAsync(cancellationToken);

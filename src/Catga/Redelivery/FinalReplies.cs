@@ -1,6 +1,6 @@
-namespace Catga.Inbox;
+namespace Catga.Redelivery;
 
-/// <summary>Decides which replies of a handler every repeat of the message gets.</summary>
+/// <summary>Classifies errors for <see cref="RedeliveryPolicy"/>.</summary>
 internal static class FinalReplies
 {
     /// <summary>The detail of an error that refuses the former holder of a key. The next one may succeed.</summary>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace Catga.Cluster.Receiving;
+namespace Catga.Redelivery;
 
 /// <summary>Calculates the ids of repeated attempts. They are the same on every node.</summary>
 internal static class AttemptIds
