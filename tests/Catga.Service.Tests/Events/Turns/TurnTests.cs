@@ -3,6 +3,7 @@ using Catga.Jobs;
 using Catga.Service.Tests.Events.Shop;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;
+using CheckoutNode;
 
 namespace Catga.Service.Tests.Events.Turns;
 
@@ -47,19 +48,19 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
         await one.UntilAsync("the first deadline", () => one.InScopeAsync(scope =>
             scope.GetRequiredService<CheckoutContext>().Checkouts.AnyAsync(each => each.Id == moved && each.PayBefore != null, App.Cancelled)));
         await PublishAsync(other, new OrderAccepted(moved, TimeProvider.System.GetUtcNow()));
-        await one.UntilAsync("the cancellation", async () => (await one.ReadNotesAsync()).Contains($"{moved} cancel"));
+        await one.UntilAsync("the cancellation", async () => (await ReadOutcomesAsync(one)).ContainsKey(moved));
         await PublishAsync(one, new PaymentReceived(moved));
         await WaitForDecisionsAsync(one, [moved], isLate: true);
 
-        ILookup<string, string> decisions = (await one.ReadNotesAsync()).ToLookup(note => note[..36], note => note[37..]);
-        Assert.All(orders[0].Concat(orders[1]), id => Assert.Equal(["ship"], decisions[$"{id}"]));
-        Assert.All(orders[2], id => Assert.Matches("^(ship|cancel refund)$", string.Join(' ', decisions[$"{id}"])));
-        Assert.Equal(["cancel", "refund"], decisions[$"{moved}"]);
+        Dictionary<Guid, string> decisions = await ReadOutcomesAsync(one);
+        Assert.All(orders[0].Concat(orders[1]), id => Assert.Equal("ship", decisions[id]));
+        Assert.All(orders[2], id => Assert.Matches("^(ship|cancel refund)$", decisions[id]));
+        Assert.Equal("cancel refund", decisions[moved]);
         Assert.Empty((await one.InScopeAsync(scope => scope.GetRequiredService<IJobScheduler>()
             .FindRunsAsync(new() { State = JobRunState.Waiting }, App.Cancelled).AsTask())).GetValueOrThrow());
         Assert.DoesNotContain("has failed", one.Log + other.Log);
         TestContext.Current.SendDiagnosticMessage(
-            "{0} of {1} orders at their timeout were shipped", orders[2].Count(id => decisions[$"{id}"].Contains("ship")), Orders);
+            "{0} of {1} orders at their timeout were shipped", orders[2].Count(id => decisions[id] == "ship"), Orders);
     }
 
     [Fact]
@@ -89,6 +90,9 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
     private static Task PublishAsync(App app, params INotification[] messages) =>
         Task.WhenAll(messages.Select(message => app.PublishAsync(message)));
 
+    private static Task<Dictionary<Guid, string>> ReadOutcomesAsync(App app) =>
+        app.InScopeAsync(scope => scope.GetRequiredService<CheckoutContext>().ReadOutcomesAsync(App.Cancelled));
+
     private static Task WaitForDecisionsAsync(App app, Guid[] orders, bool isLate) => app.UntilAsync(
         "all decisions",
         () => app.InScopeAsync(async scope =>
@@ -96,7 +100,7 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
             CheckoutContext shop = scope.GetRequiredService<CheckoutContext>();
             Checkout[] all = await shop.Checkouts.ToArrayAsync(App.Cancelled);
             return all.Count(each => orders.Contains(each.Id) && each is { PayBefore: not null, IsPaid: true, IsReserved: true } && each.IsLate == isLate) == orders.Length
-                && await shop.Set<Note>().CountAsync(App.Cancelled) >= all.Sum(each => each.Decision == "refund" ? 2 : 1);
+                && await shop.Outcomes.CountAsync(App.Cancelled) >= all.Sum(each => each.Decision == "refund" ? 2 : 1);
         }));
 
     private static Task<App> StartCountingAsync(Action<DbContextOptionsBuilder> database) => new App().StartAsync(services => services
@@ -105,21 +109,20 @@ public sealed class TurnTests(TestBroker broker, Databases databases)
     private Task<App> StartCheckoutAsync(string name, Action<DbContextOptionsBuilder> database) => new App
     {
         Name = name,
-        Script = call =>
+        Map = host =>
         {
-            var decided = (CheckoutDecided)call.Message;
-            call.Get<ShopContext>().Add(new Note(Guid.NewGuid(), $"{decided.OrderId} {decided.Decision}"));
-            return Task.CompletedTask;
+            using IServiceScope scope = host.Services.CreateScope();
+            scope.ServiceProvider.GetRequiredService<CheckoutContext>().Database.EnsureCreated();
         },
     }.StartAsync(services => services
         .AddNotificationHandler<OrderAccepted, CheckoutProcess>()
         .AddNotificationHandler<PaymentReceived, CheckoutProcess>()
         .AddNotificationHandler<StockReserved, CheckoutProcess>()
         .AddRequestHandler<EndWaiting, Unit, CheckoutProcess>()
-        .AddNotificationHandler<CheckoutDecided, First<CheckoutDecided>>()
-        .AddDbContext<ShopContext>(database).AddScoped<ShopContext, CheckoutContext>()
-        .AddScoped(scope => (CheckoutContext)scope.GetRequiredService<ShopContext>())
-        .UseDatabase<ShopContext>().AddBroker(broker.Address));
+        .AddRequestHandler<ShipOrder, Unit, ShipOrderHandler>()
+        .AddNotificationHandler<CheckoutDecided, CheckoutDecidedHandler>()
+        .AddSingleton<Carrier>(static (_, _) => Task.FromResult<CatgaError?>(null))
+        .AddDbContext<CheckoutContext>(database).UseDatabase<CheckoutContext>().AddBroker(broker.Address));
 
     internal sealed record Count(decimal OrderId) : ICommand;
 

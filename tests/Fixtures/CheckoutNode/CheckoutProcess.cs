@@ -1,8 +1,8 @@
-using Catga.EntityFrameworkCore;
+using Catga;
 using Catga.Jobs;
-using Catga.Service.Tests.Events.Shop;
+using Catga.Outbox;
 
-namespace Catga.Service.Tests.Events.Turns;
+namespace CheckoutNode;
 
 [FromBus]
 internal sealed record OrderAccepted(Guid OrderId, DateTimeOffset PayBefore) : INotification;
@@ -15,6 +15,8 @@ internal sealed record StockReserved(Guid OrderId) : INotification;
 
 internal sealed record EndWaiting(Guid OrderId) : ICommand;
 
+internal sealed record ShipOrder(Guid OrderId) : ICommand;
+
 [FromBus]
 internal sealed record CheckoutDecided(Guid OrderId, string Decision) : INotification;
 
@@ -25,13 +27,14 @@ internal sealed class Checkout
     public bool IsPaid { get; set; }
     public bool IsReserved { get; set; }
     public bool IsLate { get; set; }
+    public bool CannotShip { get; set; }
     public string? Decision { get; set; }
 }
 
 [OneAtATime(nameof(OrderAccepted.OrderId))]
 internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJobScheduler jobs)
     : INotificationHandler<OrderAccepted>, INotificationHandler<PaymentReceived>, INotificationHandler<StockReserved>,
-        IRequestHandler<EndWaiting>
+        INotificationHandler<RunFailed<ShipOrder>>, IRequestHandler<EndWaiting>
 {
     public ValueTask HandleAsync(OrderAccepted order, CancellationToken cancellationToken) =>
         ChangeAsync(order.OrderId, checkout => checkout.PayBefore = order.PayBefore, cancellationToken);
@@ -41,6 +44,9 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
 
     public ValueTask HandleAsync(StockReserved stock, CancellationToken cancellationToken) =>
         ChangeAsync(stock.OrderId, checkout => checkout.IsReserved = true, cancellationToken);
+
+    public ValueTask HandleAsync(RunFailed<ShipOrder> failure, CancellationToken cancellationToken) =>
+        ChangeAsync(failure.Command.OrderId, checkout => checkout.CannotShip = true, cancellationToken);
 
     public async ValueTask<CatgaResult<Unit>> HandleAsync(EndWaiting request, CancellationToken cancellationToken)
     {
@@ -55,8 +61,12 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
             ?? shop.Checkouts.Add(new() { Id = id }).Entity;
         record(checkout);
         if (checkout is { Decision: null, PayBefore: not null, IsPaid: true, IsReserved: true })
-            outbox.Enqueue(new CheckoutDecided(id, checkout.Decision = "ship"));
-        if (checkout is { Decision: null, IsLate: true })
+        {
+            checkout.Decision = "ship";
+            _ = (await jobs.EnqueueAsync(new ShipOrder(id), cancellationToken: cancellationToken)).GetValueOrThrow();
+        }
+
+        if (checkout is { Decision: null, IsLate: true } or { Decision: "ship", CannotShip: true })
             outbox.Enqueue(new CheckoutDecided(id, checkout.Decision = "cancel"));
         if (checkout is { Decision: "cancel", IsPaid: true })
             outbox.Enqueue(new CheckoutDecided(id, checkout.Decision = "refund"));
@@ -66,11 +76,4 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
             : await jobs.CancelTimerAsync($"checkout/{id}", "deadline", cancellationToken);
         _ = timer.GetValueOrThrow();
     }
-}
-
-internal sealed class CheckoutContext(DbContextOptions<ShopContext> options) : ShopContext(options)
-{
-    public DbSet<Checkout> Checkouts => Set<Checkout>();
-
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga().Entity<Note>();
 }
