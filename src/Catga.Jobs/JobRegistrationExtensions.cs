@@ -51,6 +51,7 @@ public static class JobRegistrationExtensions
         services.AddSingleton(static provider => provider.GetRequiredService<IJobStore>() as IRunStore
             ?? ActivatorUtilities.CreateInstance<ApplicationJobStore>(provider));
         services.TryAddTransient<IJobScheduler, JobScheduler>();
+        services.TryAddTransient<JobScheduler>();
         services.AddSingleton(static provider => new CurrentRun(provider.GetRequiredService<CommandScope>()));
         AddParts(services);
         JobVersions.AddTo(services);

@@ -245,7 +245,7 @@ internal sealed class JobScheduler(
         return new(RunIds.OfTimer(owner, name), Run: null, current.Run?.Id, current.Run?.Version);
     }
 
-    private ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> ReadOutcomeAsync(
+    internal ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> ReadOutcomeAsync(
         Guid id, CancellationToken cancellationToken) =>
         SendAsync<ReadOutcomes, IReadOnlyList<RunOutcome>>(reader, new([id], WithResults: true), cancellationToken);
 

@@ -14,7 +14,7 @@ internal sealed record AttemptOutcome(JobRun Run, AttemptEnd End, string? Error 
     /// <summary>The activity of the attempt; null if it had none.</summary>
     public string? TraceParent { get; init; }
 
-    /// <summary>The value for <see cref="JobRun.Result"/> if the run ends; null if its handler keeps none.</summary>
+    /// <summary>The value for <see cref="JobRun.Result"/>; null if its handler keeps none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Result { get; init; }
 

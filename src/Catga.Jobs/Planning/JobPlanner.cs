@@ -75,7 +75,7 @@ internal static class JobPlanner
                 StartAt = delay == TimeSpan.Zero ? run.StartAt : now + (outcome.Delay ?? delay),
             },
             NextStep.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
-                counted with { State = JobRunState.Waiting, StartAt = now + delay },
+                counted.WithResult(outcome.Result) with { State = JobRunState.Waiting, StartAt = now + delay },
             _ => counted.WithResult(outcome.Result) with
             {
                 State = JobRunState.Failed, EndedAt = now, ReturnedError = outcome.ReturnedError,

@@ -111,7 +111,7 @@ internal sealed class JobWriter(
     {
         JobRun[] runs =
         [
-            .. change.Runs.Select(run => run with
+            .. change.Runs.Select(run => (run.EndedAt is null ? run.WithResult(null) : run) with
             {
                 Error = run.Error is null ? null : PlainText.Reduce(run.Error),
                 StackTrace = null,

@@ -162,7 +162,7 @@ public sealed record JobRun
         _ => HasOwnId ? RunStage.Remembered : RunStage.History,
     };
 
-    /// <summary>The stored response or error; null if the run has none.</summary>
+    /// <summary>The stored response, or the last attempt's error; null if the run has none.</summary>
     internal string? Result => Headers?.GetValueOrDefault(ResultHeader);
 
     /// <summary>Gives a run of a queue to a worker.</summary>
