@@ -8,7 +8,10 @@ public sealed class CatgaHttpOptions
     /// <summary>
     /// The HTTP status for each error code. Add your application's codes, or change the status of a built-in code.
     /// </summary>
-    /// <value>Error codes that are not listed return status 500.</value>
+    /// <value>
+    /// Error codes that are not listed return status 500, except the <c>RunErrorCodes</c> of Catga.Jobs, which return
+    /// 404, 409 or 410.
+    /// </value>
     public IDictionary<string, int> StatusCodes { get; } = new Dictionary<string, int>(StringComparer.Ordinal)
     {
         [CatgaErrorCodes.Invalid] = 400,
@@ -55,6 +58,20 @@ public sealed class CatgaHttpOptions
     /// </value>
     public bool? RefusesAmbiguousValues { get; set; }
 
+    /// <summary>
+    /// Whether <c>MapBackground</c> validates a command as <c>MapPost</c> does, and rejects an invalid one with status
+    /// 400 instead of enqueuing it.
+    /// </summary>
+    /// <value>Default: null, which means false, with a warning for each command that has validation rules.</value>
+    public bool? ValidatesBeforeEnqueue { get; set; }
+
+    /// <summary>
+    /// Whether the status endpoint of <c>MapBackground</c> reports a result as <c>MapPost</c> returns it, such as the
+    /// value of an <c>ErrorOr&lt;T&gt;</c>. A missing result is then always null, even for a value type.
+    /// </summary>
+    /// <value>Default: null, which means false, with a warning for each command that returns a result type.</value>
+    public bool? UnwrapsBackgroundResults { get; set; }
+
     /// <summary>Customizes an error response, for example to add a link.</summary>
     /// <value>Default: null.</value>
     public Action<HttpContext, CatgaError, ProblemDetails>? CustomizeProblem { get; set; }
@@ -66,5 +83,17 @@ public sealed class CatgaHttpOptions
         CatgaErrorCodes.Conflict, CatgaErrorCodes.Unavailable, CatgaErrorCodes.TimedOut,
     }.Where(StatusCodes.ContainsKey).Select(code => StatusCodes[code]);
 
-    internal int StatusOf(CatgaError error) => StatusCodes.TryGetValue(error.Code, out int status) ? status : 500;
+    internal int StatusOf(CatgaError error) =>
+        StatusCodes.TryGetValue(error.Code, out int status) ? status : StatusOfUnlisted(error.Code);
+
+    // The codes of Catga.Jobs are not in the dictionary, because applications call Add for them, which would throw.
+    private static int StatusOfUnlisted(string code) => code switch
+    {
+        "catga.run_not_found" => 404,
+
+        // With 202, a client would read the problem details as the result.
+        "catga.run_pending" => 409,
+        "catga.run_stopped" or "catga.result_not_kept" => 410,
+        _ => 500,
+    };
 }

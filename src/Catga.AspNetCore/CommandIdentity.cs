@@ -1,10 +1,11 @@
 using System.Reflection;
 using Catga.AspNetCore.Binding;
+using Catga.Starting;
 
 namespace Catga.AspNetCore;
 
 /// <summary>Gives a mapped command the ID from the <c>Idempotency-Key</c> header, unless it already has one.</summary>
-internal sealed class CommandIdentity(Type command, RequestShape shape, ILogger<CommandIdentity> logger)
+internal sealed class CommandIdentity(Type command, RequestShape shape, IServiceProvider services)
 {
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
 
@@ -13,6 +14,8 @@ internal sealed class CommandIdentity(Type command, RequestShape shape, ILogger<
 
     private readonly Action<object, object>? _setId = SetterOf(command, nameof(IIdentified.MessageId));
     private readonly Action<object, object>? _setRepeated = SetterOf(command, nameof(IIdentified.MayBeRepeated));
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<CommandIdentity>>();
+    private readonly bool _refusesTwoIds = new WarningFilter(services).IsError(WarningCode.KeyOverridden);
     private bool _hasWarned;
 
     internal bool TakesKey => _setId is not null;
@@ -27,12 +30,19 @@ internal sealed class CommandIdentity(Type command, RequestShape shape, ILogger<
         if (request is not IIdentified { MessageId: var id })
         {
             if (isUnused && !Interlocked.Exchange(ref _hasWarned, true))
-                BindingLog.KeyIgnored(logger, command.Name);
+                BindingLog.KeyIgnored(_logger, command.Name);
             return request;
         }
 
-        if (_setId is null || (id != Guid.Empty && !(isUnused && id == bound && StartsWithRandomId(request))))
+        if (_setId is null || (id != Guid.Empty && !(isUnused && id == bound)))
             return request;
+        if (id != Guid.Empty && !StartsWithRandomId(request, out Guid? initial))
+        {
+            if (IsFromClient(id, initial))
+                CompareWithKey(id, context);
+            return request;
+        }
+
         if (!IdempotencyKey.Read(context.Request).TryGetValue(out IdempotencyKey key, out CatgaError? error))
             throw BadRequest.Of(error);
 
@@ -57,8 +67,38 @@ internal sealed class CommandIdentity(Type command, RequestShape shape, ILogger<
             : null;
     }
 
+    // A constructor parameter has no initial value. A property that has kept its initial value was not sent.
+    private bool IsFromClient(Guid id, Guid? initial) =>
+        shape.Members.FirstOrDefault(each => IsId(each.Name)) is { } member
+        && (member.Parameter is not null || id != initial);
+
+    private static bool IsId(string name) =>
+        name.Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Reports an ID from the client that takes the place of the client's key.</summary>
+    private void CompareWithKey(Guid id, HttpContext context)
+    {
+        if (IdempotencyKey.Parse(context.Request).TryGetValue(out IdempotencyKey key, out _) && key.Id == id)
+            return;
+
+        string header = IdempotencyKey.HeaderFor(context);
+        if (_refusesTwoIds)
+        {
+            string field = shape.Members.First(member => IsId(member.Name)).JsonName;
+            throw BadRequest.Of(
+                BadRequest.Of([(field, $"{field} differs from the {header} header. Send only one of them.")]));
+        }
+
+        services.GetService<Pitfalls>()?.Warn(
+            WarningCode.KeyOverridden,
+            $"A client sent {TypeNames.Of(command)} with the {header} header and a different MessageId. The MessageId "
+            + "takes precedence, so a retry with the same key and a new MessageId does not get the first response, and "
+            + "can run the command again. Send only one of them. To reject such requests with 400, add this code to "
+            + "Catga:WarningsAsErrors.");
+    }
+
     // An initial value such as Guid.NewGuid() identifies nothing, but one that is derived from other members does.
-    private bool StartsWithRandomId(object request)
+    private bool StartsWithRandomId(object request, out Guid? initial)
     {
         MemberValue[] values =
         [
@@ -67,7 +107,8 @@ internal sealed class CommandIdentity(Type command, RequestShape shape, ILogger<
                     ? MemberValue.Missing
                     : MemberValue.Of(member.ReadFrom(request))),
         ];
-        return shape.Members.All(member => member.CanBeRead) && CreateId() is var first && first != CreateId();
+        initial = shape.Members.All(member => member.CanBeRead) ? CreateId() : null;
+        return initial is not null && initial != CreateId();
 
         Guid CreateId() => ((IIdentified)shape.Create(values)).MessageId;
     }

@@ -42,6 +42,15 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
     public static CatgaResult<IdempotencyKey> Read(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
+        CatgaResult<IdempotencyKey> key = Parse(request);
+        if (key is { IsSuccess: true, Value.IsGiven: true })
+            RequestKeyOwner.Enter(request.HttpContext).Take(key.Value.Id, request.HttpContext);
+        return key;
+    }
+
+    /// <summary>Reads the header, but does not scope its ID to the user.</summary>
+    internal static CatgaResult<IdempotencyKey> Parse(HttpRequest request)
+    {
         string header = HeaderFor(request.HttpContext);
         if (!request.Headers.TryGetValue(header, out StringValues values))
             return new IdempotencyKey(Guid.CreateVersion7(), IsGiven: false);
@@ -54,17 +63,13 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IHttpValue
 
         if (!Guid.TryParseExact(key, "D", out Guid id))
             id = HashOf(key);
-        if (id == Guid.Empty)
-            return Refuse(header, "must not be the empty GUID");
-
-        RequestKeyOwner.Enter(request.HttpContext).Take(id, request.HttpContext);
-        return new IdempotencyKey(id, IsGiven: true);
+        return id == Guid.Empty ? Refuse(header, "must not be the empty GUID") : new IdempotencyKey(id, IsGiven: true);
     }
 
     internal static bool IsIn(HttpContext context) => context.Request.Headers.ContainsKey(HeaderFor(context));
 
     // A context that a test has created has no services.
-    private static string HeaderFor(HttpContext context) =>
+    internal static string HeaderFor(HttpContext context) =>
         ((IServiceProvider?)context.RequestServices)?.GetService<IOptions<CatgaHttpOptions>>()?.Value.IdempotencyHeader
             ?? Header;
 

@@ -64,9 +64,11 @@ internal sealed class RequestEndpoint<TRequest>
         plan.WarnOfIgnoredMembers(binder);
         WarnOfLostMembers(binder);
         plan.RefuseUnreadClaims(binder);
+        if (Answer.Result is not null)
+            new UnstorableMembers(typeof(TRequest), services).Check(binder, isCompletedLater: _prepare is not null);
         Answer.Result?.Protect(Attributes, binder, services);
         if (TakesKey)
-            _identity = new(typeof(TRequest), plan.Shape, services.GetRequiredService<ILogger<CommandIdentity>>());
+            _identity = new(typeof(TRequest), plan.Shape, services);
 
         IEndpointConventionBuilder builder = _endpoints.MapMethods(
             _pattern.RawText ?? "", [_method], static context =>
@@ -129,7 +131,8 @@ internal sealed class RequestEndpoint<TRequest>
 
         // The identity of a forwarded command travels beside its JSON.
         bool IsSet(string member) => (isEnqueued || !RequestMember.IsOfIdentity(typeof(TRequest), member))
-            && (_prepare is not null || (binder is MemberBinder members && members.Sources.OfType<TextSource>()
+            && (_prepare is not null || (binder is MemberBinder members && members.Sources
+                .Where(source => source is TextSource or { Place: ValuePlace.Form or ValuePlace.WholeBody })
                 .Any(source => source.Member.Name.Equals(member, StringComparison.OrdinalIgnoreCase))));
     }
 

@@ -32,6 +32,9 @@ internal sealed class ResponseRules<TResponse>
 
     internal Type BodyType => _unwraps ? _kind!.ValueType : typeof(TResponse);
 
+    /// <summary>Whether the response is a result type, and the request does not ask for the whole object.</summary>
+    internal bool IsRecognized => _kind is not null;
+
     private bool IsDetailed => _choice is { Http: ResultTypeHttpMode.Detailed };
 
     internal static bool WantsWholeObject(RecognizeResultTypeAttribute? choice) =>
@@ -63,6 +66,14 @@ internal sealed class ResponseRules<TResponse>
         }
     }
 
+    /// <summary>Whether the serializer throws for the whole object, so that only its value can be returned.</summary>
+    internal bool MustUnwrap(JsonSerializerOptions json) =>
+        _kind is { HasOwnJson: false, IsDeclared: false } && !HasConverter(json);
+
+    /// <summary>Returns the body for a success, which is <see cref="Unit"/> if there is none.</summary>
+    internal object? BodyOf(TResponse response) =>
+        _unwraps && response is not null ? _kind!.ValueOf(response) : response;
+
     internal IResult Convert(CatgaResult<TResponse> result)
     {
         if (!result.TryGetValue(out TResponse? response, out CatgaError? error))
@@ -74,7 +85,7 @@ internal sealed class ResponseRules<TResponse>
         if (!_unwraps)
             return Answer(response);
 
-        object? value = _kind.ValueOf(response);
+        object? value = BodyOf(response);
         return (_kind is ArdalisResult ? FindOwnStatus(response, value) : null) ?? Answer(value);
     }
 

@@ -16,14 +16,17 @@ public static class BackgroundEndpointExtensions
     /// </summary>
     /// <remarks>
     /// Both endpoints have the same authorization. If the application registers an <see cref="Inbox.IInboxCaller"/>, it
-    /// must return the same name for both requests.
+    /// must return the same name for both requests. To reject an invalid command with 400, set
+    /// <see cref="CatgaHttpOptions.ValidatesBeforeEnqueue"/>.
     /// </remarks>
     /// <typeparam name="TCommand">A command whose handler has <c>KeepsResult</c>.</typeparam>
     /// <param name="endpoints">The application or a route group.</param>
     /// <param name="pattern">The route pattern of the POST endpoint.</param>
     /// <param name="prepare">Completes the command after binding, as in <c>MapPost</c>.</param>
     /// <returns>A group that contains both endpoints.</returns>
-    /// <exception cref="InvalidOperationException">The command has no handler that keeps its result.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The command has no handler that keeps its result, or requires a member that cannot be stored, such as a file.
+    /// </exception>
     public static RouteGroupBuilder MapBackground<TCommand>(
         this IEndpointRouteBuilder endpoints,
         [StringSyntax("Route")] string pattern,
@@ -45,7 +48,8 @@ public static class BackgroundEndpointExtensions
 
             return typeof(BackgroundEndpoints<,>).MakeGenericType(route.HandlerService.GenericTypeArguments)
                 .GetMethod(nameof(BackgroundEndpoints<,>.Map))!
-                .CreateDelegate<Func<IEndpointRouteBuilder, string, EndpointAnswer<TCommand>>>()(group, pattern);
+                .CreateDelegate<Func<IEndpointRouteBuilder, string, HandlerRoute, EndpointAnswer<TCommand>>>()
+                .Invoke(group, pattern, route);
         });
         return group;
     }

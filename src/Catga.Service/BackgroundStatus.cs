@@ -1,9 +1,13 @@
+using System.Text.Json.Serialization;
 using Catga.Jobs;
 
 namespace Catga.Service;
 
 /// <summary>The response body of a status endpoint from <c>MapBackground</c>.</summary>
-/// <typeparam name="TResponse">The response type of the command.</typeparam>
+/// <typeparam name="TResponse">
+/// The response type of the command. With <see cref="AspNetCore.CatgaHttpOptions.UnwrapsBackgroundResults"/>, it is the
+/// nullable type of the body that <c>MapPost</c> would return.
+/// </typeparam>
 /// <param name="State">
 /// <c>waiting</c>, <c>running</c>, <c>succeeded</c>, <c>failed</c> or <c>canceled</c>. The last three are final.
 /// </param>
@@ -11,4 +15,10 @@ namespace Catga.Service;
 /// <param name="Result">The response of the handler. It is valid only after a success without an error.</param>
 /// <param name="Error">Why a run that has ended has no result; otherwise null.</param>
 public sealed record BackgroundStatus<TResponse>(
-    string State, RunProgress? Progress, TResponse? Result, CatgaError? Error);
+    string State, RunProgress? Progress, TResponse? Result, CatgaError? Error)
+{
+    /// <summary>Why the last attempt failed, while the run waits for a retry or is being retried.</summary>
+    /// <value>Null, and omitted from the JSON, before the first failure and after the run has ended.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CatgaError? LastError { get; init; }
+}

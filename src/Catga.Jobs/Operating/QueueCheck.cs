@@ -26,6 +26,15 @@ internal sealed class QueueCheck(IServiceProvider services) : IStartCheck
                     $"{rule.Target.HandlerType.Name} has KeepsResult, but the JSON options do not contain {response}. "
                     + "Add it to a JsonSerializerContext in MessageSerializerOptions.Json.TypeInfoResolverChain.");
             }
+
+            if (rule is { Settings: { KeepsResult: true, SkipsDuplicates: true }, Target.IsEvent: false })
+            {
+                report.Warn(
+                    WarningCode.SkippedRunHasNoResult,
+                    $"{TypeNames.Of(rule.Target.HandlerType)} has both KeepsResult and SkipsDuplicates. A skipped "
+                    + $"command has no result, so its caller gets {RunErrorCodes.Stopped}, or the state \"canceled\" "
+                    + "from MapBackground. Remove one of the two options.");
+            }
         }
 
         if (marked.Length > 0 && services.GetRequiredService<IRunStore>().WhyNoQueues is { } reason)

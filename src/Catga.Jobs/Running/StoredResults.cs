@@ -70,6 +70,11 @@ internal sealed class StoredResults(IOptions<MessageSerializerOptions> options, 
         _ => new CatgaError(RunErrorCodes.Stopped, $"The run was skipped. {run.Error}"),
     };
 
+    /// <summary>Returns the error of the last failed attempt; null if none is stored.</summary>
+    internal static CatgaError? ReadLastError(RunOutcome run) => run.Result?.Split(' ', 2) is [Error, var json]
+        ? JsonSerializer.Deserialize(json, ErrorJson.Default.CatgaError)
+        : null;
+
     private static CatgaError NotKept(string reason) =>
         new(RunErrorCodes.ResultNotKept, $"The run succeeded, but its result was not stored. {reason}");
 

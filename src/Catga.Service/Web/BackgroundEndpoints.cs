@@ -1,7 +1,11 @@
 using System.Text;
 using Catga.AspNetCore;
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Jobs;
+using Catga.Jobs.Operating;
+using Catga.Jobs.Planning;
+using Catga.Jobs.Running;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Mvc;
 
@@ -12,23 +16,32 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
 {
     /// <summary>Maps the status endpoint, and returns the answer for the POST endpoint.</summary>
-    public static EndpointAnswer<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern)
+    public static EndpointAnswer<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern, HandlerRoute route)
     {
+        StatusFormat<TResponse> format = new(typeof(TCommand), endpoints.ServiceProvider);
+        EnqueueValidation<TCommand, TResponse> validation = new(route, endpoints.ServiceProvider);
         RouteHandlerBuilder status = endpoints
-            .MapGet($"{pattern.TrimEnd('/')}/{{runId:guid}}", (Guid runId, HttpContext http) => GetAsync(runId, http))
+            .MapGet(
+                $"{pattern.TrimEnd('/')}/{{runId:guid}}",
+                (Guid runId, HttpContext http) => GetAsync(runId, format, http))
             .WithTags(typeof(TCommand).Name)
-            .Produces<BackgroundStatus<TResponse>>()
+            .Produces(StatusCodes.Status200OK, format.BodyType)
             .ProducesProblem(StatusCodes.Status404NotFound);
-        return new(PostAsync, new ProducesResponseTypeAttribute(typeof(void), StatusCodes.Status202Accepted))
+        return new(
+            (command, context) => PostAsync(command, validation, context),
+            new ProducesResponseTypeAttribute(typeof(void), StatusCodes.Status202Accepted))
         {
             Result = new(status, ReadCommandAsync),
         };
     }
 
-    private static async ValueTask<IResult> PostAsync(TCommand command, HttpContext context)
+    private static async ValueTask<IResult> PostAsync(
+        TCommand command, EnqueueValidation<TCommand, TResponse> validation, HttpContext context)
     {
         if (!IdempotencyKey.Read(context.Request).TryGetValue(out IdempotencyKey key, out CatgaError? error))
             return error.ToHttpResult();
+        if (await validation.FindRejectionAsync(command, context).ConfigureAwait(false) is { } rejection)
+            return rejection;
 
         RunOwner owner = new(context, PathOf(context));
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
@@ -73,7 +86,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
                 .TryGetValue(out IReadOnlyList<JobRun>? runs, out CatgaError? error) ? runs.Any(matches) : error;
     }
 
-    private static async Task<IResult> GetAsync(Guid id, HttpContext context)
+    private static async Task<IResult> GetAsync(Guid id, StatusFormat<TResponse> format, HttpContext context)
     {
         context.Response.Headers.CacheControl = "no-store";
         CatgaError unknown = CatgaError.NotFound($"There is no run with the ID {id}.");
@@ -92,18 +105,32 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (run.EndedAt is null)
         {
             context.Response.Headers.RetryAfter = "1";
-            return TypedResults.Ok(status);
+            return format.WithoutResult(
+                status with { LastError = await FindLastErrorAsync(run, context).ConfigureAwait(false) });
         }
 
         CatgaResult<TResponse> result =
             await jobs.GetResultAsync<TResponse>(id, context.RequestAborted).ConfigureAwait(false);
         if (result.IsSuccess)
-            return TypedResults.Ok(status with { State = NameOf(JobRunState.Succeeded), Result = result.Value });
+            return format.WithResult(status with { State = NameOf(JobRunState.Succeeded), Result = result.Value });
 
         // For a successful run, any other error means that the read failed.
         return run.State == JobRunState.Succeeded && result.Error.Code != RunErrorCodes.ResultNotKept
             ? result.Error.ToHttpResult()
-            : TypedResults.Ok(status with { Error = Show(result.Error, context) });
+            : format.WithoutResult(status with { Error = Show(result.Error, context) });
+    }
+
+    // The text in JobRun.Error is for operators. If the stored error cannot be read, the state is returned alone.
+    private static async Task<CatgaError?> FindLastErrorAsync(JobRun run, HttpContext context)
+    {
+        if (run.Error is null)
+            return null;
+
+        CatgaResult<IReadOnlyList<RunOutcome>> found = await context.RequestServices.GetRequiredService<JobScheduler>()
+            .ReadOutcomeAsync(run.Id, context.RequestAborted).ConfigureAwait(false);
+        return found.IsSuccess && StoredResults.ReadLastError(found.Value[0]) is { } error
+            ? Show(error, context)
+            : null;
     }
 
     // The authorization middleware calls this method, possibly before the tenant is known. GetAsync checks the caller.

@@ -271,6 +271,18 @@ internal enum WarningCode
     /// <summary>ToHttpResult cannot apply the [RecognizeResultType] of the request.</summary>
     ResultWithoutRequest = 7508,
 
+    /// <summary>A client sends an idempotency key and a different message ID, which takes precedence.</summary>
+    KeyOverridden = 7509,
+
+    /// <summary>A command of MapBackground has a member that cannot be stored, such as an optional file.</summary>
+    UnstorableMember = 7510,
+
+    /// <summary>MapBackground enqueues commands without validating them.</summary>
+    EnqueuedWithoutValidation = 7511,
+
+    /// <summary>The status endpoint of MapBackground returns the whole object of a result type.</summary>
+    BackgroundResultNotUnwrapped = 7512,
+
     // Jobs and the dashboard
 
     /// <summary>Jobs exist only in the memory of the leader.</summary>
@@ -311,6 +323,9 @@ internal enum WarningCode
 
     /// <summary>A run waits for the result of another run in its own queue.</summary>
     WaitsInOwnQueue = 7609,
+
+    /// <summary>A handler keeps results and skips duplicates, so the caller of a duplicate gets no result.</summary>
+    SkippedRunHasNoResult = 7610,
 
     // The cluster and the replicated store
 

@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Catga.Cluster;
+using Catga.Jobs;
+using Catga.Messaging;
+using Catga.Service.Tests.Shop;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Service.Tests.OneCall;
+
+public sealed class BackgroundRetryTests(Databases databases)
+{
+    private const string Conflict = """{"code":"catga.conflict","message":"The day is locked.","details":null}""";
+    private const string Hidden = """{"code":"catga.handler_failed","message":"The command failed because of an internal error.","details":null}""";
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_run_shows_its_last_error_until_it_ends(bool isPostgres)
+    {
+        await using TestService web = await BackgroundApp.Create(databases.Create(isPostgres), AddHandler, Map).StartAsync();
+
+        await FollowRetriesAsync(web);
+
+        Assert.Equal(["", "", ""], web.Journal, StringComparer.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Kind", "Elections")]
+    public async Task A_follower_of_the_replicated_store_shows_the_last_error()
+    {
+        IReadOnlyList<int> ports = FreePorts.Choose(2);
+        await using TestService first = CreateNode(ports[0]);
+        await using TestService second = CreateNode(ports[1]);
+        await Task.WhenAll(first.StartAsync(), second.StartAsync());
+        await first.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled);
+
+        await FollowRetriesAsync(first.Services.Get<IClusterCoordinator>().IsLeader ? second : first);
+
+        TestService CreateNode(int port) => new(
+        [
+            "Catga:Defaults=2", $"Cluster:LocalNodeEndpoint=http://localhost:{port}", "Cluster:Forwarding:Timeout=00:01:30",
+            $"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}",
+            .. ports.Select((member, place) => $"Cluster:Members:{place}=http://localhost:{member}"),
+        ])
+        {
+            Register = static services => services.AddRequestHandler<Close, string, CloseHandler>().UseReplicatedStore(),
+            Map = Map,
+        };
+    }
+
+    [Fact]
+    public async Task A_stopped_run_has_no_last_error()
+    {
+        await using TestService web = await BackgroundApp.Create(databases.Create(), AddHandler, Map).StartAsync();
+        Reply accepted = await web.PostAsync("/days", "{}");
+        await WaitForFailuresAsync(web, accepted, 1);
+
+        (await web.Services.Get<IJobScheduler>().StopRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow();
+
+        JsonElement status = await web.ReadStatusAsync(accepted);
+        Assert.Equal(RunErrorCodes.Stopped, status.GetProperty("error").Text("code"));
+        Assert.False(status.TryGetProperty("lastError", out _));
+    }
+
+    private static async Task FollowRetriesAsync(TestService web)
+    {
+        IJobScheduler jobs = web.Services.Get<IJobScheduler>();
+        Reply accepted = await web.PostAsync("/days", "{}");
+        foreach ((int index, string error) in ((string[])[Conflict, Hidden]).Index())
+        {
+            await WaitForFailuresAsync(web, accepted, index + 1);
+
+            Assert.Equal(
+                $$"""{"state":"waiting","progress":null,"result":null,"error":null,"lastError":{{error}}}""",
+                (await web.ReadStatusAsync(accepted)).GetRawText());
+            Assert.Equal(RunErrorCodes.Pending, (await jobs.GetResultAsync<string>(accepted.RunId, Cancelled)).Error?.Code);
+            Assert.Null((await jobs.FindRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow().Headers);
+            (await jobs.StartRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow();
+        }
+
+        Assert.Equal(
+            """{"state":"succeeded","progress":null,"result":"closed","error":null}""", (await web.WaitForEndAsync(accepted)).GetRawText());
+    }
+
+    private static Task WaitForFailuresAsync(TestService web, Reply accepted, int count) => Poll.UntilAsync("the failure", async () =>
+        (await web.Services.Get<IJobScheduler>().FindRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow().Failures >= count);
+
+    private static void AddHandler(IServiceCollection services) =>
+        services.AddScoped<IContextHook, HeaderJournal>().AddRequestHandler<Close, string, CloseHandler>();
+
+    private static void Map(WebApplication app) => app.MapBackground<Close>("/days");
+
+    internal sealed record Close : ICommand<string>;
+
+    [Background(KeepsResult = true, FirstPauseSeconds = 3_600)]
+    internal sealed class CloseHandler(CurrentRun run) : IRequestHandler<Close, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(Close request, CancellationToken cancellationToken) => run.Attempt switch
+        {
+            1 => new(CatgaError.Conflict("The day is locked.")),
+            2 => throw new IOException("Password=secret"),
+            _ => new("closed"),
+        };
+    }
+
+    internal sealed class HeaderJournal(Journal journal) : IContextHook
+    {
+        public void Write(IDictionary<string, string> headers)
+        {
+        }
+
+        public void Restore(IReadOnlyDictionary<string, string> headers) => journal.Enqueue(string.Join(' ', headers.Keys));
+    }
+}
