@@ -65,6 +65,22 @@ public sealed class BackgroundRetryTests(Databases databases)
         Assert.False(status.TryGetProperty("lastError", out _));
     }
 
+    [Fact]
+    public async Task An_error_that_is_too_large_for_the_store_does_not_end_the_run()
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")).FullName;
+        await using TestService web = await new TestService("Catga:Defaults=2", $"contentRoot={folder}", "Catga:Store:MaxTransactionBytes=20000")
+        {
+            Register = static services => services.AddRequestHandler<Close, string, VerboseHandler>().UseReplicatedStore(),
+            Map = Map,
+        }.StartAsync();
+        Reply accepted = await web.PostAsync("/days", "{}");
+
+        await WaitForFailuresAsync(web, accepted, 1);
+
+        Assert.Equal("waiting", (await web.ReadStatusAsync(accepted)).Text("state"));
+    }
+
     private static async Task FollowRetriesAsync(TestService web)
     {
         IJobScheduler jobs = web.Services.Get<IJobScheduler>();
@@ -104,6 +120,14 @@ public sealed class BackgroundRetryTests(Databases databases)
             2 => throw new IOException("Password=secret"),
             _ => new("closed"),
         };
+    }
+
+    [Background(KeepsResult = true, FirstPauseSeconds = 3_600)]
+    [NotTransactional]
+    internal sealed class VerboseHandler : IRequestHandler<Close, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(Close request, CancellationToken cancellationToken) =>
+            new(CatgaError.Conflict(new string('x', 30_000)));
     }
 
     internal sealed class HeaderJournal(Journal journal) : IContextHook
