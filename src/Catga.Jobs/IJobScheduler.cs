@@ -97,8 +97,8 @@ public interface IJobScheduler
 
     /// <summary>Sets a named timer, which sends a command at the specified time. An existing timer is moved.</summary>
     /// <remarks>
-    /// The call joins the caller's transaction. If the timer's handler has a transaction, a timer that was moved or
-    /// canceled never takes effect, even if that handler has already started.
+    /// The call joins the caller's transaction. If the timer's handler has a transaction and does not run on an owner,
+    /// a timer that was moved or canceled never takes effect, even if that handler has already started.
     /// </remarks>
     /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
     /// <param name="owner">Identifies what the timer belongs to, such as <c>checkout/42</c>.</param>
@@ -120,8 +120,27 @@ public interface IJobScheduler
     /// <param name="owner">Identifies what the timer belongs to.</param>
     /// <param name="name">The timer name.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
-    /// <returns>Success, even if the timer does not exist or has already taken effect.</returns>
+    /// <returns>
+    /// Success, even if the timer does not exist or has already taken effect. To tell these cases apart, use
+    /// <see cref="TryCancelTimerAsync"/>.
+    /// </returns>
     ValueTask<CatgaResult<Unit>> CancelTimerAsync(
+        string owner, string name, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Cancels a timer unless it has fired, and reports whether the cancellation was in time.</summary>
+    /// <remarks>
+    /// The call joins the caller's transaction. A timer has fired once a replica has claimed its run, even if the
+    /// handler has not finished or waits for a retry. This method does not stop such a run.
+    /// </remarks>
+    /// <param name="owner">Identifies what the timer belongs to.</param>
+    /// <param name="name">The timer name.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>
+    /// True if this call canceled the timer, so its handler never starts. False if the timer has fired, was already
+    /// canceled, or does not exist.
+    /// </returns>
+    ValueTask<CatgaResult<bool>> TryCancelTimerAsync(
         string owner, string name, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
@@ -287,6 +306,9 @@ public interface IJobScheduler
         throw new NotSupportedException();
 
     /// <summary>Resumes a paused queue, so that replicas take its runs again.</summary>
+    /// <remarks>
+    /// This also ends a hold. The run that asked for the hold still waits, unless you call <see cref="StartRunAsync"/>.
+    /// </remarks>
     /// <param name="queue">The queue name.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>Success, even if the queue was not paused; or <see cref="CatgaErrorCodes.NotFound"/>.</returns>

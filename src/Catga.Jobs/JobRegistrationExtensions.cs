@@ -70,6 +70,7 @@ public static class JobRegistrationExtensions
             .AddRequest<PauseQueue, Unit, QueuePauseHandler>()
             .AddRequest<HoldQueue, Unit, QueueHolds>()
             .AddRequest<ChangeTimer, Unit, TimerHandler>()
+            .AddRequest<TryCancelTimer, bool, TimerHandler>()
             .AddRequest<ReadOutcomes, IReadOnlyList<RunOutcome>, RunReader>()
             .AddRequest<ChangeRun, Unit, RunChangeHandler>()
             .AddRequest<ChangeRuns, int, RunChangeHandler>()

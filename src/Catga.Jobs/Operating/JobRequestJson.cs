@@ -30,6 +30,8 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(IReadOnlyList<string>))]
 [JsonSerializable(typeof(HoldQueue))]
 [JsonSerializable(typeof(ChangeTimer))]
+[JsonSerializable(typeof(TryCancelTimer))]
+[JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(ReadOutcomes))]
 [JsonSerializable(typeof(IReadOnlyList<RunOutcome>))]
 [JsonSerializable(typeof(Unit))]

@@ -95,15 +95,25 @@ internal sealed class JobScheduler(
     {
         ChangeTimer change = DescribeTimer(owner, name);
         CatgaResult<JobRun> run = newRuns.CreateTimer(command, time, change.Ids[0], services);
+
+        // Later runs have taken the timer over. A retry of this one must not move it, or revive it once it is canceled.
+        if (run.IsSuccess && current.Run is { } own && DetachedRuns.IsCopy(own, change.Ids))
+            return Unit.Value;
+
         CatgaResult<Unit> result = run.IsSuccess
-            ? await SendAsync(timers, change with { Run = run.Value }, cancellationToken).ConfigureAwait(false)
+            ? await SendAsync<ChangeTimer, Unit>(timers, change with { Run = run.Value }, cancellationToken)
+                .ConfigureAwait(false)
             : run.Error;
         return result.IsSuccess ? result : Report(command, result.Error);
     }
 
     public ValueTask<CatgaResult<Unit>> CancelTimerAsync(
         string owner, string name, CancellationToken cancellationToken = default) =>
-        SendAsync(timers, DescribeTimer(owner, name), cancellationToken);
+        SendAsync<ChangeTimer, Unit>(timers, DescribeTimer(owner, name), cancellationToken);
+
+    public ValueTask<CatgaResult<bool>> TryCancelTimerAsync(
+        string owner, string name, CancellationToken cancellationToken = default) =>
+        SendAsync<TryCancelTimer, bool>(timers, new(DescribeTimer(owner, name).Ids), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
         string name,
@@ -242,7 +252,10 @@ internal sealed class JobScheduler(
     {
         ArgumentException.ThrowIfNullOrEmpty(owner);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return new(RunIds.OfTimer(owner, name), Run: null, current.Run?.Id, current.Run?.Version);
+        Guid[] ids = RunIds.OfTimer(owner, name);
+        return current.Run is { } own && DetachedRuns.IsCopy(own, ids)
+            ? new(ids, Run: null, CallerId: ids[0], CallerVersion: null)
+            : new(ids, Run: null, current.Run?.Id, current.Run?.Version);
     }
 
     internal ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> ReadOutcomeAsync(
@@ -295,7 +308,7 @@ internal sealed class JobScheduler(
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
                 handler is RunReader ? SchedulerCall.Read
-                    : request is AddRun or EnqueueRun or EnqueueRuns or ChangeTimer ? SchedulerCall.Add
+                    : request is AddRun or EnqueueRun or EnqueueRuns or ChangeTimer or TryCancelTimer ? SchedulerCall.Add
                     : SchedulerCall.Change,
                 () =>
                 {

@@ -7,34 +7,71 @@ namespace Catga.Jobs.Operating;
 /// <summary>Sets and cancels timers, in a process that can use the store.</summary>
 /// <remarks>
 /// A timer is a delayed run with a derived ID and without a key. Each change overwrites the run and raises its version,
-/// so an attempt that has already started cannot commit.
+/// so an attempt that has already started cannot commit. See <see cref="DetachedRuns"/> for the exception.
 /// </remarks>
 internal sealed class TimerHandler(
     IRunStore store, RunRules rules, JobHistory history, Pitfalls pitfalls, TimeProvider clock)
-    : IRequestHandler<ChangeTimer, Unit>
+    : IRequestHandler<ChangeTimer, Unit>, IRequestHandler<TryCancelTimer, bool>
 {
+    private DateTimeOffset Now => JobPlanner.Round(clock.GetUtcNow());
+
     public async ValueTask<CatgaResult<Unit>> HandleAsync(ChangeTimer request, CancellationToken cancellationToken)
     {
-        for (int attempt = 0; attempt < JobChangeHandler.MostAttempts; attempt++)
-        {
-            IReadOnlyList<JobRun> stored =
-                await store.FindRunsAsync(request.Ids, cancellationToken).ConfigureAwait(false);
+        bool isOwnHandler = request.CallerId is { } caller && request.Ids.Contains(caller);
+        JobRun[] open = [];
+        CatgaResult<bool> result = await ChangeAsync(request.Ids, PlanAsync, cancellationToken).ConfigureAwait(false);
+        if (!result.IsSuccess)
+            return result.Error;
 
+        // A handler that sets its own timer again can find its previous run, whose end is not stored yet.
+        if (!isOwnHandler)
+            Array.ForEach(open, WarnIfTooLate);
+        return Unit.Value;
+
+        async ValueTask<JobRun[]> PlanAsync(IReadOnlyList<JobRun> stored)
+        {
             // The handler of a timer must not overwrite its own run, which its commit ends.
             Guid? own = stored.Any(run => run.Id == request.CallerId && run.Version == request.CallerVersion)
                 ? request.CallerId
                 : null;
 
             // An operator could still retry a failed run.
-            JobRun[] open =
-                [.. stored.Where(run => run.Id != own && (run.EndedAt is null || run.State == JobRunState.Failed))];
-            JobRun[] changes = Plan(request, stored, open, own);
-            if (changes.Length > 0 && !await SaveAsync(changes, cancellationToken).ConfigureAwait(false))
-                continue;
+            open = [.. stored.Where(run => run.Id != own && (run.EndedAt is null || run.State == JobRunState.Failed))];
+            JobRun[] detached = isOwnHandler ? await DetachAsync(open, cancellationToken).ConfigureAwait(false) : [];
+            return [.. Plan(request, stored, open, own), .. detached];
+        }
+    }
 
-            // A handler that sets its own timer again can find its previous run, whose end is not stored yet.
-            if (own is null)
-                Array.ForEach(open, WarnIfTooLate);
+    // The claim and the cancellation compare the same version, so only one of them succeeds. After a claim, not even a
+    // transaction rules out an effect, because it can commit on an owner.
+    public ValueTask<CatgaResult<bool>> HandleAsync(TryCancelTimer request, CancellationToken cancellationToken) =>
+        ChangeAsync(
+            request.Ids,
+            stored => new(
+            [
+                .. stored.Where(run => run is { State: JobRunState.Waiting, BeganAt: null })
+                    .Select(run => JobPlanner.Cancel(run, Now)),
+            ]),
+            cancellationToken);
+
+    /// <summary>Plans and stores the changes of a timer, and returns whether there were any.</summary>
+    private async ValueTask<CatgaResult<bool>> ChangeAsync(
+        IReadOnlyList<Guid> ids,
+        Func<IReadOnlyList<JobRun>, ValueTask<JobRun[]>> plan,
+        CancellationToken cancellationToken)
+    {
+        // Of many concurrent callers, only one succeeds in each round. So only rounds without any progress count.
+        for ((int stalls, long seen) = (0, 0); stalls < JobChangeHandler.MostAttempts;)
+        {
+            IReadOnlyList<JobRun> stored = await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false);
+            JobRun[] changes = await plan(stored).ConfigureAwait(false);
+            if (changes.Length > 0 && !await SaveAsync(changes, cancellationToken).ConfigureAwait(false))
+            {
+                long versions = stored.Sum(run => run.Version);
+                (stalls, seen) = (versions == seen ? stalls + 1 : stalls, versions);
+                continue;
+            }
+
             foreach (JobRun run in changes)
             {
                 if (run.EndedAt is null)
@@ -43,7 +80,7 @@ internal sealed class TimerHandler(
                     history.Note(run);
             }
 
-            return Unit.Value;
+            return changes.Length > 0;
         }
 
         return JobChangeHandler.KeepsChanging;
@@ -57,7 +94,7 @@ internal sealed class TimerHandler(
 
     private JobRun[] Plan(ChangeTimer request, IReadOnlyList<JobRun> stored, JobRun[] open, Guid? own)
     {
-        DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
+        DateTimeOffset now = Now;
         if (request.Run is not { } run)
             return [.. open.Select(each => JobPlanner.Cancel(each, now))];
 
@@ -70,14 +107,36 @@ internal sealed class TimerHandler(
         ];
     }
 
+    // If a copy exists, the timer was set twice with the same time and command, which is duplicate work.
+    private async ValueTask<JobRun[]> DetachAsync(JobRun[] open, CancellationToken cancellationToken)
+    {
+        JobRun[] copies =
+        [
+            .. open.Where(run => !run.IsStopping && DetachedRuns.CanDetach(run, rules))
+                .Select(run => DetachedRuns.Of(run) with { Version = 0 }),
+        ];
+        if (copies.Length == 0)
+            return [];
+
+        IReadOnlyList<JobRun> existing =
+            await store.FindRunsAsync([.. copies.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
+        return [.. copies.ExceptBy(existing.Select(run => run.Id), run => run.Id)];
+    }
+
     private void WarnIfTooLate(JobRun replaced)
     {
-        if (replaced.State == JobRunState.Running && rules.Find(replaced.Message) is { Target.IsTransactional: false })
+        if (replaced.State == JobRunState.Running && DetachedRuns.LacksTransaction(replaced, rules))
         {
             pitfalls.Warn(
                 WarningCode.TimerAlreadyRunning,
                 $"A timer was moved or canceled after the handler of {replaced.Message} had started. The handler has "
-                + "no transaction, so its work may take effect anyway. Give it a transaction.");
+                + "no transaction or runs on an owner, so its work may take effect anyway. Give it a transaction, or "
+                + "use TryCancelTimerAsync.");
         }
     }
 }
+
+/// <summary>Cancels a timer unless a worker has claimed it, and returns whether it did.</summary>
+/// <param name="Ids">The run IDs of the timer.</param>
+[MessageName("catga.jobs.try_cancel_timer")]
+internal sealed record TryCancelTimer(IReadOnlyList<Guid> Ids) : IRequest<bool>;

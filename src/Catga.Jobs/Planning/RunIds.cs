@@ -26,8 +26,10 @@ internal static class RunIds
             .Select(id => new Guid([.. id.ToByteArray().AsSpan(..^OfTimers.Length), .. OfTimers])),
     ];
 
+    internal static bool IsOfTimer(Guid id) => id.ToByteArray().AsSpan().EndsWith(OfTimers);
+
     /// <summary>Returns the ID that detects duplicate work. A timer reuses its run IDs for new work.</summary>
-    internal static Guid OfWork(JobRun run) => run.Id.ToByteArray().AsSpan().EndsWith(OfTimers)
+    internal static Guid OfWork(JobRun run) => IsOfTimer(run.Id)
         ? Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Id} {run.DueAt.UtcTicks} {run.Content}"))
         : run.Id;
 

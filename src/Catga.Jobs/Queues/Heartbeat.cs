@@ -76,8 +76,8 @@ internal sealed class Heartbeat(
 
         // A request to stop raises the version of a run, as a rescue does.
         HashSet<(Guid, long)> own = [.. claims.Select(claim => (claim.Id, claim.Version))];
-        foreach (ActiveRun lost in active.Where(each =>
-            each is { Run.Queue: not null, IsCommitting: false } && !own.Contains((each.Run.Id, each.Run.Version))))
+        foreach (ActiveRun lost in active.Where(each => each is { Run.Queue: not null, IsCommitting: false }
+            && !DetachedRuns.FormsOf(each.Run).Any(run => own.Contains((run.Id, run.Version)))))
         {
             lost.Cancel();
         }

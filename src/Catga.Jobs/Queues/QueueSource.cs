@@ -60,10 +60,12 @@ internal sealed class QueueSource(
 
     public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
     {
-        int most = access.IsHere ? MostTakenAtOnce : MostEndsInRequest;
-        ILookup<bool, AttemptOutcome> isLarge = ended.Where(RunEnds.IsUnsaved).ToLookup(end => end.Result is not null);
-        foreach (AttemptOutcome[] some in isLarge[false].Chunk(most).Concat(isLarge[true].Chunk(1)))
-            await SendAsync(new(process.Worker, access.Node, queue, some), cancellationToken).ConfigureAwait(false);
+        await SendEndsAsync(ended, mustRead: false, cancellationToken).ConfigureAwait(false);
+
+        // A run can be detached until its end is stored, so the ends of the copies come last. Most runs have no copy.
+        IEnumerable<AttemptOutcome> ofCopies = ended.Where(end => DetachedRuns.CanDetach(end.Run, rules))
+            .Select(end => end with { Run = DetachedRuns.Of(end.Run) });
+        await SendEndsAsync(ofCopies, mustRead: true, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task<TakenRuns> ExchangeAsync(
@@ -92,7 +94,7 @@ internal sealed class QueueSource(
             IsSure = (isWoken || _isDrained) && !_hasKeys && now < _nextPoll,
             Except = [.. except, .. _unknown],
             Known = (running.Count + ended.Count > 0 || _isDrained || now < _doubtsUntil) && now >= _nextComparison
-                ? [.. running.Select(run => run.Id)]
+                ? [.. running.SelectMany(DetachedRuns.FormsOf).Select(run => run.Id)]
                 : null,
         };
         if (request.Known is not null && running.Any(run => run.HoldsKey))
@@ -103,7 +105,7 @@ internal sealed class QueueSource(
         // If a request fails, this worker can have runs in the store that it does not know of, also somewhat later.
         DateTimeOffset doubtedUntil = _doubtsUntil;
         (_doubtsUntil, _isDrained) = (now + TimeOfDoubt, false);
-        ExchangedRuns answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        ExchangedRuns answer = await SendAsync(request, mustRead: false, cancellationToken).ConfigureAwait(false);
         List<JobRun> chosen = await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false);
         _doubtsUntil = doubtedUntil;
         _hasKeys |= answer.HasKeys;
@@ -145,8 +147,21 @@ internal sealed class QueueSource(
         return [.. taken.Where(run => rules.Find(run.Message) is not null)];
     }
 
-    private Task<ExchangedRuns> SendAsync(ExchangeRuns request, CancellationToken cancellationToken) => access.IsHere
-        ? coordinator.ExchangeAsync(request, mustRead: false, cancellationToken)
+    private async Task SendEndsAsync(
+        IEnumerable<AttemptOutcome> ended, bool mustRead, CancellationToken cancellationToken)
+    {
+        int most = access.IsHere ? MostTakenAtOnce : MostEndsInRequest;
+        ILookup<bool, AttemptOutcome> isLarge = ended.Where(RunEnds.IsUnsaved).ToLookup(end => end.Result is not null);
+        foreach (AttemptOutcome[] some in isLarge[false].Chunk(most).Concat(isLarge[true].Chunk(1)))
+        {
+            await SendAsync(new(process.Worker, access.Node, queue, some), mustRead, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private Task<ExchangedRuns> SendAsync(
+        ExchangeRuns request, bool mustRead, CancellationToken cancellationToken) => access.IsHere
+        ? coordinator.ExchangeAsync(request, mustRead, cancellationToken)
         : access.AskLeaderAsync(
             request with
             {

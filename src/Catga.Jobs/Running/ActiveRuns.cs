@@ -25,7 +25,7 @@ internal sealed class ActiveRuns
     }
 
     /// <summary>Names this start of the process in the store.</summary>
-    internal string Worker { get; } = Guid.NewGuid().ToString("N");
+    internal string Worker { get; } = Guid.NewGuid().ToString("N") + DetachedRuns.WorkerSuffix;
 
     /// <summary>Whether the process stops, and takes no more runs.</summary>
     internal bool IsStopping => _isStopping;

@@ -87,6 +87,124 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         Assert.Equal(isMoved ? ["new"] : [], await site.ReadEffectsAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = ["Suite", "Full"])]
+    public async Task A_run_without_a_transaction_outlives_its_successors_and_its_retry_does_not_revive_the_timer(bool isSetByCommand)
+    {
+        await using Site site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 4) };
+        await site.StartAsync(replicas: isSetByCommand ? 1 : 2);
+        ConcurrentDictionary<string, Guid> ids = new();
+        ConcurrentQueue<string> ends = [];
+        site.Act = async call =>
+        {
+            string text = call.Text.TrimEnd('?');
+            (isSetByCommand && text == call.Text
+                ? await call.Services.GetRequiredService<ISender>().SendAsync(new Book(text + "?"), call.Cancelled)
+                : await call.Services.GetRequiredService<IJobScheduler>().SetTimerAsync(
+                    "feed/7", "poll", new Mail(text + "!"), NowOf(site).AddDays(text.Length < 4 ? 0 : 1), call.Cancelled)).GetValueOrThrow();
+            if (text != call.Text)
+                return;
+
+            CurrentRun run = call.Services.GetRequiredService<CurrentRun>();
+            Assert.Equal(ids.GetOrAdd(call.Text, run.Id!.Value), run.Id);
+            await site.Gate.Task.WaitAsync(call.Cancelled);
+            call.Error = call.Text == "!" && run.Attempt == 1 ? CatgaError.Unavailable("Later.") : null;
+            ends.Enqueue(call.Text);
+        };
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("!"), NowOf(site), Cancelled)).GetValueOrThrow();
+        await site.AdvanceUntilAsync("the last timer", async () => await site.FindAsync(new RunSearch { Text = "!!!!!" }) is [_]);
+
+        // Several heartbeats pass, and the workers compare their runs with the store.
+        DateTimeOffset later = NowOf(site).AddSeconds(7);
+        await site.AdvanceUntilAsync("the heartbeats", async () => await site.ReadQueueAsync("mails") is not null && NowOf(site) > later);
+        Assert.DoesNotContain(site.Calls, call => call.Cancelled.IsCancellationRequested);
+        Assert.True(await site.ReadQueueAsync("mails") is { Running: 4 });
+
+        // Earlier releases look for the timer only under these IDs.
+        Assert.Contains(
+            Assert.Single(await site.FindAsync(new RunSearch { State = JobRunState.Waiting })).Id,
+            Planning.RunIds.OfTimer("feed/7", "poll")[..2]);
+        Assert.True((await site.Jobs.TryCancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow());
+        site.Gate.SetResult();
+
+        await site.AdvanceUntilAsync(
+            "the ends", async () => await site.FindAsync(new RunSearch { State = JobRunState.Succeeded }) is { Count: >= 4 });
+        Assert.Equal(["!", "!", "!!", "!!!", "!!!!"], ends.Order(StringComparer.Ordinal));
+        Assert.Empty(await site.FindAsync(new RunSearch { State = JobRunState.Waiting }));
+    }
+
+    [Fact]
+    public async Task A_run_on_a_worker_of_an_earlier_release_gets_no_copy_which_that_worker_would_repeat()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        Guid[] ids = Planning.RunIds.OfTimer("feed/7", "poll");
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
+        JobRun waiting = await site.FindAsync(ids[0]);
+        JobRun[] runs =
+        [
+            waiting.Claim(Guid.NewGuid().ToString("N"), "earlier", NowOf(site)),
+            waiting with { Id = ids[1], Version = 0, StartAt = NowOf(site) },
+        ];
+        site.Act = async call => (await call.Services.GetRequiredService<IJobScheduler>()
+            .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), call.Cancelled)).GetValueOrThrow();
+
+        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = runs }, Cancelled));
+
+        await site.WaitForStateAsync(ids[1], JobRunState.Succeeded);
+        Assert.Equal(ids.Order(), (await site.FindAsync(new RunSearch { Queue = "mails" })).Select(run => run.Id).Order());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_cancellation_after_the_start_is_too_late_and_leaves_the_run_alone(bool hasTransaction)
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
+        site.Act = _ => site.Gate.Task;
+        ICommand command = hasTransaction ? new Book("expired") : new Mail("expired");
+        (await site.Jobs.SetTimerAsync("order/7", "payment", command, NowOf(site), Cancelled)).GetValueOrThrow();
+        await site.AdvanceUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
+
+        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow());
+
+        site.Gate.SetResult();
+        await site.WaitForStateAsync(Planning.RunIds.OfTimer("order/7", "payment")[0], JobRunState.Succeeded);
+        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow());
+        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "unknown", Cancelled)).GetValueOrThrow());
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task An_order_that_races_with_its_timeout_is_either_paid_or_expired()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        site.Act = async call =>
+        {
+            if (call.Text.Split(' ') is [var order, "paid"]
+                && !(await call.Services.GetRequiredService<IJobScheduler>().TryCancelTimerAsync(order, "payment")).GetValueOrThrow())
+            {
+                call.Error = CatgaError.Invalid("The order has expired.");
+            }
+        };
+        string[] orders = [.. Enumerable.Range(10, 60).Select(number => $"{number}")];
+
+        foreach (string[] some in orders.Chunk(6))
+        {
+            await Task.WhenAll(some.Select(async order =>
+            {
+                DateTimeOffset time = NowOf(site).AddDays(order == "10" ? 1 : 0);
+                (await site.Jobs.SetTimerAsync(order, "payment", new Book($"{order} expired"), time, Cancelled)).GetValueOrThrow();
+                _ = await ManyCommandsContract.SendAsync(site, new Book($"{order} paid"));
+            }));
+        }
+
+        Assert.Empty(await site.RunUntilIdleAsync());
+        string[] effects = await site.ReadEffectsAsync();
+        Assert.Equal(orders, effects.Select(effect => effect[..2]).Order(StringComparer.Ordinal));
+        Assert.Contains("10 paid", effects);
+    }
+
     private static DateTimeOffset NowOf(Site site) => site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow();
 }
 
