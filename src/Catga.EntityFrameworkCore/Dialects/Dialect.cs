@@ -41,6 +41,9 @@ internal class Dialect
     /// <summary>Fails if an error has ended the transaction; null if the commit would fail then too.</summary>
     internal virtual string? CheckTransaction => null;
 
+    /// <summary>Whether a rejected insertion keeps a shared lock on the existing row.</summary>
+    internal virtual bool SharesDuplicateLocks => false;
+
     /// <summary>The end of an insertion that skips a duplicate; null if the error has to be caught.</summary>
     internal virtual string? SkipDuplicate => null;
 
@@ -98,6 +101,9 @@ internal class Dialect
         Find(failure) is { } error ? Interpret(error) : DatabaseError.Other;
 
     internal bool HasRefusedValue(Exception failure) => Classify(failure) == DatabaseError.RefusedValue;
+
+    /// <summary>The end of an insertion that negates a column of a duplicate; null if it is not needed.</summary>
+    internal virtual string? NegateDuplicate(string column) => null;
 
     /// <summary>Lets an update or a deletion of Entity Framework find its rows only by their primary keys.</summary>
     internal virtual string ForcePrimaryKey(string change) => change;

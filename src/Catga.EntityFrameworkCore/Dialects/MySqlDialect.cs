@@ -23,6 +23,8 @@ internal sealed partial class MySqlDialect(string provider) : Dialect, INamedLoc
 
     internal override bool LocksScannedRows => true;
 
+    internal override bool SharesDuplicateLocks => true;
+
     internal override string ForShare => "LOCK IN SHARE MODE";
 
     internal override string ResetIdleTime => "SET SESSION wait_timeout = DEFAULT, net_write_timeout = DEFAULT";
@@ -60,6 +62,8 @@ internal sealed partial class MySqlDialect(string provider) : Dialect, INamedLoc
     public string IsFree(long key) => $"SELECT IS_FREE_LOCK('catga/{key}')";
 
     public string IsHeldHere(long key) => $"SELECT COUNT(*) FROM {OwnSessions} AND ID = IS_USED_LOCK('catga/{key}')";
+
+    internal override string NegateDuplicate(string column) => $" ON DUPLICATE KEY UPDATE {column} = -{column}";
 
     // A deletion takes a hint only in its form for several tables.
     internal override string ForcePrimaryKey(string change) => ChangedTable.Replace(

@@ -108,6 +108,23 @@ internal sealed class BulkInsertion(
         return false;
     }
 
+    // Calls with the same ids must wait for a row that stays. With shared locks on a removed probe, they deadlock.
+    private async Task<JobRun[]> InsertFirstAsync(
+        DbContext context, JobChanges changes, JobRun[] probes, CancellationToken cancellationToken)
+    {
+        if (probes.Length == 0 || !context.Dialect().SharesDuplicateLocks)
+            return [];
+
+        Guid lowest = probes.Min(run => run.Id);
+        JobRun first = changes.Runs.First(run => run.Id == lowest);
+        if (await LockingWrites.TryInsertAsync(context, JobRows.RowOf(first), cancellationToken).ConfigureAwait(false))
+            return [first];
+
+        if (current.Transaction is not null)
+            await LockingWrites.RevealAsync(context, changes.Runs.Select(JobRows.RowOf)).ConfigureAwait(false);
+        throw new DbUpdateConcurrencyException($"A concurrent call has added the run {lowest}.");
+    }
+
     // The ids stand in the table of the scheduler for a moment, as that of a single run does.
     private async Task<bool> SaveAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
     {
@@ -118,17 +135,24 @@ internal sealed class BulkInsertion(
         ];
         JobRun[] stored = [.. probes.Select(probe => probe with { Version = 1 })];
         using SavepointScope savepoints = new(context, isEnabled: current.Transaction is not null);
-        await WriteAsync(new() { Runs = probes }, cancellationToken).ConfigureAwait(false);
+        JobRun[] first = await InsertFirstAsync(context, changes, probes, cancellationToken).ConfigureAwait(false);
+        JobRun[] written = [.. first.Select(run => run with { Version = 1 })];
         try
         {
-            await WriteAsync(changes with { RemovedRuns = [.. changes.RemovedRuns, .. stored] }, cancellationToken)
-                .ConfigureAwait(false);
+            await WriteAsync(new() { Runs = probes }, cancellationToken).ConfigureAwait(false);
+            written = [.. written, .. stored];
+            JobChanges rest = changes with
+            {
+                Runs = [.. changes.Runs.Where(run => !first.Contains(run))],
+                RemovedRuns = [.. changes.RemovedRuns, .. stored],
+            };
+            await WriteAsync(rest, cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (Exception) when (current.Transaction is not null)
         {
             // The caller can go on, and commit.
-            await WriteAsync(new() { RemovedRuns = stored }, CancellationToken.None)
+            await WriteAsync(new() { RemovedRuns = written }, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }

@@ -26,8 +26,17 @@ internal static class JobRows
         {
             // A handler, or the owner of an ambient transaction, can continue after an error.
             using SavepointScope savepoints = new(context, own is not null || Transaction.Current is not null);
-            await context.SaveRowsAsync([.. List(changes)], cancellationToken).ConfigureAwait(false);
-            return true;
+            try
+            {
+                await context.SaveRowsAsync([.. List(changes)], cancellationToken).ConfigureAwait(false);
+                return true;
+            }
+            catch (DbUpdateConcurrencyException conflict) when (own is not null || Transaction.Current is not null)
+            {
+                await LockingWrites.RevealAsync(context, conflict.Entries.Select(entry => entry.Entity))
+                    .ConfigureAwait(false);
+                throw;
+            }
         }
     }
 

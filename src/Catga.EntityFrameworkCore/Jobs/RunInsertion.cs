@@ -116,5 +116,5 @@ internal sealed class RunInsertion(
     }
 
     private static Task<bool> InsertAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
-        context.TryInsertQuietlyAsync(JobRows.RowOf(run), cancellationToken);
+        LockingWrites.TryInsertAsync(context, JobRows.RowOf(run), cancellationToken);
 }
