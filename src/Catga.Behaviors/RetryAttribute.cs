@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Polly;
@@ -10,7 +11,8 @@ namespace Catga.Behaviors;
 /// </summary>
 /// <remarks>
 /// With <see cref="TransactionalAttribute"/>, each attempt has its own transaction, so a failed attempt leaves no
-/// changes. Otherwise, the handler must be safe to run more than once.
+/// changes. Otherwise, the handler must be safe to run more than once. The error of <c>CurrentRun.HoldQueue</c> is not
+/// retried, because the queue repeats the command after the hold.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
 [PipelineBehavior(typeof(RetryBehavior<,>), Order = BehaviorOrder.Retry)]
@@ -27,6 +29,9 @@ public sealed class RetryAttribute : Attribute;
 public sealed class RetryBehavior<TRequest, TResponse>(
     IOptions<ResilienceOptions>? options = null, TimeProvider? clock = null) : IPipelineBehavior<TRequest, TResponse>
 {
+    // CurrentRun.HoldQueue adds this detail.
+    private const string HoldDetail = "catga.hold";
+
     private readonly ResiliencePipeline<CatgaError?> _pipeline =
         new ResiliencePipelineBuilder<CatgaError?> { Name = "Catga.Retry", TimeProvider = clock }
             .AddRetry((options?.Value ?? new ResilienceOptions()).Retry)
@@ -45,6 +50,7 @@ public sealed class RetryBehavior<TRequest, TResponse>(
             await _pipeline.ExecuteAsync(
                 static (context, attempt) => attempt.RunAsync(context.CancellationToken), context, attempt)
                 .ConfigureAwait(false);
+            attempt.ThrownHold?.Throw();
             return attempt.Result;
         }
         finally
@@ -55,16 +61,30 @@ public sealed class RetryBehavior<TRequest, TResponse>(
 
     /// <summary>
     /// Keeps the result of the last attempt. Polly gets only the error, so that one set of options serves all requests.
+    /// It does not get the error of a hold, which no options may retry.
     /// </summary>
     private sealed class Attempt<TNext>(TRequest request, TNext next)
         where TNext : struct, INext<TRequest, TResponse>
     {
         internal CatgaResult<TResponse> Result { get; private set; }
 
+        internal ExceptionDispatchInfo? ThrownHold { get; private set; }
+
         internal async ValueTask<CatgaError?> RunAsync(CancellationToken cancellationToken)
         {
-            Result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-            return Result.FindError(typeof(TRequest));
+            try
+            {
+                Result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+            }
+            catch (CatgaException thrown) when (IsHold(thrown.Error))
+            {
+                ThrownHold = ExceptionDispatchInfo.Capture(thrown);
+                return null;
+            }
+
+            return Result.FindError(typeof(TRequest)) is { } error && !IsHold(error) ? error : null;
         }
+
+        private static bool IsHold(CatgaError error) => error.Details?.ContainsKey(HoldDetail) == true;
     }
 }

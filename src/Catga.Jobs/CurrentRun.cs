@@ -12,6 +12,9 @@ public sealed class CurrentRun
 {
     private const int LongestText = 200;
 
+    // RetryBehavior reads this detail.
+    private const string HoldDetail = "catga.hold";
+
     private static readonly TimeSpan ShortestHold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestHold = TimeSpan.FromDays(1);
 
@@ -47,12 +50,22 @@ public sealed class CurrentRun
     /// </summary>
     /// <remarks>If the command was sent directly or has no queue, this method only returns the error.</remarks>
     /// <param name="time">How long to pause. Values are clamped to the range from 1 second to 1 day.</param>
-    /// <returns>A <see cref="CatgaErrorCodes.Unavailable"/> error for the handler to return.</returns>
+    /// <returns>
+    /// A <see cref="CatgaErrorCodes.Unavailable"/> error for the handler to return. An event handler throws it in a
+    /// <see cref="CatgaException"/>. If the queue is held, <c>[Retry]</c> does not retry this error.
+    /// </returns>
     public CatgaError HoldQueue(TimeSpan time)
     {
         time = new(long.Clamp(time.Ticks, ShortestHold.Ticks, LongestHold.Ticks));
-        if (Active is { Run.Queue: not null } active && !(active.Hold > time))
+        CatgaError error = CatgaError.Unavailable($"The command cannot run now. Try again in {time:c}.");
+        if (Active is not { Run.Queue: not null } active)
+            return error;
+
+        if (!(active.Hold > time))
             active.Hold = time;
-        return CatgaError.Unavailable($"The command cannot run now. Try again in {time:c}.");
+        return error with { Details = new Dictionary<string, IReadOnlyList<string>> { [HoldDetail] = [$"{time:c}"] } };
     }
+
+    /// <summary>Whether an error comes from <see cref="HoldQueue"/>, and so is not a failure of the attempt.</summary>
+    internal static bool IsHold(CatgaError? error) => error?.Details?.ContainsKey(HoldDetail) == true;
 }
