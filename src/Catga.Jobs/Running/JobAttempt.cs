@@ -155,7 +155,9 @@ internal sealed class JobAttempt(
                 return result;
             },
             active.Cancelled).ConfigureAwait(false);
-        if (outcome.Exception is { } failure)
+        bool isHeld = active.Hold is not null
+            && CurrentRun.IsHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
+        if (outcome.Exception is { } failure && !isHeld)
             JobLog.Failed(logger, failure, run.Message, run.Id);
 
         // What goes wrong after the commit, such as the disposal of a service, must not cause another attempt.
@@ -172,6 +174,7 @@ internal sealed class JobAttempt(
         return isWithdrawn || active.Cancelled.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptEnd.Interrupted)
+            : isHeld && !outcome.IsCertain ? new(run, AttemptEnd.Failed)
             : Describe(run, target, outcome, error) with { Result = results.Write(run, rule, error) };
     }
 

@@ -1,3 +1,4 @@
+using Catga.Behaviors;
 using Catga.Jobs.Tests.Harness;
 using Catga.TestKit.Databases;
 using WorkNode;
@@ -52,6 +53,40 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
         Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
     }
 
+    [Theory]
+    [InlineData("returned")]
+    [InlineData("thrown")]
+    [InlineData("event")]
+    public async Task A_hold_is_neither_retried_nor_logged_as_a_failure_and_an_operator_can_end_it(string kind)
+    {
+        await using Site site = new(servers, store, defaults: 2)
+        {
+            More = static services => services.AddNotificationHandler<Ordered, PartnerHandler>()
+                .AddRequestHandler<CallPartner, Unit, RetriedPartnerHandler>()
+                .AddPipelineBehavior<CallPartner, Unit, RetryBehavior<CallPartner, Unit>>(BehaviorOrder.Retry),
+        };
+        await site.StartAsync(replicas: 1);
+        site.Act = call =>
+        {
+            if (call.Text == "order")
+                call.Services.GetRequiredService<IOutbox>().Enqueue(new Ordered());
+            else if (site.Calls.Count(each => each.Text == "partner") == 1)
+                call.Error = call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.FromHours(1));
+            return kind == "thrown" && call.Error is { } error ? throw new CatgaException(error) : Task.CompletedTask;
+        };
+
+        await site.EnqueueAsync(kind == "event" ? new Book("order") : new CallPartner());
+
+        await site.AdvanceUntilAsync("the hold", async () => await site.ReadQueueAsync("mails") is { HeldUntil: not null, Running: 0 });
+        Assert.Single(site.Calls, call => call.Text == "partner");
+        Assert.DoesNotMatch("Error:|threw an exception|failed", site.Log);
+        Guid id = Assert.Single(await site.FindAsync(new RunSearch { Queue = "mails" })).Id;
+        (await site.Jobs.ResumeQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.StartRunAsync(id, Cancelled)).GetValueOrThrow();
+        await site.WaitForStateAsync(id, JobRunState.Succeeded);
+        Assert.True(await site.FindAsync(id) is { Starts: 1, Failures: 0 });
+    }
+
     [Fact]
     public async Task A_run_that_always_holds_its_queue_does_not_block_the_others()
     {
@@ -100,6 +135,25 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
         Assert.False(Has("paused the queue mails"));
 
         bool Has(string text) => site.Log.Contains(text, StringComparison.Ordinal);
+    }
+
+    private sealed record CallPartner : ICommand;
+
+    private sealed record Ordered : INotification;
+
+    [Background(Queue = "mails", MaxAttempts = 1)]
+    [NotTransactional]
+    private sealed class RetriedPartnerHandler(Work work) : IRequestHandler<CallPartner>
+    {
+        public ValueTask<CatgaResult<Unit>> HandleAsync(CallPartner request, CancellationToken cancellationToken) =>
+            work.DoAsync("partner", hasEffect: false, cancellationToken);
+    }
+
+    [Background(Queue = "mails", MaxAttempts = 1)]
+    private sealed class PartnerHandler(Work work) : INotificationHandler<Ordered>
+    {
+        public async ValueTask HandleAsync(Ordered notification, CancellationToken cancellationToken) =>
+            _ = (await work.DoAsync("partner", hasEffect: false, cancellationToken)).GetValueOrThrow();
     }
 }
 
