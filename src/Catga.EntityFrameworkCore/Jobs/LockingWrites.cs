@@ -15,7 +15,8 @@ namespace Catga.EntityFrameworkCore.Jobs;
 internal static class LockingWrites
 {
     /// <summary>Inserts a run. If one has its ID, locks that one exclusively and returns false.</summary>
-    internal static async Task<bool> TryInsertAsync(DbContext context, TableRow row, CancellationToken cancellationToken)
+    internal static async Task<bool> TryInsertAsync(
+        DbContext context, TableRow row, CancellationToken cancellationToken)
     {
         TableStatements table = new(context, row.GetType());
         IProperty[] columns = [.. context.Model.FindEntityType(row.GetType())!.GetProperties()];

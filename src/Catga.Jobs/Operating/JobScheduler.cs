@@ -308,7 +308,8 @@ internal sealed class JobScheduler(
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
                 handler is RunReader ? SchedulerCall.Read
-                    : request is AddRun or EnqueueRun or EnqueueRuns or ChangeTimer or TryCancelTimer ? SchedulerCall.Add
+                    : request is AddRun or EnqueueRun or EnqueueRuns or ChangeTimer or TryCancelTimer
+                        ? SchedulerCall.Add
                     : SchedulerCall.Change,
                 () =>
                 {

@@ -104,6 +104,21 @@ internal sealed class TimerHandler(
         [
             run with { Id = id, Version = stored.FirstOrDefault(each => each.Id == id)?.Version ?? 0 },
             .. open.Skip(1).Select(each => JobPlanner.Cancel(each, now)),
+            .. own is null ? FenceOtherId(request, stored, open) : [],
+        ];
+    }
+
+    // The replaced handler may be setting the timer under the other ID. Without a conflict, both timers would fire.
+    private JobRun[] FenceOtherId(ChangeTimer request, IReadOnlyList<JobRun> stored, JobRun[] open)
+    {
+        if (open is not [{ State: JobRunState.Running } replaced] || !DetachedRuns.LacksTransaction(replaced, rules))
+            return [];
+
+        Guid other = request.Ids.First(id => id != replaced.Id);
+        return
+        [
+            stored.FirstOrDefault(run => run.Id == other)
+                ?? JobPlanner.Cancel(replaced, Now) with { Id = other, Version = 0 },
         ];
     }
 

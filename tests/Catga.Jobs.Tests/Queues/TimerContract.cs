@@ -135,6 +135,21 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
     }
 
     [Fact]
+    public async Task A_move_conflicts_with_the_next_timer_that_a_running_handler_has_planned()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        Guid[] ids = Planning.RunIds.OfTimer("feed/7", "poll");
+        site.Act = _ => site.Gate.Task;
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site), Cancelled)).GetValueOrThrow();
+        await site.WaitForCallsAsync(1);
+        JobRun planned = await site.FindAsync(ids[0]) with { Id = ids[1], Version = 0, State = JobRunState.Waiting };
+
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
+
+        Assert.False(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [planned] }, Cancelled));
+    }
+
+    [Fact]
     public async Task A_run_on_a_worker_of_an_earlier_release_gets_no_copy_which_that_worker_would_repeat()
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
