@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Messaging;
@@ -48,10 +49,18 @@ public static class ContextRegistrationExtensions
         if (services.Any(static service => service.ServiceType == typeof(ContextBehavior<,>)))
             return services;
 
-        RouteCatalog.Of(services).Add(
-            new OpenBehavior(typeof(ContextBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.Forward - 1)
+        var catalog = RouteCatalog.Of(services);
+        catalog.Add(new OpenBehavior(typeof(ContextBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.Forward - 1)
+        {
+            Applies = static route => !route.IsInternal,
+        });
+        catalog.Add(
+            new OpenBehavior(typeof(OwnerContextBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.ForwardToOwner - 1)
             {
-                Applies = static route => !route.IsInternal,
+                DependsOnChain = true,
+                Applies = route => Array.Exists(
+                    catalog.BehaviorsOf(route, declaredOnly: true),
+                    static part => part.Is(typeof(ForwardToOwnerBehavior<,>))),
             });
         return services;
     }

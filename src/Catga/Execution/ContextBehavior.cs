@@ -4,7 +4,7 @@ using Catga.Messaging;
 namespace Catga.Execution;
 
 /// <summary>Asks the hooks of the sender's scope for their headers, which the forwarder cannot reach itself.</summary>
-internal sealed class ContextBehavior<TRequest, TResponse>(CommandScope commands, IServiceProvider scope)
+internal class ContextBehavior<TRequest, TResponse>(CommandScope commands, IServiceProvider scope)
     : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
@@ -15,3 +15,7 @@ internal sealed class ContextBehavior<TRequest, TResponse>(CommandScope commands
         return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }
+
+/// <summary>Does the same for a request to an owner, which leaves the process earlier in its chain.</summary>
+internal sealed class OwnerContextBehavior<TRequest, TResponse>(CommandScope commands, IServiceProvider scope)
+    : ContextBehavior<TRequest, TResponse>(commands, scope);
