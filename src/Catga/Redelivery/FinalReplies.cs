@@ -15,7 +15,7 @@ internal static class FinalReplies
     internal static bool Contains(CatgaError? error) =>
         error?.Code is not (CatgaErrorCodes.Unavailable or CatgaErrorCodes.TimedOut or CatgaErrorCodes.Unauthorized
             or CatgaErrorCodes.Forbidden or CatgaErrorCodes.Uninitialized or NoLeader or NotLeader or OutcomeUnknown
-            or NoOwner)
+            or NoOwner or StateLost)
         && error?.Details?.ContainsKey(FormerHolder) != true;
 
     // The packages for clusters define these codes. A handler returns them when a request that it has sent needed a
@@ -24,4 +24,5 @@ internal static class FinalReplies
     private const string NoOwner = "catga.no_owner";
     private const string NotLeader = "catga.not_leader";
     private const string OutcomeUnknown = "catga.outcome_unknown";
+    private const string StateLost = "catga.state_lost";
 }
