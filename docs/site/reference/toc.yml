@@ -24,6 +24,8 @@
     href: ../docs/reference/http.md
   - name: Result types
     href: ../docs/reference/result-types.md
+  - name: Origins reference
+    href: ../docs/reference/origins.md
   - name: Transaction reference
     href: ../docs/reference/transactions.md
   - name: Service reference

@@ -1,9 +1,11 @@
-using Catga.Cluster;
-using Catga.Cluster.DependencyInjection;
-using Catga.Inbox;
 using Catga.Store;
 using Catga.TestKit.Waiting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Jobs.Tests.Commands.Applications;
@@ -16,23 +18,46 @@ public enum SetUp
     ReplicatedStore,
 }
 
-/// <summary>The same application in each of the set-ups, in the environment Production.</summary>
+/// <summary>How an application registers Catga.</summary>
+public enum Edition
+{
+    /// <summary><c>WithDatabase</c> or <c>WithReplicatedStore</c>.</summary>
+    Service,
+
+    /// <summary>The individual calls, with the recommended defaults.</summary>
+    IndividualCalls,
+
+    /// <summary>The individual calls, with the version 1 defaults.</summary>
+    Version1,
+}
+
+/// <summary>The same web application in each of the set-ups, in the environment Production. It uses no ports.</summary>
 internal sealed class Bank : IAsyncDisposable
 {
     /// <summary>How long a follower waits for the leader. It is long, because the machine may be busy.</summary>
     internal static readonly TimeSpan ForwardingTimeout = TimeSpan.FromSeconds(90);
 
+    /// <summary>The time that the outbox, a bus or a custom source gives to a handler.</summary>
+    internal static readonly TimeSpan DeliveryTimeout = TimeSpan.FromMinutes(6);
+
     private readonly BankDatabase? _database;
+    private readonly BankEndpoints _endpoints = new();
+    private readonly FakeTimeProvider _clock = new();
     private TestCluster? _cluster;
-    private Replica? _alone;
+    private WebApplication? _alone;
 
-    private Bank(SetUp setUp) => _database = setUp == SetUp.ReplicatedStore ? null : new();
+    private Bank(SetUp setUp, Edition edition) =>
+        (SetUp, Edition, _database) = (setUp, edition, setUp == SetUp.ReplicatedStore ? null : new());
 
-    internal Script Script { get; } = new();
+    internal SetUp SetUp { get; }
+
+    internal Edition Edition { get; }
+
+    internal Accounts Accounts { get; } = new();
 
     internal TestCluster Cluster => _cluster!;
 
-    internal FakeTimeProvider Clock => _cluster?.Clock ?? _alone!.Clock;
+    internal FakeTimeProvider Clock => _cluster?.Clock ?? _clock;
 
     /// <summary>The leader, or the only process.</summary>
     internal IServiceProvider Leader => _cluster?.Leader.Services ?? _alone!.Services;
@@ -40,43 +65,73 @@ internal sealed class Bank : IAsyncDisposable
     /// <summary>A node that never leads, or the only process.</summary>
     internal IServiceProvider Follower => _cluster?.Nodes[^1].Services ?? _alone!.Services;
 
-    /// <summary>Starts the application.</summary>
-    /// <param name="defaults">The version of the defaults.</param>
-    /// <param name="setUp">The store, and whether there is a cluster.</param>
-    /// <param name="isHandledOnce">Whether the handler has <c>[HandledOnce]</c> beside its transaction.</param>
-    internal static async Task<Bank> StartAsync(int defaults, SetUp setUp, bool isHandledOnce = false)
+    internal static async Task<Bank> StartAsync(SetUp setUp, Edition edition, Action<IServiceCollection>? configure = null)
     {
-        Bank bank = new(setUp);
+        Bank bank = new(setUp, edition);
         if (setUp == SetUp.DatabaseAlone)
-            bank._alone = await Replica.StartAsync(bank._database!, bank.Script, AddMore);
+        {
+            WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+            builder.Logging.ClearProviders();
+            builder.WebHost.UseTestServer();
+            AddNode(builder.Services.AddSingleton<TimeProvider>(bank._clock));
+            builder.Services.AddRecordingMessageBus();
+            bank._alone = builder.Build();
+            await bank._alone.StartAsync(TestContext.Current.CancellationToken);
+        }
         else
+        {
             bank._cluster = await TestCluster.StartAsync(AddNode, nodes: 3, TestContext.Current.CancellationToken);
+        }
+
         Assert.True(bank.Leader.GetRequiredService<IHostEnvironment>().IsProduction());
         return bank;
 
         void AddNode(IServiceCollection services)
         {
-            _ = bank._database is null ? services.AddReplicatedStore() : Replica.AddDatabase(services, bank._database);
-            AddMore(Replica.AddPayments(services, bank.Script)
-                .AddForwardToLeaderBehavior<Pay, Unit>()
-                .PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.Timeout = ForwardingTimeout));
-        }
-
-        void AddMore(IServiceCollection services)
-        {
-            services.UseDefaults(defaults).AddNotificationHandler<Paid, PaidHandler>().AddNotificationHandler<PaidLater, PaidLaterHandler>();
-            if (isHandledOnce)
-                services.AddPipelineBehavior<Pay, Unit, InboxBehavior<Pay, Unit>>(BehaviorOrder.Inbox);
+            new BankServices(services, setUp, edition).Add(bank._database)
+                .AddSingleton(bank.Accounts)
+                .AddSingleton<IStartupFilter>(bank._endpoints);
+            configure?.Invoke(services);
         }
     }
 
-    /// <summary>The amounts of all payments that have taken effect.</summary>
-    internal async Task<int[]> ReadAmountsAsync()
+    internal static async Task<HttpResponseMessage> SendAsync(
+        IServiceProvider node, HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        using HttpClient client = ((TestServer)node.GetRequiredService<IServer>()).CreateClient();
+        return await client.SendAsync(request, cancellationToken);
+    }
+
+    /// <summary>Runs application code in an HTTP request, and passes its result or exception to the test.</summary>
+    internal async Task<T> InRequestAsync<T>(IServiceProvider node, Visitor visitor, Func<IServiceProvider, Task<T>> code)
+    {
+        var id = Guid.NewGuid();
+        Task<T>? running = null;
+        _endpoints.Code[id] = services => Task.WhenAny(running = code(services));
+        using HttpRequestMessage request = visitor.CreateRequest(HttpMethod.Post, $"/code/{id}");
+        using HttpResponseMessage response = await SendAsync(node, request, TestContext.Current.CancellationToken);
+        response.EnsureSuccessStatusCode();
+        return await running!;
+    }
+
+    /// <summary>The amounts of the deposits that have taken effect.</summary>
+    internal async Task<int[]> ReadAmountsAsync(Account account)
     {
         if (_database is not null)
-            return _database.ReadAmounts();
+            return _database.ReadAmounts(account.Name);
         CatgaResult<IStoreReader> store = await Leader.GetRequiredService<IReplicatedStore>().ReadAsync();
-        return [.. store.Value.Scan<int>("bookings/").Select(entry => entry.Value)];
+        return [.. store.Value.Scan<int>($"bookings/{account.Name}/").Select(entry => entry.Value)];
+    }
+
+    /// <summary>Makes the nodes look for work now. With SQLite, they find the work of others only once a second.</summary>
+    internal void Wake()
+    {
+        foreach (IServiceProvider node in _cluster?.Nodes.Select(each => each.Services) ?? [_alone!.Services])
+        {
+            node.GetRequiredService<JobSignals>().WakeAll();
+            if (_database is not null)
+                ((IRelayedOutbox)node.GetRequiredService<IOutboxStore>()).Changed.Fire();
+        }
     }
 
     /// <summary>Lets time pass in steps, so that the nodes can react to their timers in between.</summary>
@@ -94,7 +149,8 @@ internal sealed class Bank : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Script.LetEnd();
+        if (_alone is not null)
+            await _alone.StopAsync(CancellationToken.None);
         await (_cluster?.DisposeAsync() ?? _alone!.DisposeAsync());
         _database?.Dispose();
     }

@@ -12,6 +12,8 @@ internal sealed class Booking
 {
     public int Id { get; set; }
 
+    public string? Account { get; set; }
+
     public int Amount { get; set; }
 }
 
@@ -19,21 +21,25 @@ internal sealed class Booking
 internal sealed class BankDatabase : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("catga-bank-");
+    private readonly BankContext _first;
 
+    // While one connection stays open, SQLite does not merge and delete its log each time another one closes.
     internal BankDatabase()
     {
-        using BankContext context = Open();
-        context.Database.EnsureCreated();
+        _first = Open();
+        _first.Database.EnsureCreated();
+        _first.Database.OpenConnection();
+        _ = _first.Set<Booking>().Any();
     }
 
     internal string Connection => $"Data Source={Path.Combine(_folder.FullName, "bank.db")};Pooling=false";
 
     internal BankContext Open() => new(new DbContextOptionsBuilder<BankContext>().UseSqlite(Connection).Options);
 
-    internal int[] ReadAmounts()
+    internal int[] ReadAmounts(string? account = null)
     {
         using BankContext context = Open();
-        return [.. context.Set<Booking>().Select(booking => booking.Amount)];
+        return [.. context.Set<Booking>().Where(booking => booking.Account == account).Select(booking => booking.Amount)];
     }
 
     internal void Execute(string statement)
@@ -42,5 +48,9 @@ internal sealed class BankDatabase : IDisposable
         context.Database.ExecuteSqlRaw(statement);
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose()
+    {
+        _first.Dispose();
+        _folder.Delete(recursive: true);
+    }
 }

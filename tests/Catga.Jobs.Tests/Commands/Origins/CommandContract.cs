@@ -5,210 +5,256 @@ using Catga.TestKit.Waiting;
 
 namespace Catga.Jobs.Tests.Commands.Origins;
 
-/// <summary>
-/// What a command with a transaction can rely on, whatever its origin and its store. Every difference here stands in
-/// the table of docs/reference/messages.md.
-/// </summary>
-public abstract class CommandContract(int defaults)
+/// <summary>The rules that make a command take effect once. They also hold for the individual calls and older defaults.</summary>
+public abstract class CommandContract(Banks banks, Edition edition) : IClassFixture<Banks>
 {
-    private readonly Pay _payment = new(Guid.NewGuid(), Amount: 5);
-
-    public static TheoryData<SetUp, Origin> All => Cases((_, _) => true);
-
-    public static TheoryData<SetUp, Origin> InClusters => Cases((setUp, _) => setUp != SetUp.DatabaseAlone);
-
-    public static TheoryData<SetUp, Origin> OnFollowers => Cases((setUp, origin) =>
-        setUp != SetUp.DatabaseAlone && origin is not (Origin.Client or Origin.BusOnLeader or Origin.Event or Origin.BackgroundEvent));
-
-    public static TheoryData<SetUp, Origin> Limited => Cases((_, origin) => origin != Origin.Client && !origin.IsRun());
-
-    public static TheoryData<SetUp, Origin> Patient => Cases((_, origin) => origin != Origin.Forwarded);
+    private const string Locked = "IOException: The vault is locked.";
 
     [Theory]
-    [MemberData(nameof(All))]
+    [Cells(Rule.Idempotency)]
     public async Task A_repeat_succeeds_and_changes_nothing(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp, isHandledOnce: origin == Origin.Client);
+        foreach (DepositKind kind in origin == Origin.BackgroundEndpoint || origin.IsEvent()
+            ? [DepositKind.HandledOnce]
+            : (DepositKind[])[DepositKind.HandledOnce, DepositKind.Plain])
+        {
+            await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Idempotency, edition);
+            cell.Order = new() { Kind = kind };
 
-        string? first = await bank.SendAsync(origin, _payment).InTimeAsync();
-        string? repeat = await bank.SendAsync(origin, _payment).InTimeAsync();
+            (Outcome first, Outcome repeat) = (await cell.SendAsync(), await cell.SendAsync());
 
-        Assert.Equal((null, null, 1), (first, repeat, bank.Script.Runs));
-        Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
+            // Without the inbox, only the origin can recognize a repeat.
+            int times = cell.Expected switch
+            {
+                "MessageId" when origin != Origin.ForwardedSend && origin != Origin.SendToOwner => kind == DepositKind.Plain ? 2 : 1,
+                "Idempotency-Key" => kind == DepositKind.Plain && setUp == SetUp.DatabaseAlone ? 2 : 1,
+                "MessageId" or "Run ID" or "Message ID" or "CommandId" => 1,
+                "Each run is new" => 2,
+                _ => throw cell.Unchecked(),
+            };
+            Assert.Equal((kind, null, null, times), (kind, first.Failure, repeat.Failure, cell.Account.Calls.Count));
+            Assert.Equal(Enumerable.Repeat(5, times), await cell.ReadAmountsAsync());
+        }
     }
 
     [Theory]
-    [InlineData(SetUp.DatabaseAlone)]
-    [InlineData(SetUp.DatabaseInCluster)]
-    [InlineData(SetUp.ReplicatedStore)]
-    public async Task The_repeat_of_a_client_is_a_new_command_unless_the_handler_is_handled_once(SetUp setUp)
-    {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-
-        await bank.SendAsync(Origin.Client, _payment).InTimeAsync();
-        await bank.SendAsync(Origin.Client, _payment).InTimeAsync();
-
-        Assert.Equal(10, (await bank.ReadAmountsAsync()).Sum());
-    }
-
-    [Theory]
-    [MemberData(nameof(All))]
-    [Trait("Suite", "Full")]
+    [Cells(Rule.ReusedId, FirstTier = nameof(UsesStore))]
     public async Task The_id_of_another_command_changes_nothing(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp, isHandledOnce: origin == Origin.Client);
-        await bank.SendAsync(origin, _payment).InTimeAsync();
+        await using Cell cell = await OpenAsync(setUp, origin, Rule.ReusedId);
+        await cell.SendAsync();
 
-        string? other = await bank.SendAsync(origin, _payment with { Amount = 7 }).InTimeAsync();
+        Outcome other = await cell.SendAsync(cell.Order with { Amount = 7 });
 
-        // The id of an event that is a run already, or of a run in no queue, says that one is enough, whatever it contains.
-        Assert.Equal(
-            origin switch
-            {
-                Origin.BackgroundEvent => null,
-                Origin.Job when defaults == 1 => null,
-                Origin.Job or Origin.Enqueued => CatgaErrorCodes.Conflict,
-                _ => ClusterErrors.IdReused(origin == Origin.Event ? $"{Paid.Name}#books" : Pay.Name).ToString(),
-            },
-            other);
-        Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
+        // The ID of a run in no queue says that one is enough, whatever it contains.
+        bool isIgnored = cell.Expected == "Ignored" || (origin == Origin.DelayedCommand && edition == Edition.Version1);
+        Assert.Equal(isIgnored ? null : cell.Expected, other.Code);
+        if (other is { Code: ClusterErrorCodes.IdReused, Status: null } && origin != Origin.SendToOwner)
+        {
+            string name = origin.IsEvent() ? "bank.deposited#books" : cell.Order.Kind == DepositKind.Plain ? "bank.plain" : "bank.once";
+            Assert.Equal(ClusterErrors.IdReused(name).ToString(), other.Failure);
+        }
+
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
     }
 
     [Theory]
-    [MemberData(nameof(All))]
-    public async Task An_exception_changes_nothing_and_is_hidden_only_from_the_client_of_a_follower(
-        SetUp setUp, Origin origin)
+    [Cells(Rule.Exception)]
+    public async Task An_exception_changes_nothing_and_is_hidden_only_from_clients(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-        bank.Script.Failure = new IOException("The vault is locked.");
+        await using Cell cell = await OpenAsync(setUp, origin, Rule.Exception);
+        cell.Account.Answer = _ => throw new IOException("The vault is locked.");
 
-        string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
+        Outcome outcome = await cell.SendAsync();
 
-        Assert.Equal(
-            (origin, setUp) switch
-            {
-                (Origin.Forwarded, _) => "catga.handler_failed: The handler failed. See the leader's log for details.",
-                (Origin.Client, _) or (Origin.Bus or Origin.Event, SetUp.DatabaseAlone) => "thrown IOException: The vault is locked.",
-                _ when origin.IsRun() => "IOException: The vault is locked.",
-                _ => "catga.handler_failed: IOException: The vault is locked.",
-            },
-            failure);
-        Assert.Empty(await bank.ReadAmountsAsync());
+        Assert.True(cell.Expected switch
+        {
+            "Thrown" => outcome.Failure == $"thrown {Locked}",
+            "Hidden" when origin == Origin.ForwardedSend =>
+                outcome.Failure == "catga.handler_failed: The handler failed. See the leader's log for details.",
+            "Hidden" => !$"{outcome.Error}{outcome.Body}".Contains("vault", StringComparison.Ordinal)
+                && (origin.IsRun() ? outcome.IsRetried : outcome is { Status: 500 } or { Code: CatgaErrorCodes.HandlerFailed }),
+            "Stored, and retried" when origin.IsRun() => outcome is { Failure: Locked, IsRetried: true },
+            "Stored, and retried" => outcome.IsRetried && outcome.Failure!.Contains("The vault is locked.", StringComparison.Ordinal),
+            "Described" => outcome.Failure == $"catga.handler_failed: {Locked}",
+            "Thrown or described" => outcome.Failure == (setUp == SetUp.DatabaseAlone ? $"thrown {Locked}" : $"catga.handler_failed: {Locked}"),
+            _ => throw cell.Unchecked(),
+        } || IsThrownToTestServer(cell, outcome), $"{outcome}");
+        Assert.Empty(await cell.ReadAmountsAsync());
     }
 
     [Theory]
-    [InlineData(SetUp.DatabaseAlone, Origin.Job)]
-    [InlineData(SetUp.ReplicatedStore, Origin.Bus)]
+    [InlineData(SetUp.DatabaseAlone, Origin.DelayedCommand)]
+    [InlineData(SetUp.ReplicatedStore, Origin.BusCommand)]
     public async Task The_error_also_names_the_cause_of_an_exception(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-        bank.Script.Failure = new IOException("See the inner exception.", new TimeoutException("The vault is slow."));
+        await using Cell cell = await OpenAsync(setUp, origin, Rule.Exception);
+        cell.Account.Answer = _ => throw new IOException("See the inner exception.", new TimeoutException("The vault is slow."));
 
-        string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
+        Outcome outcome = await cell.SendAsync();
 
         Assert.EndsWith(
-            "IOException: See the inner exception. (TimeoutException: The vault is slow.)", failure, StringComparison.Ordinal);
+            "IOException: See the inner exception. (TimeoutException: The vault is slow.)", outcome.Failure, StringComparison.Ordinal);
     }
 
     [Theory]
-    [MemberData(nameof(Patient))]
+    [Cells(Rule.TimeLimit)]
     [Trait("Suite", "Full")]
     public async Task A_slow_handler_has_the_time_of_its_origin(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-        bank.Script.WaitingRuns = 1;
-        Task<string?> sending = bank.SendAsync(origin, _payment);
-        await bank.Script.Begun.InTimeAsync();
+        await using Cell cell = await OpenOwnAsync(setUp, origin, Rule.TimeLimit);
+        Task<Outcome> sending = await cell.BeginAsync();
 
-        // That is longer than all retries of a follower take, and than the leader remembers an answer.
-        await bank.LetPassAsync(TimeSpan.FromMinutes(4));
-        bank.Script.LetEnd();
+        // Four minutes are longer than all retries of a follower take, and than the leader remembers an answer.
+        await cell.Bank.LetPassAsync(LimitOf(cell) == Bank.ForwardingTimeout ? Bank.ForwardingTimeout / 3 : TimeSpan.FromMinutes(4));
+        cell.Account.LetEnd();
 
-        Assert.Equal((null, 1), (await sending.InTimeAsync(), bank.Script.Runs));
-        Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
+        Assert.Equal((null, 1), ((await sending).Failure, cell.Account.Calls.Count));
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
     }
 
     [Theory]
-    [MemberData(nameof(Limited))]
+    [Cells(Rule.TimeLimit, Where = nameof(HasLimit))]
     [Trait("Suite", "Full")]
-    public async Task A_handler_that_takes_too_long_changes_nothing_and_the_error_names_the_limit(
-        SetUp setUp, Origin origin)
+    public async Task A_handler_that_takes_too_long_changes_nothing_and_the_error_names_the_limit(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-        bank.Script.WaitingRuns = int.MaxValue;
-        Task<string?> sending = bank.SendAsync(origin, _payment);
-        await bank.Script.Begun.InTimeAsync();
+        await using Cell cell = await OpenOwnAsync(setUp, origin, Rule.TimeLimit);
+        Task<Outcome> sending = await cell.BeginAsync(waitingCalls: int.MaxValue);
 
-        bank.Clock.Advance(origin == Origin.Forwarded ? Bank.ForwardingTimeout : Sending.OwnTime);
-        string? failure = await sending.InTimeAsync();
+        cell.Bank.Clock.Advance(LimitOf(cell)!.Value);
+        Outcome outcome = await sending;
 
         // A node of a cluster stops waiting at the same moment, and cannot know that nothing was committed.
         (string code, string limit) = (origin, setUp) switch
         {
-            (_, SetUp.DatabaseAlone) or (Origin.Event, _) => (CatgaErrorCodes.TimedOut, "00:06:00"),
-            (Origin.Forwarded, _) => (ClusterErrorCodes.OutcomeUnknown, "Cluster:Forwarding:Timeout"),
-            (Origin.Import, _) => (ClusterErrorCodes.OutcomeUnknown, "the timeout of payments.csv"),
-            _ => (ClusterErrorCodes.OutcomeUnknown, "the timeout of queue bank"),
+            (Origin.OutboxEvent, _) => ("", "00:06:00"),
+            (_, SetUp.DatabaseAlone) or (Origin.BusEvent, _) => (CatgaErrorCodes.TimedOut, "00:06:00"),
+            (Origin.CustomSource, _) => (ClusterErrorCodes.OutcomeUnknown, "the timeout of payments.csv"),
+            _ when origin.IsBus() => (ClusterErrorCodes.OutcomeUnknown, "the timeout of queue bank"),
+            _ => (ClusterErrorCodes.OutcomeUnknown, "Cluster:Forwarding:Timeout"),
         };
-        Assert.StartsWith(code, failure, StringComparison.Ordinal);
-        Assert.Contains(limit, failure, StringComparison.Ordinal);
-        Assert.Empty(await bank.ReadAmountsAsync());
+        Assert.StartsWith(code, outcome.Failure, StringComparison.Ordinal);
+        Assert.Contains(limit, outcome.Failure, StringComparison.Ordinal);
+        Assert.Empty(await cell.ReadAmountsAsync());
     }
 
     [Theory]
-    [MemberData(nameof(InClusters))]
+    [Cells(Rule.Failover, Where = nameof(HasCluster))]
     public async Task The_next_leader_runs_what_a_former_one_has_not_committed(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-        bank.Script.WaitingRuns = 1;
-        Task<string?> sending = bank.SendAsync(origin, _payment);
-        await bank.Script.Begun.InTimeAsync();
+        await using Cell cell = await OpenAsync(setUp, origin, Rule.Failover);
 
-        bank.Cluster.Elect(bank.Cluster.Nodes[1]);
+        Outcome outcome = await FailOverAsync(cell);
 
-        Assert.Equal((null, 2), (await sending.InTimeAsync(), bank.Script.Runs));
-        Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
+        Assert.Equal(("Takes effect once", null, 2), (cell.Expected, outcome.Failure, cell.Account.Calls.Count));
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
     }
 
     [Theory]
-    [MemberData(nameof(OnFollowers))]
+    [Cells(Rule.Failover, Where = nameof(HasCluster), FirstTier = nameof(UsesStore))]
+    public async Task A_handler_that_ignores_the_loss_of_leadership_takes_effect_once(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await OpenAsync(setUp, origin, Rule.Failover);
+        cell.Account.IgnoresCancellation = true;
+
+        Outcome outcome = await FailOverAsync(cell);
+
+        Assert.Null(outcome.Failure);
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
+    }
+
+    [Theory]
+    [Cells(Rule.Failover, Where = nameof(OutlivesLeader), FirstTier = nameof(HasOwnPath))]
     public async Task The_next_leader_finds_the_answer_that_was_lost_with_a_former_one(SetUp setUp, Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, setUp);
-        bank.Cluster.KillLeaderBeforeReplyTo<Pay>();
+        await using Cell cell = await OpenOwnAsync(setUp, origin, Rule.Failover);
+        if (cell.Order.Kind == DepositKind.Plain)
+            cell.Bank.Cluster.KillLeaderBeforeReplyTo<PlainDeposit>();
+        else
+            cell.Bank.Cluster.KillLeaderBeforeReplyTo<OnceDeposit>();
 
-        string? failure = await bank.SendAsync(origin, _payment).InTimeAsync();
+        Outcome outcome = await cell.SendAsync();
 
-        Assert.Equal((null, 1, 2), (failure, bank.Script.Runs, bank.Cluster.Nodes.Count));
-        Assert.Equal(5, Assert.Single(await bank.ReadAmountsAsync()));
+        Assert.Equal((null, 1), (outcome.Failure, cell.Account.Calls.Count));
+        await Eventually.HoldsAsync(() => cell.Bank.Cluster is { Nodes.Count: 2, Followers.Count: 1 }, "the next leader");
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
     }
 
     [Theory]
-    [InlineData(Origin.Enqueued)]
-    [InlineData(Origin.BackgroundEvent)]
+    [InlineData(Origin.EnqueuedCommand)]
+    [InlineData(Origin.BackgroundBusEvent)]
     public async Task A_run_is_added_once_if_the_leader_dies_before_it_confirms_that(Origin origin)
     {
-        await using Bank bank = await Bank.StartAsync(defaults, SetUp.ReplicatedStore);
-        bank.Cluster.KillLeaderBeforeReplyTo<EnqueueRun>();
+        await using Cell cell = await OpenOwnAsync(SetUp.ReplicatedStore, origin, Rule.Failover);
+        cell.Bank.Cluster.KillLeaderBeforeReplyTo<EnqueueRun>();
 
-        Assert.Null(await bank.AddRunAsync(origin, _payment).InTimeAsync());
+        Outcome outcome = await cell.SendAsync();
 
-        Assert.Equal(2, bank.Cluster.Nodes.Count);
-        IJobScheduler jobs = bank.Follower.GetRequiredService<IJobScheduler>();
+        Assert.Equal((null, 2), (outcome.Failure, cell.Bank.Cluster.Nodes.Count));
+        IJobScheduler jobs = cell.Bank.Follower.GetRequiredService<IJobScheduler>();
         Assert.Single((await jobs.FindRunsAsync(new(), TestContext.Current.CancellationToken)).GetValueOrThrow());
     }
 
-    private static TheoryData<SetUp, Origin> Cases(Func<SetUp, Origin, bool> applies) =>
-    [
-        .. from setUp in Enum.GetValues<SetUp>()
-           from origin in Enum.GetValues<Origin>()
-           where setUp != SetUp.DatabaseAlone || origin is not (Origin.Forwarded or Origin.BusOnLeader)
-           where applies(setUp, origin)
-           select new TheoryDataRow<SetUp, Origin>(setUp, origin),
-    ];
+    private async Task<Cell> OpenAsync(SetUp setUp, Origin origin, Rule rule) =>
+        LeaveOutInbox(await banks.OpenAsync(setUp, origin, rule, edition));
+
+    private async Task<Cell> OpenOwnAsync(SetUp setUp, Origin origin, Rule rule) =>
+        LeaveOutInbox(await Banks.OpenOwnAsync(setUp, origin, rule, edition));
+
+    // An origin that identifies its commands must keep these rules without the help of the inbox.
+    private static Cell LeaveOutInbox(Cell cell)
+    {
+        if (cell.Origin is not (Origin.DirectSend or Origin.Timer) && !cell.Origin.IsMapped())
+            cell.Order = new() { Kind = DepositKind.Plain };
+        return cell;
+    }
+
+    /// <summary>Gives the role of the node on which the handler is waiting to another node.</summary>
+    private static async Task<Outcome> FailOverAsync(Cell cell)
+    {
+        TestCluster cluster = cell.Bank.Cluster;
+        Task<Outcome> sending = await cell.BeginAsync();
+        if (cell is { Origin: Origin.SendToOwner, Bank.SetUp: SetUp.DatabaseInCluster })
+            await cell.ClaimAsync(cluster.Nodes[0], cell.Account.Name);
+        else
+            cluster.Elect(cluster.Followers[0]);
+        return await sending;
+    }
+
+    // The individual calls add no exception handler, and the test server throws where Kestrel returns 500.
+    private bool IsThrownToTestServer(Cell cell, Outcome outcome) =>
+        edition != Edition.Service && cell is { Origin: Origin.MappedEndpoint, Bank.SetUp: SetUp.DatabaseAlone }
+        && outcome.Failure == $"thrown {Locked}";
+
+    private static TimeSpan? LimitOf(Cell cell) => cell.Expected switch
+    {
+        "None" or "None by default" => null,
+        "Cluster:Forwarding:Timeout" => cell.Bank.SetUp == SetUp.DatabaseAlone ? null : Bank.ForwardingTimeout,
+        "Catga:Outbox:Timeout" or "MessageDelivery.Timeout" or "CommandContext.Timeout" => Bank.DeliveryTimeout,
+        _ => throw cell.Unchecked(),
+    };
+
+    private static bool HasLimit(SetUp setUp, Origin origin) =>
+        !OriginsPage.Find(origin, Rule.TimeLimit).StartsWith("None", StringComparison.Ordinal)
+        && (setUp, origin) != (SetUp.DatabaseAlone, Origin.MappedEndpoint);
+
+    private static bool HasCluster(SetUp setUp, Origin _) => setUp != SetUp.DatabaseAlone;
+
+    private static bool UsesStore(SetUp setUp, Origin _) => setUp == SetUp.ReplicatedStore;
+
+    // A test cluster can lose only the reply to a command, and a caller on the leader dies with it.
+    private static bool OutlivesLeader(SetUp setUp, Origin origin) => setUp != SetUp.DatabaseAlone && !origin.IsEvent()
+        && origin is not (Origin.DirectSend or Origin.BusCommandOnTheLeader)
+        && (setUp, origin) != (SetUp.DatabaseInCluster, Origin.SendToOwner);
+
+    private static bool HasOwnPath(SetUp _, Origin origin) =>
+        origin is Origin.ForwardedSend or Origin.BusCommand or Origin.EnqueuedCommand;
 }
 
-public sealed class RecommendedCommands() : CommandContract(defaults: 2);
+public sealed class CommandsOfAService(Banks banks) : CommandContract(banks, Edition.Service);
 
 [Trait("Suite", "Full")]
-public sealed class CommandsOfVersion1() : CommandContract(defaults: 1);
+public sealed class CommandsWithIndividualCalls(Banks banks) : CommandContract(banks, Edition.IndividualCalls);
+
+[Trait("Suite", "Full")]
+public sealed class CommandsOfVersion1(Banks banks) : CommandContract(banks, Edition.Version1);

@@ -1,0 +1,36 @@
+using System.Reflection;
+using Catga.Jobs.Tests.Commands.Applications;
+using Xunit.Sdk;
+using Xunit.v3;
+
+namespace Catga.Jobs.Tests.Commands.Origins;
+
+/// <summary>Runs a theory for each cell of a column of <see cref="OriginsPage"/> that applies, in each set-up.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class CellsAttribute(Rule rule) : DataAttribute
+{
+    public Rule Rule => rule;
+
+    /// <summary>The name of a static method of the test class that selects among the set-ups and origins.</summary>
+    public string? Where { get; set; }
+
+    /// <summary>The name of such a method for the cases of the first tier. Default: all cases.</summary>
+    public string? FirstTier { get; set; }
+
+    public override bool SupportsDiscoveryEnumeration() => true;
+
+    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker)
+    {
+        return new(
+        [
+            .. from each in OriginsPage.Cases(rule)
+               where Selects(Where, each)
+               let row = new TheoryDataRow(each.SetUp, each.Origin)
+               select Selects(FirstTier, each) ? row : row.WithTrait("Suite", "Full"),
+        ]);
+
+        bool Selects(string? method, (SetUp SetUp, Origin Origin) each) => method is null
+            || testMethod.DeclaringType!.GetMethod(method, BindingFlags.NonPublic | BindingFlags.Static)!
+                .CreateDelegate<Func<SetUp, Origin, bool>>()(each.SetUp, each.Origin);
+    }
+}

@@ -1,0 +1,223 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Catga.Cluster;
+using Catga.Jobs.Tests.Commands.Applications;
+using Catga.Messaging;
+using Catga.TestKit.Waiting;
+using ErrorOr;
+
+namespace Catga.Jobs.Tests.Commands.Origins;
+
+/// <summary>Sends the deposits of one account in the way of an origin. Application code runs in an HTTP request.</summary>
+internal sealed class Sender(Bank bank, Origin origin, Account account)
+{
+    private readonly Dictionary<Guid, Guid> _announced = [];
+    private readonly HashSet<Guid> _runs = [];
+
+    private IServiceProvider Node => origin is Origin.DirectSend or Origin.BusCommandOnTheLeader ? bank.Leader : bank.Follower;
+
+    private IJobScheduler Jobs => bank.Follower.GetRequiredService<IJobScheduler>();
+
+    private string Timer => $"timer {_runs.Count}";
+
+    private static CancellationToken TestEnded => TestContext.Current.CancellationToken;
+
+    internal async Task<Outcome> SendAsync(Order order)
+    {
+        Outcome outcome;
+        try
+        {
+            outcome = origin switch
+            {
+                _ when origin.IsMapped() => await PostAsync(order),
+                _ when origin.IsBus() => await ReceiveAsync(order),
+                _ when origin.IsEvent() => await AnnounceAsync(order),
+                _ => await InRequestAsync(order, services => CreateCommand(order) is IRequest<int> command
+                    ? CallAsync(services, command, order)
+                    : CallAsync(services, (IRequest<ErrorOr<int>>)CreateCommand(order), order)),
+            };
+        }
+        catch (Exception thrown) when (thrown.GetBaseException() is CatgaException refusal)
+        {
+            return Outcome.Of(refusal.Error);
+        }
+        catch (Exception thrown)
+            when (((thrown as AggregateException)?.InnerException ?? thrown) is (IOException or OperationCanceledException) and var cause)
+        {
+            return new() { Failure = cause is IOException ? $"thrown IOException: {cause.Message}" : "canceled" };
+        }
+
+        return origin.IsRun() && outcome.Failure is null ? await FollowRunAsync(outcome, order) : outcome;
+    }
+
+    /// <summary>Cancels the timer, or stops the run, whose handler is running.</summary>
+    internal async Task StopAsync() => (origin == Origin.Timer
+        ? await Jobs.CancelTimerAsync(account.Name, Timer, TestEnded)
+        : await Jobs.StopRunAsync(Assert.Single(await FindRunsAsync()).Id, TestEnded)).GetValueOrThrow();
+
+    /// <summary>Removes the work that would run during later tests.</summary>
+    internal async Task CleanUpAsync()
+    {
+        if (!origin.IsRun())
+            return;
+
+        foreach (JobRun run in (await FindRunsAsync()).Where(run => run.EndedAt is null))
+            _ = await Jobs.StopRunAsync(run.Id, TestEnded);
+        if (origin == Origin.RecurringJob)
+            _ = await Jobs.RemoveJobAsync(account.Name, TestEnded);
+    }
+
+    private Deposit CreateCommand(Order order) => Deposit.Create(order.Kind, origin == Origin.SendToOwner)
+        with { MessageId = order.Id, Account = account.Name, Amount = order.Amount, User = order.User };
+
+    private JsonObject CreateContent(Order order) =>
+        new() { ["account"] = account.Name, ["amount"] = order.Amount, ["user"] = order.User };
+
+    private Task<Outcome> InRequestAsync(Order order, Func<IServiceProvider, Task<Outcome>> code) =>
+        bank.InRequestAsync(Node, order.Visitor, async services =>
+        {
+            using IDisposable? fenced = order.Claim?.BeginFencedScope();
+            return await code(services);
+        });
+
+    private async Task<Outcome> CallAsync<T>(IServiceProvider services, IRequest<T> command, Order order)
+    {
+        IJobScheduler jobs = services.GetRequiredService<IJobScheduler>();
+        (DateTimeOffset now, Guid? runId) = (bank.Clock.GetUtcNow(), order.HasNewRunId ? null : order.Id);
+        switch (origin)
+        {
+            case Origin.DirectSend or Origin.ForwardedSend or Origin.SendToOwner:
+                return Outcome.Of(await services.GetRequiredService<ISender>().SendAsync(command, order.Cancellation));
+            case Origin.EnqueuedCommand:
+                return Outcome.Of(await jobs.EnqueueAsync(command, runId, TestEnded));
+            case Origin.DelayedCommand:
+                return Outcome.Of(await jobs.SendAtAsync(command, now, runId, TestEnded));
+            case Origin.Timer:
+                return Outcome.Of(await jobs.SetTimerAsync(account.Name, Timer, command, now, TestEnded));
+            case Origin.RecurringJob:
+                // A due time would need a jump of the clock, which all tests of the class share.
+                CatgaResult<Unit> saved = await jobs.SaveJobAsync(account.Name, command, new("0 0 1 7 *"), TestEnded);
+                return Outcome.Of(saved.IsSuccess ? await jobs.RunNowAsync(account.Name, TestEnded) : saved);
+            case Origin.CustomSource:
+                CommandContext context = new()
+                {
+                    CommandId = order.Id, Timeout = Bank.DeliveryTimeout, Origin = "payments.csv", Caller = order.Visitor.Caller,
+                };
+                return Outcome.Of(
+                    await services.GetRequiredService<ICommandReceiver>().ReceiveAsync(command, context, order.Cancellation));
+            default:
+                throw new NotSupportedException($"The tests cannot send a command from {origin}.");
+        }
+    }
+
+    private async Task<Outcome> PostAsync(Order order)
+    {
+        JsonObject content = CreateContent(order);
+        if (bank.Edition == Edition.Version1)
+            content["messageId"] = order.Id;
+        using HttpRequestMessage request =
+            order.Visitor.CreateRequest(HttpMethod.Post, $"/{(origin.IsRun() ? "later" : "now")}/{order.Kind}");
+        request.Headers.Add("Idempotency-Key", $"{order.Id}");
+        request.Content = JsonContent.Create(content);
+        using HttpResponseMessage response = await Bank.SendAsync(Node, request, order.Cancellation);
+        JsonNode? body = await ReadAsync(response);
+        return new()
+        {
+            Status = (int)response.StatusCode,
+            Body = body,
+            Response = response.Headers.Location,
+            Failure = response.IsSuccessStatusCode ? null : $"{body?["code"]}: {body?["detail"]}",
+        };
+    }
+
+    private async Task<Outcome> ReceiveAsync(Order order)
+    {
+        MessageDelivery delivery = new() { Origin = "queue bank", Timeout = Bank.DeliveryTimeout, Sender = order.Visitor.Caller };
+        return Outcome.Of(await Node.GetRequiredService<IMessageReceiver>()
+            .ReceiveAsync(CreateEnvelope(order, order.Id), delivery, order.Cancellation));
+    }
+
+    private MessageEnvelope CreateEnvelope(Order order, Guid id)
+    {
+        Type type = !origin.IsEvent() ? CreateCommand(order).GetType() : origin.IsRun() ? typeof(DepositedLater) : typeof(Deposited);
+        Dictionary<string, string> headers = new(StringComparer.Ordinal) { ["test-user"] = order.Visitor.Name };
+        if ((order.Visitor.TenantHeader ?? order.Visitor.TenantClaim) is { } tenant)
+            headers[Tenant.Header] = tenant;
+        return new()
+        {
+            Id = id,
+            Name = Node.GetRequiredService<IMessageRegistry>().GetName(type),
+            Payload = JsonSerializer.SerializeToUtf8Bytes(CreateContent(order)),
+            Headers = headers,
+            TraceParent = order.Visitor.TraceParent,
+        };
+    }
+
+    private async Task<Outcome> AnnounceAsync(Order order)
+    {
+        RecordingMessageBus bus = Node.GetRequiredService<RecordingMessageBus>();
+        if (_announced.TryGetValue(order.Id, out Guid id))
+        {
+            // The relay publishes a message again after a crash.
+            MessageEnvelope first = bus.Published.Single(message => message.Id == id);
+            ReadOnlyMemory<byte> payload = CreateEnvelope(order, id).Payload;
+            await bus.Publishing(new() { Id = id, Name = first.Name, Payload = payload, Headers = first.Headers }, TestEnded);
+            return new();
+        }
+
+        Announce command = new(account.Name, order.Amount, order.User, origin.IsRun());
+        Outcome announced = await InRequestAsync(
+            order, async services => Outcome.Of(await services.GetRequiredService<ISender>().SendAsync(command, TestEnded)));
+        if (announced.Failure is not null)
+            return announced;
+
+        _announced[order.Id] = id = (Guid)announced.Response!;
+        IOutboxList outbox = ((IListedOutbox)Node.GetRequiredService<IOutboxStore>()).List;
+        ListedMessage? listed = null;
+        bank.Wake();
+        await Eventually.HoldsAsync(
+            async () => bus.Published.Any(message => message.Id == id)
+                || (listed = await outbox.FindAsync(id, TestEnded)) is { State: not MessageState.Waiting },
+            "the end of the event's first attempt");
+        return listed is { State: not MessageState.Waiting }
+            ? new() { Failure = listed.Message.LastError, IsRetried = listed.State == MessageState.Retried }
+            : new();
+    }
+
+    private async Task<Outcome> FollowRunAsync(Outcome accepted, Order order)
+    {
+        IReadOnlyList<JobRun> runs = [];
+        int least = origin == Origin.RecurringJob ? _runs.Count + 1 : 1;
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                runs = await FindRunsAsync();
+                if (runs.Any(run => run.State == JobRunState.Waiting && !HasEndedAttempt(run)))
+                    bank.Wake();
+                return runs.Count >= least && runs.All(HasEndedAttempt);
+            },
+            "the end of the run's first attempt");
+
+        // A duplicate adds no run.
+        JobRun run = runs.FirstOrDefault(each => _runs.Add(each.Id)) ?? runs[0];
+        Outcome outcome = new() { Failure = run.Error, Run = run, IsRetried = run.EndedAt is null, Status = accepted.Status };
+        if (accepted.Response is not Uri location)
+            return outcome;
+
+        using HttpRequestMessage request = order.Visitor.CreateRequest(HttpMethod.Get, location.OriginalString);
+        using HttpResponseMessage status = await Bank.SendAsync(Node, request, TestEnded);
+        return outcome with { Body = await ReadAsync(status.EnsureSuccessStatusCode()) };
+    }
+
+    // An attempt with an unknown outcome does not count as a failure.
+    private static bool HasEndedAttempt(JobRun run) => run is { EndedAt: not null } or { Failures: > 0 }
+        || (run.State == JobRunState.Waiting && run.Error?.StartsWith(ClusterErrorCodes.OutcomeUnknown, StringComparison.Ordinal) == true);
+
+    // The search fails for a moment while the leader changes.
+    private async Task<IReadOnlyList<JobRun>> FindRunsAsync() =>
+        await Jobs.FindRunsAsync(new() { Text = account.Name }, TestEnded) is { IsSuccess: true } found ? found.Value : [];
+
+    private static async Task<JsonNode?> ReadAsync(HttpResponseMessage response) =>
+        await response.Content.ReadAsStringAsync(TestEnded) is { Length: > 0 } text ? JsonNode.Parse(text) : null;
+}
