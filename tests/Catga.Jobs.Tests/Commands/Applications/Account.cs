@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Jobs.Tests.Commands.Applications;
 
@@ -17,6 +18,8 @@ internal sealed class Account
     internal string Name { get; } = $"{Guid.NewGuid():N}";
 
     internal IReadOnlyList<Call> Calls => [.. _calls];
+
+    internal FakeTimeProvider TimeoutClock { get; } = new();
 
     internal Task Begun => _begun.Task;
 

@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore;
+using Microsoft.Data.Sqlite;
 
 namespace Catga.Jobs.Tests.Commands.Applications;
 
@@ -21,18 +22,14 @@ internal sealed class Booking
 internal sealed class BankDatabase : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("catga-bank-");
-    private readonly BankContext _first;
 
-    // While one connection stays open, SQLite does not merge and delete its log each time another one closes.
     internal BankDatabase()
     {
-        _first = Open();
-        _first.Database.EnsureCreated();
-        _first.Database.OpenConnection();
-        _ = _first.Set<Booking>().Any();
+        using BankContext context = Open();
+        context.Database.EnsureCreated();
     }
 
-    internal string Connection => $"Data Source={Path.Combine(_folder.FullName, "bank.db")};Pooling=false";
+    internal string Connection => $"Data Source={Path.Combine(_folder.FullName, "bank.db")}";
 
     internal BankContext Open() => new(new DbContextOptionsBuilder<BankContext>().UseSqlite(Connection).Options);
 
@@ -50,7 +47,8 @@ internal sealed class BankDatabase : IDisposable
 
     public void Dispose()
     {
-        _first.Dispose();
+        using SqliteConnection connection = new(Connection);
+        SqliteConnection.ClearPool(connection);
         _folder.Delete(recursive: true);
     }
 }

@@ -1,3 +1,4 @@
+using Catga.AspNetCore;
 using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
@@ -31,6 +32,7 @@ internal sealed class BankServices(IServiceCollection services, SetUp setUp, Edi
             .AddContextHeaders(Tenant.Header)
             .AddContextHook<TenantHook>()
             .AddSingleton<IInboxCaller, VisitorCaller>()
+            .Configure<CatgaHttpOptions>(http => (http.ValidatesBeforeEnqueue, http.UnwrapsBackgroundResults) = (true, true))
             .Configure<ResilienceOptions>(options => options.Retry.Delay = TimeSpan.Zero)
             .PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.Timeout = Bank.ForwardingTimeout)
             .PostConfigure<OutboxRelayOptions>(relay =>
@@ -123,7 +125,7 @@ internal sealed class BankServices(IServiceCollection services, SetUp setUp, Edi
         if (kind == DepositKind.Retry)
             services.AddPipelineBehavior<TCommand, TResponse, RetryBehavior<TCommand, TResponse>>(BehaviorOrder.Retry);
         if (kind == DepositKind.Timeout)
-            services.AddPipelineBehavior<TCommand, TResponse, TimeoutBehavior<TCommand, TResponse>>(BehaviorOrder.Timeout);
+            services.AddPipelineBehavior<TCommand, TResponse, ManualTimeoutBehavior<TCommand, TResponse>>(BehaviorOrder.Timeout);
         if (kind == DepositKind.HandledOnce && edition != Edition.Service)
             services.AddPipelineBehavior<TCommand, TResponse, InboxBehavior<TCommand, TResponse>>(BehaviorOrder.Inbox);
     }

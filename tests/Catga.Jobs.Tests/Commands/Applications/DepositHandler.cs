@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.Store;
 using ErrorOr;
@@ -127,4 +128,15 @@ internal sealed class LimitBehavior<TRequest, TResponse> : IPipelineBehavior<TRe
         request is Deposit { Amount: > Account.Limit }
             ? new(CatgaError.Forbidden("The amount is over the limit."))
             : next.InvokeAsync(request, cancellationToken);
+}
+
+/// <summary><c>[Timeout]</c> with its own clock, so that a test can reach the timeout without disturbing the nodes.</summary>
+internal sealed class ManualTimeoutBehavior<TRequest, TResponse>(Accounts accounts) : IPipelineBehavior<TRequest, TResponse>
+    where TRequest : Deposit
+{
+    public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
+        TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse> =>
+        new TimeoutBehavior<TRequest, TResponse>(clock: accounts[request.Account].TimeoutClock)
+            .HandleAsync(request, next, cancellationToken);
 }

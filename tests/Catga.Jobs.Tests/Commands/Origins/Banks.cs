@@ -3,7 +3,7 @@ using Catga.Jobs.Tests.Commands.Applications;
 
 namespace Catga.Jobs.Tests.Commands.Origins;
 
-/// <summary>The applications that the tests of a class share, one after the other. Each starts when it is first used.</summary>
+/// <summary>The applications that tests share, one after the other. Each starts when it is first used.</summary>
 public sealed class Banks : IAsyncDisposable
 {
     private readonly Dictionary<(SetUp, Edition), Bank> _started = [];
@@ -29,3 +29,7 @@ public sealed class Banks : IAsyncDisposable
     private static void WaitForFirstAttempt(IServiceCollection services) =>
         services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.AttemptTimeout = Bank.ForwardingTimeout);
 }
+
+/// <summary>The tests that share the applications of <see cref="Edition.Service"/>.</summary>
+[CollectionDefinition]
+public sealed class SharedBanks : ICollectionFixture<Banks>;

@@ -3,7 +3,8 @@ using Catga.Jobs.Tests.Commands.Applications;
 namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>What is checked before a handler runs, and what the handler knows about its caller.</summary>
-public sealed class CallerTests(Banks banks) : IClassFixture<Banks>
+[Collection<SharedBanks>]
+public sealed class CallerTests(Banks banks)
 {
     [Theory]
     [Cells(Rule.Validation)]
@@ -18,7 +19,6 @@ public sealed class CallerTests(Banks banks) : IClassFixture<Banks>
         {
             "Error" => outcome.Error?.Details?.ContainsKey(nameof(Deposit.Amount)) == true,
             "400" => outcome.Status == 400 && outcome.Body?["errors"]?["amount"] is not null,
-            "In the status" => outcome.Status == 202 && outcome.Body?["error"]?["details"]?["amount"] is not null,
             "The run fails" => outcome.Run?.State == JobRunState.Failed,
             "Not checked" => outcome.Failure is null,
             _ => throw cell.Unchecked(),

@@ -14,7 +14,7 @@ internal sealed class CellsAttribute(Rule rule) : DataAttribute
     /// <summary>The name of a static method of the test class that selects among the set-ups and origins.</summary>
     public string? Where { get; set; }
 
-    /// <summary>The name of such a method for the cases of the first tier. Default: all cases.</summary>
+    /// <summary>The name of such a method for the cases of the first tier. Default: <see cref="IsCheap"/>.</summary>
     public string? FirstTier { get; set; }
 
     public override bool SupportsDiscoveryEnumeration() => true;
@@ -26,11 +26,20 @@ internal sealed class CellsAttribute(Rule rule) : DataAttribute
             .. from each in OriginsPage.Cases(rule)
                where Selects(Where, each)
                let row = new TheoryDataRow(each.SetUp, each.Origin)
-               select Selects(FirstTier, each) ? row : row.WithTrait("Suite", "Full"),
+               select (FirstTier is null ? IsCheap(each.SetUp, each.Origin) : Selects(FirstTier, each))
+                   ? row : row.WithTrait("Suite", "Full"),
         ]);
 
         bool Selects(string? method, (SetUp SetUp, Origin Origin) each) => method is null
             || testMethod.DeclaringType!.GetMethod(method, BindingFlags.NonPublic | BindingFlags.Static)!
                 .CreateDelegate<Func<SetUp, Origin, bool>>()(each.SetUp, each.Origin);
     }
+
+    // Stored work is slow on SQLite, so the first tier has one kind of run there, and in a cluster only what is forwarded.
+    private static bool IsCheap(SetUp setUp, Origin origin) => setUp switch
+    {
+        SetUp.DatabaseAlone => !origin.IsRun() || origin == Origin.EnqueuedCommand,
+        SetUp.DatabaseInCluster => !origin.IsRun() && origin != Origin.OutboxEvent,
+        _ => true,
+    };
 }

@@ -6,7 +6,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>The rules that make a command take effect once. They also hold for the individual calls and older defaults.</summary>
-public abstract class CommandContract(Banks banks, Edition edition) : IClassFixture<Banks>
+public abstract class CommandContract(Banks banks, Edition edition)
 {
     private const string Locked = "IOException: The vault is locked.";
 
@@ -38,7 +38,7 @@ public abstract class CommandContract(Banks banks, Edition edition) : IClassFixt
     }
 
     [Theory]
-    [Cells(Rule.ReusedId, FirstTier = nameof(UsesStore))]
+    [Cells(Rule.ReusedId)]
     public async Task The_id_of_another_command_changes_nothing(SetUp setUp, Origin origin)
     {
         await using Cell cell = await OpenAsync(setUp, origin, Rule.ReusedId);
@@ -151,7 +151,7 @@ public abstract class CommandContract(Banks banks, Edition edition) : IClassFixt
     }
 
     [Theory]
-    [Cells(Rule.Failover, Where = nameof(HasCluster), FirstTier = nameof(UsesStore))]
+    [Cells(Rule.Failover, Where = nameof(HasCluster))]
     public async Task A_handler_that_ignores_the_loss_of_leadership_takes_effect_once(SetUp setUp, Origin origin)
     {
         await using Cell cell = await OpenAsync(setUp, origin, Rule.Failover);
@@ -188,7 +188,7 @@ public abstract class CommandContract(Banks banks, Edition edition) : IClassFixt
         await using Cell cell = await OpenOwnAsync(SetUp.ReplicatedStore, origin, Rule.Failover);
         cell.Bank.Cluster.KillLeaderBeforeReplyTo<EnqueueRun>();
 
-        Outcome outcome = await cell.SendAsync();
+        Outcome outcome = await cell.SendAsync(cell.Order with { WaitsForRun = false });
 
         Assert.Equal((null, 2), (outcome.Failure, cell.Bank.Cluster.Nodes.Count));
         IJobScheduler jobs = cell.Bank.Follower.GetRequiredService<IJobScheduler>();
@@ -240,8 +240,6 @@ public abstract class CommandContract(Banks banks, Edition edition) : IClassFixt
 
     private static bool HasCluster(SetUp setUp, Origin _) => setUp != SetUp.DatabaseAlone;
 
-    private static bool UsesStore(SetUp setUp, Origin _) => setUp == SetUp.ReplicatedStore;
-
     // A test cluster can lose only the reply to a command, and a caller on the leader dies with it.
     private static bool OutlivesLeader(SetUp setUp, Origin origin) => setUp != SetUp.DatabaseAlone && !origin.IsEvent()
         && origin is not (Origin.DirectSend or Origin.BusCommandOnTheLeader)
@@ -251,10 +249,11 @@ public abstract class CommandContract(Banks banks, Edition edition) : IClassFixt
         origin is Origin.ForwardedSend or Origin.BusCommand or Origin.EnqueuedCommand;
 }
 
+[Collection<SharedBanks>]
 public sealed class CommandsOfAService(Banks banks) : CommandContract(banks, Edition.Service);
 
 [Trait("Suite", "Full")]
-public sealed class CommandsWithIndividualCalls(Banks banks) : CommandContract(banks, Edition.IndividualCalls);
+public sealed class CommandsWithIndividualCalls(Banks banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<Banks>;
 
 [Trait("Suite", "Full")]
-public sealed class CommandsOfVersion1(Banks banks) : CommandContract(banks, Edition.Version1);
+public sealed class CommandsOfVersion1(Banks banks) : CommandContract(banks, Edition.Version1), IClassFixture<Banks>;

@@ -31,7 +31,7 @@ public sealed partial class CompletenessTests
         [nameof(IJobScheduler.SaveJobAsync)] = Origin.RecurringJob,
     };
 
-    [GeneratedRegex(@"^[^/\n]*\bCommandExecutor\b", RegexOptions.Multiline, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"^[^/]*\bCommandExecutor\b", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex ExecutorInCode { get; }
 
     [GeneratedRegex(@"^(?<number>\d+)\. ", RegexOptions.Multiline, matchTimeoutMilliseconds: 1_000)]
@@ -41,11 +41,10 @@ public sealed partial class CompletenessTests
     public void Every_class_that_uses_the_executor_belongs_to_a_listed_origin()
     {
         IEnumerable<string> users =
-            from project in Directory.EnumerateDirectories(Path.Combine(Readme.Repository, "src"))
-            from file in Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
+            from file in Directory.EnumerateFiles(Path.Combine(Readme.Repository, "src"), "*.cs", SearchOption.AllDirectories)
             let name = Path.GetFileNameWithoutExtension(file)
             where name != "CommandExecutor" && !name.EndsWith("RegistrationExtensions", StringComparison.Ordinal)
-            where ExecutorInCode.IsMatch(File.ReadAllText(file))
+            where File.ReadLines(file).Any(line => line.Contains("CommandExecutor", StringComparison.Ordinal) && ExecutorInCode.IsMatch(line))
             select name;
 
         Assert.Equal(Callers.Keys.Order(StringComparer.Ordinal), users.Order(StringComparer.Ordinal));

@@ -5,7 +5,8 @@ using Catga.TestKit.Waiting;
 namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>What happens when a command is canceled, or its sender has lost the right to write.</summary>
-public sealed class InterruptionTests(Banks banks) : IClassFixture<Banks>
+[Collection<SharedBanks>]
+public sealed class InterruptionTests(Banks banks)
 {
     [Theory]
     [Cells(Rule.Cancellation, Where = nameof(CanBeCanceled))]

@@ -6,25 +6,25 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 internal sealed record Outcome
 {
     /// <summary>The error as "code: message", an exception, or the error of a run or message; null after a success.</summary>
-    internal string? Failure { get; init; }
+    public string? Failure { get; init; }
 
-    internal string? Code => Failure?.Split(':')[0];
+    public string? Code => Failure?.Split(':')[0];
 
     /// <summary>The error, if the origin gets one.</summary>
-    internal CatgaError? Error { get; init; }
+    public CatgaError? Error { get; init; }
 
-    internal object? Response { get; init; }
+    public object? Response { get; init; }
 
     /// <summary>The HTTP status of the POST.</summary>
-    internal int? Status { get; init; }
+    public int? Status { get; init; }
 
     /// <summary>The body of the HTTP response, or of the status endpoint.</summary>
-    internal JsonNode? Body { get; init; }
+    public JsonNode? Body { get; init; }
 
-    internal JobRun? Run { get; init; }
+    public JobRun? Run { get; init; }
 
     /// <summary>Whether a run or an outbox message waits for another attempt.</summary>
-    internal bool IsRetried { get; init; }
+    public bool IsRetried { get; init; }
 
     internal static Outcome Of(CatgaError error) => new() { Failure = error.ToString(), Error = error };
 

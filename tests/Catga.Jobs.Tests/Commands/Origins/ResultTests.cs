@@ -6,7 +6,8 @@ using ErrorOr;
 namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>What becomes of a handler's response or error.</summary>
-public sealed class ResultTests(Banks banks) : IClassFixture<Banks>
+[Collection<SharedBanks>]
+public sealed class ResultTests(Banks banks)
 {
     [Theory]
     [Cells(Rule.ResultTypes)]
@@ -100,7 +101,7 @@ public sealed class ResultTests(Banks banks) : IClassFixture<Banks>
         cell.Order = new() { Kind = DepositKind.Timeout };
         Task<Outcome> sending = await cell.BeginAsync(waitingCalls: int.MaxValue);
 
-        await cell.Bank.LetPassAsync(TimeSpan.FromSeconds(30));
+        cell.Account.TimeoutClock.Advance(TimeSpan.FromSeconds(30));
         await cell.Account.Canceled.InTimeAsync();
 
         Outcome outcome = await sending;

@@ -48,7 +48,7 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
             return new() { Failure = cause is IOException ? $"thrown IOException: {cause.Message}" : "canceled" };
         }
 
-        return origin.IsRun() && outcome.Failure is null ? await FollowRunAsync(outcome, order) : outcome;
+        return origin.IsRun() && outcome.Failure is null && order.WaitsForRun ? await FollowRunAsync(outcome, order) : outcome;
     }
 
     /// <summary>Cancels the timer, or stops the run, whose handler is running.</summary>
@@ -96,7 +96,7 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
             case Origin.Timer:
                 return Outcome.Of(await jobs.SetTimerAsync(account.Name, Timer, command, now, TestEnded));
             case Origin.RecurringJob:
-                // A due time would need a jump of the clock, which all tests of the class share.
+                // A due time would need a jump of the clock, which other tests share.
                 CatgaResult<Unit> saved = await jobs.SaveJobAsync(account.Name, command, new("0 0 1 7 *"), TestEnded);
                 return Outcome.Of(saved.IsSuccess ? await jobs.RunNowAsync(account.Name, TestEnded) : saved);
             case Origin.CustomSource:

@@ -7,7 +7,8 @@ using Catga.TestKit.Waiting;
 namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>The traces and metrics of a command. Listeners see the whole process, so the trace ID selects a test's own.</summary>
-public sealed class TelemetryTests : IClassFixture<Banks>, IDisposable
+[Collection<SharedBanks>]
+public sealed class TelemetryTests : IDisposable
 {
     private readonly Banks _banks;
     private readonly ConcurrentQueue<Activity> _activities = new();
