@@ -71,8 +71,8 @@ internal sealed class RunningCommand(
         recording?.Policy.RecordsSuccess(endsRun) == true ? recording : null;
 
     /// <summary>Whether the transaction must record an error as the reply.</summary>
-    public bool RecordsError(CatgaError error) =>
-        RedeliveryPolicy.TransactionRecords(error, recording?.MayHaveRun == true, context.IsDelivery);
+    public bool RecordsError(CatgaError error) => RedeliveryPolicy.TransactionRecords(
+        error, recording?.MayHaveRun == true, isDelivery: context.IsDelivery || context.Envelope is not null);
 
     public void Reach(CommandProgress progress)
     {

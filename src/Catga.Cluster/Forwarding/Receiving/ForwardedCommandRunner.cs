@@ -224,8 +224,9 @@ internal sealed class ForwardedCommandRunner(
 
         ForwardedAnswer answer = _writer.Describe(command, outcome) with { Node = coordinator.NodeId };
 
-        // A queue repeats a failed message with the same ID.
-        if (message is IRepeatable || (command.IsDelivery && answer.Outcome == ForwardedOutcome.Failed))
+        // A queue repeats a failed message with the same ID, and so does a bus if the handler has a transaction.
+        bool isRepeated = command.IsDelivery || (command.Delivery is not null && received.History is not null);
+        if (message is IRepeatable || (isRepeated && answer.Outcome == ForwardedOutcome.Failed))
             answers.Withdraw(record, answer);
         else if (received.History is null && command.SendId is not null && !record.IsFinal)
             answers.CompleteSends(record, answer);

@@ -164,6 +164,20 @@ public abstract class CommandContract(Banks banks, Edition edition)
     }
 
     [Theory]
+    [InlineData(SetUp.DatabaseInCluster)]
+    [InlineData(SetUp.ReplicatedStore)]
+    public async Task The_retry_of_a_bus_reaches_the_handler_after_an_error_on_the_next_leader(SetUp setUp)
+    {
+        await using Cell cell = await OpenAsync(setUp, Origin.BusCommand, Rule.Failover);
+        cell.Account.Answer = static call => call == 2 ? CatgaError.Conflict("The account is locked.") : null;
+
+        (Outcome first, Outcome retry) = (await FailOverAsync(cell), await cell.SendAsync());
+
+        Assert.Equal((CatgaErrorCodes.Conflict, null), (first.Code, retry.Failure));
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
+    }
+
+    [Theory]
     [Cells(Rule.Failover, Where = nameof(OutlivesLeader), FirstTier = nameof(HasOwnPath))]
     public async Task The_next_leader_finds_the_answer_that_was_lost_with_a_former_one(SetUp setUp, Origin origin)
     {
