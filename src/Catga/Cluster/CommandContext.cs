@@ -26,6 +26,13 @@ public sealed record CommandContext
     /// <value>Null for a command from a client.</value>
     public string? Origin { get; init; }
 
+    /// <summary>
+    /// The headers to propagate with the command, such as its tenant. Set them for <see cref="ICommandReceiver"/>,
+    /// which cannot call the context hooks of your scope.
+    /// </summary>
+    /// <value>Default: null, which means the headers that the calling code is already propagating.</value>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
     /// <summary>Whether no command before had this id, so that there is no earlier answer to look for.</summary>
     internal bool IsFirst { get; init; }
 
@@ -38,11 +45,15 @@ public sealed record CommandContext
     /// <summary>Whether a job or a bus on another node repeats the command after a failure.</summary>
     internal bool IsDelivery { get; init; }
 
-    /// <summary>The headers that travel with the command; null for those of the code that sends it.</summary>
-    internal IReadOnlyDictionary<string, string>? Headers { get; init; }
-
     /// <summary>The key of the keyed task on another node that has sent the command.</summary>
     internal KeyFence? Fence { get; init; }
+
+    /// <summary>Checks the headers of a custom source, and makes their names case-insensitive.</summary>
+    /// <exception cref="ArgumentException">The headers cannot be propagated.</exception>
+    internal static CommandContext CheckHeaders(CommandContext context) =>
+        context is not { Headers: { } headers, Envelope: null } ? context
+        : ContextHeaders.Check(headers) is { } problem ? throw new ArgumentException(problem, nameof(context))
+        : context with { Headers = ContextHeaders.Join(headers) };
 
     /// <summary>Describes a request that no behavior has described yet.</summary>
     internal static CommandContext Of(

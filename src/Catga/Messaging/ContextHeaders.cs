@@ -27,6 +27,10 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
             ? $"A header name must have 1 to {LongestName} ASCII characters without spaces, but is '{name}'."
             : IsReserved(name) ? $"The header '{name}' is reserved for Catga, for tracing or for the broker." : null;
 
+    /// <summary>Says why the application cannot propagate headers; null if it can.</summary>
+    internal static string? Check(IReadOnlyDictionary<string, string> headers) =>
+        headers.Keys.Select(CheckName).FirstOrDefault(problem => problem is not null) ?? CheckSize(headers);
+
     /// <summary>Says why headers cannot travel; null if they can.</summary>
     internal static string? CheckSize(IReadOnlyDictionary<string, string> headers)
     {
@@ -68,8 +72,9 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
         foreach (string name in all.Where(header => header.Value is null).Select(header => header.Key).ToArray())
             all.Remove(name);
 
-        string? problem = all.Keys.Select(CheckName).FirstOrDefault(each => each is not null) ?? CheckSize(all);
-        return problem is null ? all : throw new InvalidOperationException($"{problem} Change the IContextHook.");
+        return Check(all) is { } problem
+            ? throw new InvalidOperationException($"{problem} Change the IContextHook.")
+            : all;
     }
 
     /// <summary>Calls the hooks of a new scope. What they make ambient applies to the caller.</summary>

@@ -17,6 +17,7 @@ internal sealed class CommandReceiver(
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(context);
+        context = CommandContext.CheckHeaders(context);
         if (serializer.Write(command, typeof(TResponse), context, out ForwardedCommand? written) is { } refusal)
             return refusal;
 

@@ -20,6 +20,7 @@ internal sealed class LocalCommandReceiver(
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(context);
+        context = CommandContext.CheckHeaders(context);
         CommandTarget target = targets.Find(command.GetType()) ?? throw new MissingHandlerException(command.GetType());
         ReadOnlyMemory<byte> content = context.Envelope?.Payload ?? serializer.Serialize(command);
         CommandOutcome<TResponse> outcome = await executor.ExecuteAsync(

@@ -82,8 +82,7 @@ public sealed class CallerTests(Banks banks)
 
         string?[] expected = cell.Expected switch
         {
-            "Propagated" => ["north", "south", null],
-            "Without hooks" => ["north", null, null],
+            "Propagated" or "CommandContext.Headers" => ["north", "south", null],
             "None" => [null, null, null],
             _ => throw cell.Unchecked(),
         };

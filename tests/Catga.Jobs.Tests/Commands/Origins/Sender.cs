@@ -103,6 +103,7 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
                 CommandContext context = new()
                 {
                     CommandId = order.Id, Timeout = Bank.DeliveryTimeout, Origin = "payments.csv", Caller = order.Visitor.Caller,
+                    Headers = order.Visitor.TenantClaim is { } tenant ? new Dictionary<string, string> { ["X-Tenant-ID"] = tenant } : null,
                 };
                 return Outcome.Of(
                     await services.GetRequiredService<ICommandReceiver>().ReceiveAsync(command, context, order.Cancellation));
