@@ -26,6 +26,8 @@
     href: ../docs/reference/result-types.md
   - name: Origins reference
     href: ../docs/reference/origins.md
+  - name: Retries reference
+    href: ../docs/reference/retries.md
   - name: Transaction reference
     href: ../docs/reference/transactions.md
   - name: Service reference
