@@ -383,6 +383,15 @@ internal enum WarningCode
     /// <summary>A command for the leader contains an entity, which a follower sends as a copy.</summary>
     LeaderCommandContainsEntity = 7910,
 
+    /// <summary>A service that runs only on the leader is also a singleton.</summary>
+    LeaderServiceIsSingleton = 7911,
+
+    /// <summary>Work of the leader saves changes after its term has ended.</summary>
+    LateLeaderCommit = 7912,
+
+    /// <summary>Work of the leader sends a command to the next leader after its term has ended.</summary>
+    LateLeaderCommand = 7913,
+
     /// <summary>A command handler injects a DbContext, which the replicated store does not save.</summary>
     ContextWithReplicatedStore = 7921,
 
