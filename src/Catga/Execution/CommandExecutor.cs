@@ -130,6 +130,10 @@ internal sealed class CommandExecutor(
         {
             return RoleLost<T>(command);
         }
+        catch (CatgaException refusal) when (leadership is not null && LeaderWork.IsRefusal(refusal.Error))
+        {
+            return RoleLost<T>(command);
+        }
         finally
         {
             command.End();

@@ -13,6 +13,9 @@ internal sealed record HandlerContext
     /// <summary>The leadership of a singleton task. A command has its own.</summary>
     internal LeadershipTerm? Leadership { get; init; }
 
+    /// <summary>The task or delegate of the leader from which the work comes, even if it has ended.</summary>
+    internal LeaderWork? LeaderWork { get; init; }
+
     /// <summary>The key of the keyed task from which the work comes, also on another node.</summary>
     internal KeyFence? Fence { get; init; }
 
