@@ -58,6 +58,15 @@ internal sealed class KeyChanges(DrainedNodes drained, ILogger<KeyChanges> logge
     {
         KeyFence paused = new(request.Task, request.Key, KeyFence.PausedToken);
         string key = VisibleText.Escape(request.Key);
+        if (!request.IsPaused && run.WaitsForFence)
+        {
+            // A node that has just taken the key learns of a pause only from the answer of the store.
+            await run.Started.WaitAsync(parts.TimeToLive / 2, parts.Clock)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (run.WaitsForFence)
+                return CatgaError.Unavailable("The key's node is waiting for the store. Try again.");
+        }
+
         bool staysPaused = false;
         await _pausing.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         try

@@ -1,3 +1,4 @@
+using Catga.Cluster.DependencyInjection;
 using Catga.Testing;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
@@ -121,6 +122,26 @@ public sealed class ControlTests
     }
 
     [Fact]
+    public async Task A_node_that_has_not_read_the_pause_yet_does_not_confirm_a_resume()
+    {
+        SlowFences fences = new();
+        _feeds.Keys = [Key];
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            services => services.AddCatga().AddSingleton(_feeds).AddSingleton<IKeyFences>(fences).AddSingletonTasks<Reader, Feeds>(),
+            nodes: 1,
+            cancellationToken: Cancelled);
+        await cluster.AdvanceUntilAsync(() => fences.IsAsked);
+
+        Task<CatgaResult<Unit>> early = cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled).AsTask();
+        await cluster.AdvanceUntilAsync(() => early.IsCompleted, TimeSpan.FromMilliseconds(250));
+        fences.Answer.SetResult();
+
+        Assert.Contains("waiting for the store", (await early).Error?.Message, StringComparison.Ordinal);
+        (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
+        await Poll.UntilAsync("the key runs", () => Task.FromResult(_feeds.Running.Length == 1));
+    }
+
+    [Fact]
     public async Task Unknown_names_and_a_drained_target_are_refused_and_change_nothing()
     {
         await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
@@ -144,5 +165,30 @@ public sealed class ControlTests
         Assert.All(unknown, result => Assert.Equal(CatgaErrorCodes.NotFound, result.Error?.Code));
         Assert.Equal(CatgaErrorCodes.Conflict, toDrained.Error?.Code);
         Assert.Equal(starts, _feeds.Starts.Count);
+    }
+
+    /// <summary>A store that has the pause of an earlier process, and answers when the test lets it.</summary>
+    private sealed class SlowFences : IKeyFences
+    {
+        private volatile bool _isPaused = true;
+        private volatile bool _isAsked;
+
+        public TaskCompletionSource Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool IsAsked => _isAsked;
+
+        public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken)
+        {
+            CatgaError? refusal = _isPaused ? KeyFence.Paused : null;
+            _isAsked = true;
+            await Answer.Task.WaitAsync(cancellationToken);
+            return refusal;
+        }
+
+        public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken)
+        {
+            _isPaused = false;
+            return Task.CompletedTask;
+        }
     }
 }
