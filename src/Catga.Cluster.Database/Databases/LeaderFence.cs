@@ -1,27 +1,83 @@
+using System.Data.Common;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.Engines;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.EntityFrameworkCore.Transactions;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Databases;
 
 /// <summary>Lets the database refuse the changes of a leader that was replaced without noticing it.</summary>
-/// <param name="scope">Knows whether the running handler belongs to the leader.</param>
+/// <remarks>
+/// A commit holds a shared lock on the leader's row, so the next leader waits for it. The database of a tenant does not
+/// have that row, so the main database decides, and a pause right after that check is not noticed.
+/// </remarks>
 /// <param name="engine">The engine. A test can replace it, and then the database does not know the leader.</param>
 /// <param name="rules">Say how long a frozen leader can keep the next one waiting.</param>
-internal sealed class LeaderFence(LeadershipScope scope, IClusterEngine engine, LeaseRules rules) : ITransactionFence
+/// <param name="database">The main database.</param>
+internal sealed class LeaderFence(IClusterEngine engine, LeaseRules rules, ApplicationDatabase database)
+    : ITransactionFence
 {
-    public async ValueTask<bool> IsOpenAsync(DbContext context, IdleLimit limit, CancellationToken cancellationToken)
-    {
-        if (engine is not LeaseEngine leases || scope.LeadershipTerm is not { } leadershipTerm)
-            return true;
+    public bool KnowsLeader => engine is LeaseEngine;
 
-        string idleLimit = await limit.PrepareAsync(rules.LongestIdle, cancellationToken).ConfigureAwait(false);
-        bool isOpen = await FenceTable
-            .HoldsAsync(context, LeaseRecord.Leader, leadershipTerm.FencingToken, idleLimit, cancellationToken)
+    private LeaseEngine Leases => (LeaseEngine)engine;
+
+    public async ValueTask<bool> IsOpenAsync(DbContext context, long term, IdleLimit limit)
+    {
+        if (await HoldsAsync(context, term, limit).ConfigureAwait(false)
+            || (engine.Leadership?.Term == term && await FindNewestAsync().ConfigureAwait(false) == term))
+        {
+            return true;
+        }
+
+        Leases.NoteRefusal(term);
+        return false;
+    }
+
+    public async ValueTask<Succession> FindSuccessionAsync(DbContext context, long term, IdleLimit limit)
+    {
+        if (await TryHoldAsync(context, term, limit).ConfigureAwait(false))
+            return Succession.None;
+
+        // The changes of a tenant must not depend on the main database, so the engine answers if that is down.
+        long newest = await FindNewestAsync().ConfigureAwait(false) ?? engine.Status.Term;
+        return newest <= term || Leases.OwnTerms.AreConsecutive(term, newest) ? Succession.None
+            : Leases.OwnTerms.IsReleased(term) ? Succession.HandOver
+            : Succession.Takeover;
+    }
+
+    /// <summary>Returns the newest term in the main database; null if it has none or cannot be read.</summary>
+    private async Task<long?> FindNewestAsync()
+    {
+        Task<long?> reading = FenceTable.FindInMainDatabaseAsync(database, LeaseRecord.Leader);
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
+    }
+
+    private async Task<bool> HoldsAsync(DbContext context, long term, IdleLimit limit)
+    {
+        string idleLimit = await limit.PrepareAsync(rules.LongestIdle, CancellationToken.None).ConfigureAwait(false);
+        return await FenceTable.HoldsAsync(context, LeaseRecord.Leader, new(term), idleLimit, CancellationToken.None)
             .ConfigureAwait(false);
-        if (!isOpen)
-            leases.NoteRefusal(leadershipTerm.Term);
-        return isOpen;
+    }
+
+    // The statement fails if the transaction is read-only, or its database lacks the table. The transaction must
+    // survive that, and the rollback throws if it has not.
+    private async Task<bool> TryHoldAsync(DbContext context, long term, IdleLimit limit)
+    {
+        if (!Savepoint.IsPossible(context))
+            return false;
+
+        Savepoint savepoint = await Savepoint.CreateAsync(context, "catga_fence", mayWait: true, CancellationToken.None)
+            .ConfigureAwait(false);
+        try
+        {
+            return await HoldsAsync(context, term, limit).ConfigureAwait(false);
+        }
+        catch (DbException)
+        {
+            await savepoint.RollBackAsync().ConfigureAwait(false);
+            return false;
+        }
     }
 }

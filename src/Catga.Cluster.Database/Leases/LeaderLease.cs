@@ -24,6 +24,8 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
 
     public LeaderSilence Silence { get; } = new(rules.Duration, clock);
 
+    public OwnTerms OwnTerms { get; } = new();
+
     private TimeSpan Now => clock.GetElapsedTime(0);
 
     /// <summary>Takes the lease, unless another node is faster.</summary>
@@ -37,8 +39,12 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
         _highest = long.Max(time, NextVersion(seen));
         LeaseRecord taken = rules.Take(LeaseRecord.Leader, $"{Guid.NewGuid():N}", _highest);
         TimeSpan asked = Now;
+        OwnTerms.Add(taken.Epoch, seen?.Epoch);
         if (!await store.TryChangeAsync(seen, taken, cancellationToken).ConfigureAwait(false))
+        {
+            OwnTerms.Remove(taken.Epoch);
             return false;
+        }
 
         (Record, RenewedAt) = (taken, asked);
         Silence.NoteWrite(asked);
@@ -94,6 +100,8 @@ internal sealed class LeaderLease(ILeaseStore store, LeaseRules rules, LeaseWatc
     public async Task ReleaseAsync(NodeDescription? successor, CancellationToken cancellationToken)
     {
         LeaseRecord? held = Record;
+        if (Leadership is { } leadership)
+            OwnTerms.Release(leadership.Term);
         await EndAsync().ConfigureAwait(false);
         if (held is not null)
         {

@@ -47,6 +47,8 @@ internal sealed class LeaseEngine
 
     public EngineLeadership? Leadership => _node.Leadership;
 
+    public OwnTerms OwnTerms => _node.OwnTerms;
+
     private string? Problem => _store.AwaitedLock
         ?? (_isFailing ? "This node cannot reach the cluster leases. See its log for details." : null)
         ?? (_rival is null ? null : "Another process has the same name as this node. See the log for details.");

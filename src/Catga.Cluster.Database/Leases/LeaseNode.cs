@@ -57,6 +57,8 @@ internal sealed class LeaseNode
 
     public LeaderSilence Silence => _leader.Silence;
 
+    public OwnTerms OwnTerms => _leader.OwnTerms;
+
     public EngineStatus Status => Volatile.Read(ref _status);
 
     public EngineLeadership? Leadership => _leader.Leadership;

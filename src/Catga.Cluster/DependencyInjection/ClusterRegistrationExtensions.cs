@@ -88,6 +88,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton<DrainedNodes>();
         services.RemovePlaceholder(MissingCluster);
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
+        services.TryAddSingleton<LateCommands>();
         services.TryAddSingleton(CreateGate);
         services.AddForwarding();
         services.AddMessenger();
@@ -161,7 +162,10 @@ public static class ClusterRegistrationExtensions
     {
         // The host creates the task before it checks anything, and the container would name only the service.
         services.TryAddSingleton<IClusterCoordinator>(MissingCluster);
-        return OutboxTasks.TryAdd<TTask>(services) ? services : services.AddHostedService<TTask>();
+        return OutboxTasks.TryAdd<TTask>(services)
+            ? services
+            : services.AddHostedService<TTask>()
+                .AddSingleton<IStartCheck>(new SharedInstanceCheck(typeof(TTask), nameof(AddSingletonTask), services));
     }
 
     /// <summary>
@@ -261,6 +265,7 @@ public static class ClusterRegistrationExtensions
             provider.GetRequiredService<ILogger<ClusterGate>>())
         {
             RequestsForOwners = forOwners.Count > 0 ? forOwners : null,
+            LateCommands = provider.GetRequiredService<LateCommands>(),
         };
     }
 }

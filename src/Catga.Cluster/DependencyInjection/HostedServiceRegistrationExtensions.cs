@@ -14,7 +14,8 @@ public static class HostedServiceRegistrationExtensions
     /// </summary>
     /// <remarks>
     /// Catga creates and starts a new instance for each leadership term, and stops and disposes it when the term ends.
-    /// If the service throws, Catga logs the exception and starts a new instance after a backoff.
+    /// If the service throws, Catga logs the exception and starts a new instance after a backoff. Do not also
+    /// register the service as a singleton, because no instance runs on a follower.
     /// </remarks>
     /// <typeparam name="TService">The service type.</typeparam>
     /// <param name="services">The service collection.</param>
@@ -38,6 +39,8 @@ public static class HostedServiceRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(factory);
         services.TryAddSingleton<IClusterCoordinator>(ClusterRegistrationExtensions.MissingCluster);
+        services.AddSingleton<IStartCheck>(
+            new SharedInstanceCheck(typeof(TService), nameof(AddHostedServiceOnLeader), services));
         return services.AddHostedService(provider => services.Any(RunsOnEveryNode<TService>)
             ? throw new InvalidOperationException(
                 $"{typeof(TService).Name} is registered with both AddHostedServiceOnLeader and AddHostedService, so it "
@@ -53,6 +56,5 @@ public static class HostedServiceRegistrationExtensions
 
     private static bool RunsOnEveryNode<TService>(ServiceDescriptor service) =>
         service.ServiceType == typeof(IHostedService) && !service.IsKeyedService
-        && (service.ImplementationType ?? service.ImplementationInstance?.GetType()
-            ?? service.ImplementationFactory?.GetType().GenericTypeArguments[1]) == typeof(TService);
+        && SharedInstanceCheck.ImplementationOf(service) == typeof(TService);
 }

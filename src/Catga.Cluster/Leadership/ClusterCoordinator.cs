@@ -106,10 +106,20 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
             return ClusterErrors.NotLeader(Status.LeaderEndpoint);
 
         CommandContext context = new() { CommandId = Guid.CreateVersion7(), Timeout = Timeout.InfiniteTimeSpan };
-        CommandOutcome<T> outcome = await _executor
-            .RunAsync(new(context, messageType: null, leadershipTerm), work, leadershipTerm, cancellationToken)
-            .ConfigureAwait(false);
-        return outcome.End == CommandEnd.NothingDone ? ClusterErrors.NotLeader(Status.LeaderEndpoint) : outcome.Result;
+        LeaderWork? begun = leadershipTerm.Scope?.BeginWork(leadershipTerm, "the delegate of ExecuteIfLeaderAsync");
+        try
+        {
+            CommandOutcome<T> outcome = await _executor
+                .RunAsync(new(context, messageType: null, leadershipTerm), work, leadershipTerm, cancellationToken)
+                .ConfigureAwait(false);
+            return outcome.End == CommandEnd.NothingDone
+                ? ClusterErrors.NotLeader(Status.LeaderEndpoint)
+                : outcome.Result;
+        }
+        finally
+        {
+            begun?.End();
+        }
     }
 
     public ValueTask<CatgaResult<Unit>> HandOverAsync(

@@ -21,6 +21,8 @@ internal sealed class MembershipTask(
     private readonly TimeProvider _clock = clock;
     private string? _lastProblem;
 
+    internal override bool IsBuiltIn => true;
+
     protected override string TaskName => "cluster membership";
 
     public override Task StartAsync(CancellationToken cancellationToken) =>

@@ -44,6 +44,8 @@ public sealed class OutboxProcessor : SingletonTaskRunner
 
     internal override WorkProgress? Progress => _relay.Progress;
 
+    internal override bool IsBuiltIn => true;
+
     /// <inheritdoc/>
     protected override string TaskName => nameof(OutboxProcessor);
 

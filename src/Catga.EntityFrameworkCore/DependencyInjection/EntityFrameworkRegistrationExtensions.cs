@@ -135,6 +135,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton(static provider => provider.GetRequiredService<ChosenDefaults>().ForDatabase());
         services.AddSingleton<ContextRules>();
         services.AddSingleton<ServedDatabase>();
+        services.AddSingleton<CommitFences>();
         services.AddSingleton<KeyFences>();
         services.AddSingleton<IKeyFences>(static provider => provider.GetRequiredService<KeyFences>());
         ContextObserver.AddTo(services);

@@ -29,6 +29,9 @@ internal sealed class ApplicationDatabase(
     /// <summary>How long the server lets a transaction be idle, as the start has read it; null for no limit.</summary>
     internal TimeSpan? IdleLimit { get; set; }
 
+    /// <summary>Whether a context has the registered class, and does not run statements of Catga itself.</summary>
+    internal bool IsUsedByApplication(DbContext? context) => contextType.IsInstanceOfType(context) && !IsAtWork;
+
     /// <summary>Creates a context that the caller keeps. Disposing the scope also disposes the context.</summary>
     internal AsyncServiceScope Open(out DbContext context) => scopes.Open(contextType, out context);
 

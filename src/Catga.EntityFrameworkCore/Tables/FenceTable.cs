@@ -91,6 +91,16 @@ internal static class FenceTable
     internal static Task<long?> FindAsync(DbContext context, string resource, CancellationToken cancellationToken) =>
         Rows(context, resource).Select(fence => (long?)fence.Token).FirstOrDefaultAsync(cancellationToken);
 
+    /// <summary>Returns the newest token of a resource, whatever tenant or transaction the caller has.</summary>
+    internal static Task<long?> FindInMainDatabaseAsync(ApplicationDatabase database, string resource)
+    {
+        using (ExecutionContext.SuppressFlow())
+        {
+            return Task.Run(
+                () => database.RunAsync((own, token) => FindAsync(own, resource, token), CancellationToken.None));
+        }
+    }
+
     private static IQueryable<FenceRow> Rows(DbContext context, string resource) =>
         context.Set<FenceRow>().WhereExactly(context, nameof(FenceRow.Resource), resource);
 

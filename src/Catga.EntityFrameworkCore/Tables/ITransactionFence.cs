@@ -5,10 +5,36 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <summary>Refuses what a former leader has written, at the last moment before the transaction is committed.</summary>
 internal interface ITransactionFence
 {
-    /// <summary>Checks whether a transaction can be committed, which is its next statement.</summary>
+    /// <summary>Whether the database has the leader's token. If not, the other members must not be used.</summary>
+    bool KnowsLeader { get; }
+
+    /// <summary>Checks whether a transaction of Catga can be committed, which is its next statement.</summary>
     /// <param name="context">The context of the transaction.</param>
+    /// <param name="term">The term in which the work began.</param>
     /// <param name="limit">Ends the transaction if this process freezes before the commit.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
-    /// <returns>False when another node has become the leader, so that the transaction must be undone.</returns>
-    ValueTask<bool> IsOpenAsync(DbContext context, IdleLimit limit, CancellationToken cancellationToken);
+    /// <returns>False when another term has begun, so that the transaction must be undone.</returns>
+    ValueTask<bool> IsOpenAsync(DbContext context, long term, IdleLimit limit);
+
+    /// <summary>
+    /// Finds out whether another node has led since a term. The transaction can be any that the application began, such
+    /// as a read-only one, or one in a database without the tables of Catga.
+    /// </summary>
+    /// <inheritdoc cref="IsOpenAsync" path="/param"/>
+    ValueTask<Succession> FindSuccessionAsync(DbContext context, long term, IdleLimit limit);
+}
+
+/// <summary>What has followed a term of this node.</summary>
+internal enum Succession
+{
+    /// <summary>No other node has led since then.</summary>
+    None,
+
+    /// <summary>This node has given up its leadership, so its work may only be slow to end.</summary>
+    HandOver,
+
+    /// <summary>Another node has taken the leadership, because this one was paused or disconnected.</summary>
+    Takeover,
+
+    /// <summary>The term is over, and the database does not know the leader.</summary>
+    Unknown,
 }

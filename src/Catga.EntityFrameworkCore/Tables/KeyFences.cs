@@ -1,8 +1,5 @@
-using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
@@ -12,12 +9,10 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// all later ones see its token.
 /// </remarks>
 internal sealed class KeyFences(CommandScope commands, ApplicationDatabase database, ServedDatabase served)
-    : SaveChangesInterceptor, IKeyFences
+    : IKeyFences
 {
     // A node that freezes between the check and the commit keeps the next holder waiting for this long.
     private static readonly TimeSpan LongestIdle = TimeSpan.FromSeconds(5);
-
-    private readonly ConditionalWeakTable<DbContext, IdleLimit> _limits = [];
 
     // Without a transaction, so that a frozen node keeps no lock.
     public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) =>
@@ -45,49 +40,14 @@ internal sealed class KeyFences(CommandScope commands, ApplicationDatabase datab
     public ValueTask<CatgaError?> PassAsync(DbContext context, IdleLimit limit) =>
         FindFence(context) is { } fence ? new(PassAsync(fence, context, limit)) : default;
 
-    /// <summary>Checks a transaction that the application commits itself, or that its save has begun.</summary>
-    /// <exception cref="CatgaException">Another node has the key, and the transaction is rolled back.</exception>
-    public async ValueTask<InterceptionResult> RequireAsync(
-        DbContext? context, DbTransaction transaction, InterceptionResult result)
-    {
-        if (result.IsSuppressed || FindFence(context) is not { } fence)
-            return result;
-
-        IdleLimit limit = new(context!);
-        _limits.AddOrUpdate(context!, limit);
-        if (await PassAsync(fence, context!, limit).ConfigureAwait(false) is not { } refusal)
-            return result;
-
-        await transaction.RollbackAsync().ConfigureAwait(false);
-        await NoteEndAsync(context).ConfigureAwait(false);
-        throw new CatgaException(refusal);
-    }
-
-    /// <summary>Takes back what <see cref="RequireAsync"/> has set for the session.</summary>
-    public Task NoteEndAsync(DbContext? context) =>
-        commands.Context.Fence is not null && context is not null && _limits.Remove(context, out IdleLimit? limit)
-            ? limit.DisposeAsync().AsTask()
-            : Task.CompletedTask;
-
-    // Entity Framework would save a single row without a transaction, and so without the check.
-    public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
-    {
-        if (FindFence(eventData.Context) is not null)
-            eventData.Context!.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
-        return result;
-    }
-
-    public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
-        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default) =>
-        new(SavingChanges(eventData, result));
+    /// <summary>Whether the commits of a context must pass the fence of a key.</summary>
+    public bool Guards(DbContext? context) => FindFence(context) is not null;
 
     // Databases differ in how they compare and limit texts, so the row has a digest of the key.
     private static string RowOf(KeyFence fence) => $"task/{fence.CreateId()}";
 
     private KeyFence? FindFence(DbContext? context) =>
-        commands.Context.Fence is { } fence && database.ContextType.IsInstanceOfType(context) && !database.IsAtWork
-            ? fence
-            : null;
+        commands.Context.Fence is { } fence && database.IsUsedByApplication(context) ? fence : null;
 
     private async Task<CatgaError?> PassAsync(KeyFence fence, DbContext context, IdleLimit limit) =>
         await PassOneAsync(fence, context, limit).ConfigureAwait(false)
@@ -98,14 +58,8 @@ internal sealed class KeyFences(CommandScope commands, ApplicationDatabase datab
         // The database of a tenant does not have the row, so a pause right after this check is not noticed.
         if (await served.IsOtherDatabaseAsync(context, CancellationToken.None).ConfigureAwait(false))
         {
-            Task<long?> newest;
-            using (ExecutionContext.SuppressFlow())
-            {
-                newest = Task.Run(() => database.RunAsync(
-                    (own, token) => FenceTable.FindAsync(own, RowOf(fence), token), CancellationToken.None));
-            }
-
-            return await newest.ConfigureAwait(false) == fence.Token ? null : fence.Refuse();
+            long? newest = await FenceTable.FindInMainDatabaseAsync(database, RowOf(fence)).ConfigureAwait(false);
+            return newest == fence.Token ? null : fence.Refuse();
         }
 
         string idleLimit = await limit.PrepareAsync(LongestIdle, CancellationToken.None).ConfigureAwait(false);

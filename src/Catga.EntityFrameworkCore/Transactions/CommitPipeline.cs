@@ -37,6 +37,9 @@ internal sealed class CommitPipeline(
     internal Func<object?, ValueTask<bool>>? EndRun { get; } =
         work.UsesOtherDatabase || work.IsEnlisted ? null : command?.EndRun;
 
+    /// <summary>Whether the transaction is the caller's own, whose commit passes the fences itself.</summary>
+    private bool CallerCommits => work.IsEnlisted && _context.Database.CurrentTransaction is not null;
+
     /// <summary>Returns null if the transaction is committed.</summary>
     internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
@@ -148,17 +151,19 @@ internal sealed class CommitPipeline(
         await _context.AskSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);
     }
 
-    // The commit of a caller's own transaction checks the key itself.
     private ValueTask<CatgaError?> PassKeyFenceAsync() =>
-        work.IsEnlisted && _context.Database.CurrentTransaction is not null
-            ? default
-            : parts.Keys.PassAsync(_context, work.Boundary.Limit);
+        CallerCommits ? default : parts.Keys.PassAsync(_context, work.Boundary.Limit);
 
-    private async ValueTask<CatgaError?> PassLeaderFenceAsync() =>
-        parts.Fence is { } fence
-        && !await fence.IsOpenAsync(_context, work.Boundary.Limit, CancellationToken.None).ConfigureAwait(false)
-            ? command?.Withdraw() ?? RunningCommand.LeaderChanged
-            : null;
+    private async ValueTask<CatgaError?> PassLeaderFenceAsync()
+    {
+        IdleLimit limit = work.Boundary.Limit;
+        if (parts is not { Fence: { KnowsLeader: true } fence, Commands.Leadership: { } leadership })
+            return CallerCommits ? null : await parts.Commits.PassLeaderAsync(_context, limit).ConfigureAwait(false);
+
+        return await fence.IsOpenAsync(_context, leadership.Term, limit).ConfigureAwait(false)
+            ? null
+            : command?.Withdraw() ?? RunningCommand.LeaderChanged;
+    }
 
     private async ValueTask<CatgaError?> EndRunAsync() =>
         EndRun is null || await EndRun(_response).ConfigureAwait(false) ? null : command!.Withdraw();

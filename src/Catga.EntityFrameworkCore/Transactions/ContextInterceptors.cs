@@ -30,7 +30,7 @@ internal sealed class ContextInterceptors<TContext>(
             return;
 
         optionsBuilder.AddInterceptors(
-            serviceProvider.GetRequiredService<RowCounts>(), serviceProvider.GetRequiredService<KeyFences>());
+            serviceProvider.GetRequiredService<RowCounts>(), serviceProvider.GetRequiredService<CommitFences>());
 
         // Entity Framework refuses a factory of loggers beside an internal service provider of the application.
         if (defaults.QuietsOwnStatements

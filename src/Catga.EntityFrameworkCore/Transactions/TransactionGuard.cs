@@ -1,20 +1,22 @@
 using System.Data.Common;
 using Catga.EntityFrameworkCore.Contexts;
-using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps a handler from ending the transaction around it, and follows its savepoints.</summary>
 internal sealed class TransactionGuard(
-    CurrentTransaction current, CallerTransactions callers, CommitActions actions, ContextRules rules, KeyFences keys)
-    : DbTransactionInterceptor
+    CurrentTransaction current,
+    CallerTransactions callers,
+    CommitActions actions,
+    ContextRules rules,
+    CommitFences fences) : DbTransactionInterceptor
 {
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
         if (Find(eventData) is null)
-            return keys.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
+            return fences.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
         if (Find(eventData) is not { State: not UnitOfWorkState.Committing } own)
             return result;
 
@@ -31,7 +33,7 @@ internal sealed class TransactionGuard(
         CancellationToken cancellationToken = default) =>
         Find(eventData) is { State: UnitOfWorkState.Committing, Batch: { } batch }
             ? batch.CommitAsync(transaction, cancellationToken)
-            : Find(eventData) is null ? keys.RequireAsync(eventData.Context, transaction, result)
+            : Find(eventData) is null ? fences.RequireAsync(eventData.Context, transaction, result)
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
@@ -41,7 +43,7 @@ internal sealed class TransactionGuard(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
         callers.NoteCommit(eventData.Context, eventData.TransactionId);
-        await keys.NoteEndAsync(eventData.Context).ConfigureAwait(false);
+        await fences.NoteEndAsync(eventData.Context).ConfigureAwait(false);
         await actions.RunWaitingAsync(eventData.Context).ConfigureAwait(false);
     }
 

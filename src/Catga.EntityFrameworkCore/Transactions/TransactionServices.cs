@@ -21,6 +21,7 @@ internal sealed record TransactionServices(
     HandlerReach Reach,
     CancellationPolicy Cancellations,
     KeyFences Keys,
+    CommitFences Commits,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
     Pitfalls? Pitfalls = null,

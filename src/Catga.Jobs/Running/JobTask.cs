@@ -24,6 +24,8 @@ internal sealed class JobTask(
 
     internal override WorkProgress Progress => scheduler.Progress;
 
+    internal override bool IsBuiltIn => true;
+
     protected override string TaskName => "jobs";
 
     protected override Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken)

@@ -45,6 +45,11 @@ public sealed class CommandScope
             ? admitted
             : Context.Leadership;
 
+    /// <summary>The handler, task or delegate that runs because this node leads; null if there is none.</summary>
+    internal LeaderWork? LeaderWork => Running is { Leadership: { } admitted, MessageType: { } request }
+        ? new(admitted, $"the handler of {request.Name}")
+        : Context.LeaderWork;
+
     /// <inheritdoc cref="HandlerContext.ServesOutbox"/>
     internal bool ServesOutbox
     {

@@ -34,6 +34,14 @@ public sealed class LeadershipScope
         return entry;
     }
 
+    /// <summary>Marks the calls that follow as application code that runs on the leader.</summary>
+    internal LeaderWork BeginWork(LeadershipTerm leadershipTerm, string name)
+    {
+        LeaderWork work = new(leadershipTerm, name);
+        _commands.Context = _commands.Context with { LeaderWork = work };
+        return work;
+    }
+
     private sealed class Entry(CommandScope commands, LeadershipTerm? before) : IDisposable
     {
         public void Dispose() => commands.Context = commands.Context with { Leadership = before };

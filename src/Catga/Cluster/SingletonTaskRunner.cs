@@ -49,6 +49,9 @@ public abstract class SingletonTaskRunner : BackgroundService
     /// <summary>Tells the health check how the task gets on; null if nobody watches it.</summary>
     internal virtual WorkProgress? Progress => null;
 
+    /// <summary>Whether the task belongs to Catga, whose stores check their own tokens.</summary>
+    internal virtual bool IsBuiltIn => false;
+
     /// <summary>The name of the task in the log.</summary>
     protected abstract string TaskName { get; }
 
@@ -96,7 +99,7 @@ public abstract class SingletonTaskRunner : BackgroundService
         using IDisposable? scope = term.Scope?.Enter(term);
         try
         {
-            await RunAndWatchAsync(cancellationToken).ConfigureAwait(false);
+            await RunAndWatchAsync(term, cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
 
             if (AfterReturn == AfterReturn.Restart)
@@ -125,8 +128,10 @@ public abstract class SingletonTaskRunner : BackgroundService
     }
 
     /// <summary>Runs the task once, and reports it if it goes on after its cancellation.</summary>
-    private async Task RunAndWatchAsync(CancellationToken cancellationToken)
+    private async Task RunAndWatchAsync(LeadershipTerm term, CancellationToken cancellationToken)
     {
+        LeaderWork? work = IsBuiltIn ? null : term.Scope?.BeginWork(term, $"the task {TaskName}");
+
         // On another thread, because the task may do a lot of work before its first await.
         Task running = Task.Run(() => ExecuteLeaderTaskAsync(cancellationToken), CancellationToken.None);
         await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -138,6 +143,7 @@ public abstract class SingletonTaskRunner : BackgroundService
                 ClusterLog.TaskIgnoresCancellation(_logger, TaskName, _clock.GetElapsedTime(since));
         }
 
+        work?.End();
         await running.ConfigureAwait(false);
     }
 

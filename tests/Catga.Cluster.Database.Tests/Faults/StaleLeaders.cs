@@ -73,7 +73,7 @@ public sealed class StaleLeaders(TestServers servers)
         .AddDbContextPool<NoteContext>(options =>
             NoteContext.Connect(options.AddInterceptors(interceptor is null ? [] : [interceptor]), kind, connection, retries: interceptor is null))
         .AddCatgaEntityFramework<NoteContext>(options => options.RelayLease = lease ?? options.RelayLease)
-        .AddSingleton<LeadershipScope>()
+        .AddSingleton(provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()))
         .AddSingleton<ITransactionFence, LeaderFence>()
         .AddSingleton<ILeaseStore, DatabaseLeases>()
         .AddSingleton<IHostApplicationLifetime, Lifetime>()

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Catga.Cluster.DependencyInjection;
 using Catga.Testing;
+using Catga.TestKit.Logs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Tests.Testing;
 
@@ -56,6 +58,28 @@ public sealed class HostedServiceOnLeaderTests
         Assert.Contains("Diary is not registered", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("same instance", true)]
+    [InlineData("second instance", true)]
+    [InlineData("interface", true)]
+    [InlineData("singleton task", true)]
+    [InlineData("transient", false)]
+    public async Task A_service_that_is_also_a_singleton_is_reported_at_startup(string registration, bool isReported)
+    {
+        using LogLines log = new();
+
+        await using TestCluster cluster = await StartAsync(services => (registration switch
+        {
+            "same instance" => services.AddSingleton<Import>().AddHostedServiceOnLeader(each => each.GetRequiredService<Import>()),
+            "second instance" => services.AddHostedServiceOnLeader<Import>().AddSingleton<Import>(),
+            "interface" => services.AddSingleton<IDisposable, Import>().AddHostedServiceOnLeader<Import>(),
+            "singleton task" => services.AddSingleton<Idle>().AddSingletonTask<Idle>(),
+            _ => services.AddTransient<Import>().AddSingletonTask<Idle>().AddHostedServiceOnLeader(each => each.GetRequiredService<Import>()),
+        }).AddLogging(logging => logging.AddProvider(log)));
+
+        Assert.Equal(isReported, log.Lines.Any(line => line.Contains("CATGA7911", StringComparison.Ordinal)));
+    }
+
     private Task<TestCluster> StartAsync(Action<IServiceCollection> add) => TestCluster.StartAsync(
         services => add(services.AddCatga().AddSingleton(_diary)), cancellationToken: TestContext.Current.CancellationToken);
 
@@ -70,6 +94,14 @@ public sealed class HostedServiceOnLeaderTests
         public int CountInstance() => Interlocked.Increment(ref _instances);
 
         public IEnumerable<string> Of(string node) => Lines.Where(line => line.StartsWith(node, StringComparison.Ordinal));
+    }
+
+    private sealed class Idle(IClusterCoordinator cluster, ILogger<Idle> logger) : SingletonTaskRunner(cluster, logger)
+    {
+        protected override string TaskName => "idle";
+
+        protected override Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken) =>
+            new TaskCompletionSource().Task.WaitAsync(cancellationToken);
     }
 
     private sealed class Import(Diary diary, IClusterCoordinator cluster) : BackgroundService

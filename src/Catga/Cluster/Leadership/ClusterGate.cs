@@ -53,6 +53,8 @@ public sealed class ClusterGate
     /// <summary>The requests that run on the owner of a key, even if their assembly asks for the leader.</summary>
     internal IReadOnlySet<Type>? RequestsForOwners { get; init; }
 
+    internal LateCommands? LateCommands { get; init; }
+
     /// <summary>Explains why there is no gate.</summary>
     internal static ClusterGate Missing(string attribute) => throw new InvalidOperationException(
         $"A handler uses [{attribute}], but the application does not call AddCatgaCluster(). Add this call where you "
@@ -113,6 +115,8 @@ public sealed class ClusterGate
         IForwardingCheck? check = canForward && _commands.Leadership is null ? _check : null;
         if (check?.CheckRequest(request) is { } refusal)
             return refusal;
+        if (canForward && LateCommands is { } late && request is not IQuery<TResponse>)
+            await late.CheckAsync(typeof(TRequest)).ConfigureAwait(false);
 
         CommandContext context = CommandContext.Of(request, _timeout, _caller, _clock);
         long start = _clock.GetTimestamp();
