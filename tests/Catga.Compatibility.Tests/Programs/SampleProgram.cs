@@ -18,7 +18,7 @@ internal sealed record SampleProgram(string Name)
     // The provider for SQL Server only serves the stand-in. Its UseHiLo would be ambiguous beside that of Npgsql.
     // The generator would register the handlers of the applications in each program.
     private static readonly string[] Hidden =
-        ["Microsoft.EntityFrameworkCore.SqlServer", "OrderSystem", "TeamTasks", "Agenda", "Depot"];
+        ["Microsoft.EntityFrameworkCore.SqlServer", "OrderSystem", "TeamTasks", "Agenda", "Courier", "Depot"];
 
     private static readonly MetadataReference[] Platform =
     [

@@ -45,6 +45,7 @@ public sealed class BuildingAReleaseOnce : IDisposable
         File.Copy(Path.Combine(Release.Repository, "eng", "tools", "build-release"), script);
         await WriteAsync("tests/Catga.Compatibility.Tests/Releases/Samples/Recorder", "Recorder.csproj", ProjectThatCountsItsBuilds);
         await WriteAsync("tests/Fixtures/Agenda", "Program.cs", "");
+        await WriteAsync("tests/Fixtures/Courier", "Program.cs", "");
         await WriteAsync("tests/Fixtures/Depot", "Program.cs", "");
 
         await GitAsync("init");
