@@ -37,8 +37,16 @@ internal sealed class TimerHandler(
 
             // An operator could still retry a failed run.
             open = [.. stored.Where(run => run.Id != own && (run.EndedAt is null || run.State == JobRunState.Failed))];
-            JobRun[] detached = isOwnHandler ? await DetachAsync(open, cancellationToken).ConfigureAwait(false) : [];
-            return [.. Plan(request, stored, open, own), .. detached];
+
+            // Two running handlers could each overwrite the other's run. If each also frees its own ID, they conflict.
+            JobRun[] leaving = request.Run is not null && open is [{ State: JobRunState.Running } rival]
+                && DetachedRuns.CanDetach(rival, rules)
+                ? [.. stored.Where(run => run.Id == own && DetachedRuns.CanDetach(run, rules))]
+                : [];
+            JobRun[] detached =
+                isOwnHandler ? await DetachAsync([.. open, .. leaving], cancellationToken).ConfigureAwait(false) : [];
+            IEnumerable<JobRun> freed = leaving.Select(run => JobPlanner.Cancel(run, Now));
+            return [.. Plan(request, stored, open, own), .. freed, .. detached];
         }
     }
 
@@ -104,21 +112,21 @@ internal sealed class TimerHandler(
         [
             run with { Id = id, Version = stored.FirstOrDefault(each => each.Id == id)?.Version ?? 0 },
             .. open.Skip(1).Select(each => JobPlanner.Cancel(each, now)),
-            .. own is null ? FenceOtherId(request, stored, open) : [],
+            .. own is null && open.Length < 2 ? FenceOtherId(request, stored, id) : [],
         ];
     }
 
-    // The replaced handler may be setting the timer under the other ID. Without a conflict, both timers would fire.
-    private JobRun[] FenceOtherId(ChangeTimer request, IReadOnlyList<JobRun> stored, JobRun[] open)
+    // An earlier handler may be setting the timer under the other ID. Without a conflict, both timers would fire.
+    private JobRun[] FenceOtherId(ChangeTimer request, IReadOnlyList<JobRun> stored, Guid id)
     {
-        if (open is not [{ State: JobRunState.Running } replaced] || !DetachedRuns.LacksTransaction(replaced, rules))
+        if (stored.FirstOrDefault(run => DetachedRuns.HasFiredWithoutTransaction(run, rules)) is not { } fired)
             return [];
 
-        Guid other = request.Ids.First(id => id != replaced.Id);
+        Guid other = request.Ids.First(each => each != id);
         return
         [
             stored.FirstOrDefault(run => run.Id == other)
-                ?? JobPlanner.Cancel(replaced, Now) with { Id = other, Version = 0 },
+                ?? JobPlanner.Cancel(fired, Now) with { Id = other, Version = 0 },
         ];
     }
 

@@ -17,8 +17,14 @@ internal static class DetachedRuns
     internal static bool LacksTransaction(JobRun run, RunRules rules) =>
         rules.Find(run.Message)?.Target is { IsTransactional: false } or { NeedsOwner: true };
 
+    internal static bool HasFiredWithoutTransaction(JobRun run, RunRules rules) =>
+        run.BeganAt is not null && LacksTransaction(run, rules);
+
+    /// <summary>Whether a run is in progress or was interrupted, and can continue under another ID.</summary>
+    /// <remarks>As with a recurring job, the next run replaces the retry of a failed attempt.</remarks>
     internal static bool CanDetach(JobRun run, RunRules rules) =>
-        RunIds.IsOfTimer(run.Id) && run.State == JobRunState.Running && LacksTransaction(run, rules)
+        RunIds.IsOfTimer(run.Id) && HasFiredWithoutTransaction(run, rules)
+        && run is { State: JobRunState.Running } or { State: JobRunState.Waiting, Failures: 0 }
         && run.Worker?.EndsWith(WorkerSuffix, StringComparison.Ordinal) == true;
 
     /// <summary>Returns the copy as it is stored. It has the same <see cref="CurrentRun.Id"/>.</summary>
