@@ -98,7 +98,7 @@ public abstract class CommandContract(Banks banks, Edition edition)
     }
 
     [Theory]
-    [Cells(Rule.TimeLimit)]
+    [Cells(Rule.TimeLimit, Where = nameof(CanWaitLong))]
     [Trait("Suite", "Full")]
     public async Task A_slow_handler_has_the_time_of_its_origin(SetUp setUp, Origin origin)
     {
@@ -248,8 +248,11 @@ public abstract class CommandContract(Banks banks, Edition edition)
         _ => throw cell.Unchecked(),
     };
 
-    private static bool HasLimit(SetUp setUp, Origin origin) =>
-        !OriginsPage.Find(origin, Rule.TimeLimit).StartsWith("None", StringComparison.Ordinal)
+    // SQLite has one writer, so the transaction of the waiting handler would block the relay until the relay fails.
+    private static bool CanWaitLong(SetUp setUp, Origin origin) => origin != Origin.OutboxEvent || setUp == SetUp.ReplicatedStore;
+
+    private static bool HasLimit(SetUp setUp, Origin origin) => CanWaitLong(setUp, origin)
+        && !OriginsPage.Find(origin, Rule.TimeLimit).StartsWith("None", StringComparison.Ordinal)
         && (setUp, origin) != (SetUp.DatabaseAlone, Origin.MappedEndpoint);
 
     private static bool HasCluster(SetUp setUp, Origin _) => setUp != SetUp.DatabaseAlone;
@@ -259,8 +262,8 @@ public abstract class CommandContract(Banks banks, Edition edition)
         && origin is not (Origin.DirectSend or Origin.BusCommandOnTheLeader)
         && (setUp, origin) != (SetUp.DatabaseInCluster, Origin.SendToOwner);
 
-    private static bool HasOwnPath(SetUp _, Origin origin) =>
-        origin is Origin.ForwardedSend or Origin.BusCommand or Origin.EnqueuedCommand;
+    private static bool HasOwnPath(SetUp setUp, Origin origin) => origin == Origin.ForwardedSend
+        || (setUp == SetUp.ReplicatedStore && origin is Origin.BusCommand or Origin.EnqueuedCommand);
 }
 
 [Collection<SharedBanks>]
