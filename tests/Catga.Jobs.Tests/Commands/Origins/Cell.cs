@@ -101,6 +101,9 @@ internal sealed record Order
     /// <summary>Whether Catga chooses the ID of an enqueued or delayed command's run.</summary>
     internal bool HasNewRunId { get; init; }
 
+    /// <summary>Is called when the call that stores a run has returned.</summary>
+    internal Action? WhenStored { get; init; }
+
     internal bool WaitsForRun { get; init; } = true;
 
     /// <summary>The claim in whose fenced scope the application's code runs.</summary>

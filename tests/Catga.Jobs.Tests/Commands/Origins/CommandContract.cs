@@ -187,7 +187,9 @@ public abstract class CommandContract(Banks banks, Edition edition)
         else
             cell.Bank.Cluster.KillLeaderBeforeReplyTo<OnceDeposit>();
 
-        Outcome outcome = await cell.SendAsync();
+        // The leader must not die before it has confirmed the call that stores the run.
+        cell.Account.WaitingCalls = origin.IsRun() ? 1 : 0;
+        Outcome outcome = await cell.SendAsync(cell.Order with { WhenStored = cell.Account.LetEnd });
 
         Assert.Equal((null, 1), (outcome.Failure, cell.Account.Calls.Count));
         await Eventually.HoldsAsync(() => cell.Bank.Cluster is { Nodes.Count: 2, Followers.Count: 1 }, "the next leader");

@@ -188,6 +188,7 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
 
     private async Task<Outcome> FollowRunAsync(Outcome accepted, Order order)
     {
+        order.WhenStored?.Invoke();
         IReadOnlyList<JobRun> runs = [];
         int least = origin == Origin.RecurringJob ? _runs.Count + 1 : 1;
         await Eventually.HoldsAsync(
