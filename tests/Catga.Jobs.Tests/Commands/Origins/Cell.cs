@@ -46,8 +46,12 @@ internal sealed class Cell : IAsyncDisposable
     internal async Task<Task<Outcome>> BeginAsync(int waitingCalls = 1)
     {
         Account.WaitingCalls = waitingCalls;
-        Task<Outcome> sending = SendAsync();
-        if (await Task.WhenAny(Account.Begun, sending) == sending)
+        TaskCompletionSource stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task<Outcome> sending = SendAsync(Order with { WhenStored = stored.SetResult });
+
+        // A run can begin before the call that stores it has returned, and a test must not interrupt that call.
+        Task begun = Origin.IsRun() ? Task.WhenAll(Account.Begun, stored.Task) : Account.Begun;
+        if (await Task.WhenAny(begun, sending) == sending)
             Assert.Fail($"The handler did not begin: {await sending}");
         return sending;
     }
