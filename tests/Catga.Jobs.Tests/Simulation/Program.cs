@@ -36,7 +36,7 @@ internal static class Program
         (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
         (string subject, int refused) = (options["subject"] ?? "work", 0);
-        Tally tally = new();
+        (Tally<Counted> ofOwners, Tally<Covered> ofWork) = (new(), new());
         for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
             World world = new(first + (done * options.GetValue("step", 1)));
@@ -48,12 +48,12 @@ internal static class Program
             }
             else if (subject == "owners")
             {
-                await new OwnerScenario(world, tally).RunAsync();
+                await new OwnerScenario(world, ofOwners).RunAsync();
             }
             else
             {
                 await using MemoryDeployment deployment = new(world);
-                await new Scenario(world, deployment).RunAsync();
+                await new Scenario(world, deployment, ofWork).RunAsync();
             }
 
             if (only is not null || (world.Violation is not null && failures == 0))
@@ -69,8 +69,8 @@ internal static class Program
             Console.WriteLine($"{done} seeds, {failures} with a violation, {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s");
         if (only is null && subject == "keys")
             Console.WriteLine($"{refused} commits of former holders were refused");
-        if (only is null && subject == "owners")
-            Console.WriteLine(tally);
+        if (only is null && subject != "keys")
+            Console.WriteLine(subject == "owners" ? ofOwners : ofWork);
         return failures == 0 ? 0 : 1;
     }
 }

@@ -12,8 +12,14 @@ public sealed class SimulationTests(TestServers servers)
     [InlineData("1", "30")]
     [InlineData("31", "135", Traits = ["Suite", "Full"])]
     [InlineData("166", "135", Traits = ["Suite", "Full"])]
-    public async Task All_work_keeps_its_rules_in_random_histories(string first, string count) =>
-        Assert.StartsWith($"{count} seeds, 0 with", await SimulateAsync("--from", first, "--seeds", count), StringComparison.Ordinal);
+    public async Task All_work_keeps_its_rules_in_random_histories(string first, string count)
+    {
+        string output = await SimulateAsync("--from", first, "--seeds", count);
+
+        // Without these situations, the histories would prove nothing.
+        Assert.StartsWith($"{count} seeds, 0 with", output, StringComparison.Ordinal);
+        Assert.All(Enum.GetValues<Covered>(), covered => Assert.True(Tally<Covered>.Read(output, covered) > 0, output));
+    }
 
     [Fact]
     public async Task A_seed_has_the_same_history_each_time()
@@ -27,6 +33,7 @@ public sealed class SimulationTests(TestServers servers)
     [Theory]
     [InlineData("PostgreSQL", 1, Traits = ["Suite", "Full"])]
     [InlineData("PostgreSQL", 2, Traits = ["Suite", "Full"])]
+    [InlineData("PostgreSQL", 10, Traits = ["Suite", "Full"])]
     [InlineData("MariaDB", 3, Traits = ["Suite", "Full"])]
     [InlineData("MariaDB", 4, Traits = ["Suite", "Full"])]
     [InlineData("SQLite", 5, Traits = ["Suite", "Full"])]
@@ -48,7 +55,7 @@ public sealed class SimulationTests(TestServers servers)
                 _ => options => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, name)}"),
             });
 
-        await Task.Run(new Scenario(world, deployment).RunAsync, TestContext.Current.CancellationToken);
+        await Task.Run(new Scenario(world, deployment, new()).RunAsync, TestContext.Current.CancellationToken);
 
         Assert.True(world.Violation is null, $"Seed {seed}: {world.Violation}\n{world.History}");
         Assert.NotEmpty(await deployment.ReadEffectsAsync());

@@ -36,7 +36,7 @@ internal sealed class Script(Replica replica, IEffects effects)
             // Half of the handlers are in a call that takes no token, so only a fence keeps them from committing.
             await replica.WaitAsync(work?.Duration ?? world.UpTo(5), world.Chance(0.5) ? cancellationToken : default);
             if (work?.Attempts.Count <= work?.Failures)
-                throw new InvalidOperationException("The handler fails.");
+                throw new HandlerException();
 
             effects.Add(new(handler, number, began, world.Moment()));
             world.Note($"{replica} returns from {handler} {number}");

@@ -36,7 +36,7 @@ internal static class Troubles
         public async ValueTask HandleAsync(Hopeless notification, CancellationToken cancellationToken)
         {
             await replica.WaitAsync(TimeSpan.FromSeconds(1), cancellationToken);
-            throw new InvalidOperationException("The service is down.");
+            throw new HandlerException("The service is down.");
         }
     }
 

@@ -45,6 +45,10 @@ internal static class Workshop
             .AddPipelineBehavior<Order, Unit, OutboxBehavior<Order, Unit>>(BehaviorOrder.Outbox)
             .AddRequestHandler<Pages, Unit, PagesHandler>()
             .AddRequestHandler<Mail, Unit, MailHandler>()
+            .AddScoped<Chains>()
+            .AddCommand<Renew, RenewHandler>()
+            .AddRequestHandler<Poll, Unit, PollHandler>()
+            .AddPayments(release)
             .AddListeners(release)
             .AddTroubles()
             .AddSchedule(new Tick(), TimeSpan.FromSeconds(4), Job)
@@ -70,7 +74,7 @@ internal static class Workshop
         return (await (time is { } due ? jobs.SendAtAsync(command, due, work.Id) : jobs.EnqueueAsync(command, work.Id))).Error;
     }
 
-    private static IServiceCollection AddCommand<TCommand, THandler>(this IServiceCollection services)
+    internal static IServiceCollection AddCommand<TCommand, THandler>(this IServiceCollection services)
         where TCommand : IRequest<Unit>
         where THandler : class, IRequestHandler<TCommand, Unit> => services
         .AddRequestHandler<TCommand, Unit, THandler>()

@@ -31,7 +31,7 @@ internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, Comma
                 return false;
             }
 
-            transaction.Changes = changes;
+            transaction.Add(changes);
             return true;
         }
 

@@ -71,8 +71,12 @@ internal sealed class MemoryTransaction
 
     internal List<EnqueuedMessage> Messages { get; } = [];
 
-    /// <summary>The runs that the handler adds or ends. No handler of the simulation does both.</summary>
-    internal JobChanges? Changes { get; set; }
+    /// <summary>The runs that the handler adds or ends. No handler of the simulation changes a run twice.</summary>
+    internal JobChanges? Changes { get; private set; }
 
     internal Action? Committed { get; set; }
+
+    internal void Add(JobChanges changes) => Changes = Changes is null
+        ? changes
+        : Changes with { Runs = [.. Changes.Runs, .. changes.Runs], RemovedRuns = [.. Changes.RemovedRuns, .. changes.RemovedRuns] };
 }

@@ -6,7 +6,7 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 namespace Catga.Jobs.Tests.Simulation.Owners;
 
 /// <summary>Records the owners, the sends and their effects, and checks the safety rules at each step.</summary>
-internal sealed class Ledger(World world, Tally tally)
+internal sealed class Ledger(World world, Tally<Counted> tally)
 {
     // A resent command must have the same body, so a header tells its sends apart.
     private const string Header = "send";
@@ -16,13 +16,24 @@ internal sealed class Ledger(World world, Tally tally)
     private readonly Dictionary<string, Owner> _newest = [];
     private readonly Dictionary<Order, List<long>> _effects = [];
 
-    internal IEnumerable<Send> Unanswered => _sends.Where(send => !send.IsAnswered && !send.Node.IsDead);
+    internal IEnumerable<Send> Unanswered => _sends.Where(send => send is { IsQueued: false, IsAnswered: false, Node.IsDead: false });
 
     internal Order[] Unconfirmed => [.. _sends.Where(send => send.IsUnknown).Select(send => send.Order).Distinct()];
 
     internal Owner? NewestOf(string key) => _newest.GetValueOrDefault(key);
 
-    internal Send FindSend(CommandScope commands) => _sends[int.Parse(commands.Headers[Header], CultureInfo.InvariantCulture)];
+    internal Send FindSend(CommandScope commands) => FindSend(commands.Headers);
+
+    internal Send FindSend(IReadOnlyDictionary<string, string> headers) => _sends[int.Parse(headers[Header], CultureInfo.InvariantCulture)];
+
+    /// <summary>Numbers a send, and sets the header that identifies it until the calling method returns.</summary>
+    internal void Register(Send send)
+    {
+        send.Number = _sends.Count;
+        _sends.Add(send);
+        send.Node.Services.GetRequiredService<CommandScope>().Headers =
+            new Dictionary<string, string> { [Header] = send.Number.ToString(CultureInfo.InvariantCulture) };
+    }
 
     internal void Begin(Owner owner)
     {
@@ -55,25 +66,22 @@ internal sealed class Ledger(World world, Tally tally)
         world.Require(send.Order.Key == owner.Key, $"{send} has reached {owner}.");
         world.Require(!send.IsRefused, $"{send} takes effect after its sender has learned that nothing was done.");
 
-        // Without a transaction, each send of an order can take effect.
+        // Without a transaction, each send of an order can take effect, and so can each attempt of a run.
         bool isFirst = _effects.TryAdd(send.Order, []);
-        world.Require(send.Effect is null && (isFirst || !send.Order.IsWrite), $"{send} takes effect twice.");
+        world.Require(send.Order.IsWrite ? isFirst : send.IsQueued || send.Effect is null, $"{send} takes effect twice.");
         world.Require(!IsFormer(owner), $"{send} takes effect with the former owner {owner}.");
         world.Require(send.From is null || !IsFormer(send.From), $"{send} is committed for the former owner {send.From}.");
         send.Effect = owner.Token;
         _effects[send.Order].Add(owner.Token);
-        if (!isFirst)
+        if (!isFirst && !send.IsQueued)
             tally.Add(Counted.RepeatedPings);
     }
 
     /// <summary>Sends a command with the mediator, and compares the result with what has happened.</summary>
     internal async Task<CatgaResult<long>> SendAsync(Send send)
     {
-        send.Number = _sends.Count;
-        _sends.Add(send);
+        Register(send);
         world.Note($"    {send} is sent on {send.Node}");
-        send.Node.Services.GetRequiredService<CommandScope>().Headers =
-            new Dictionary<string, string> { [Header] = send.Number.ToString(CultureInfo.InvariantCulture) };
         CatgaResult<long> result;
         try
         {
@@ -122,7 +130,7 @@ internal sealed class Ledger(World world, Tally tally)
     }
 }
 
-/// <summary>One call of the mediator.</summary>
+/// <summary>One call of the mediator, or one run with all its attempts.</summary>
 /// <param name="node">The node that sends.</param>
 /// <param name="order">What it sends.</param>
 /// <param name="from">The keyed task that sends; null for a client.</param>
@@ -135,6 +143,11 @@ internal sealed class Send(OwnerNode node, Order order, Owner? from = null)
     internal Owner? From => from;
 
     internal int Number { get; set; }
+
+    internal bool IsQueued { get; init; }
+
+    /// <summary>How many more times the handler fails.</summary>
+    internal int Failures { get; set; }
 
     /// <summary>The token of the owner that has committed or run the command for this send.</summary>
     internal long? Effect { get; set; }

@@ -11,7 +11,11 @@ internal static class OwnerCommands
         .Add<WriteFeed, FeedHandler>(isTransactional: true)
         .Add<PingFeed, FeedHandler>(isTransactional: false)
         .Add<WriteDevice, DeviceHandler>(isTransactional: true)
-        .Add<PingDevice, DeviceHandler>(isTransactional: false);
+        .Add<PingDevice, DeviceHandler>(isTransactional: false)
+        .Add<WriteFeedLater, FeedHandler>(isTransactional: true)
+        .Add<PingFeedLater, FeedHandler>(isTransactional: false)
+        .Add<WriteDeviceLater, DeviceHandler>(isTransactional: true)
+        .Add<PingDeviceLater, DeviceHandler>(isTransactional: false);
 
     internal static ICommand<long> Create(Order order) => (Feed.Keys.Contains(order.Key), order.IsWrite) switch
     {
@@ -19,6 +23,15 @@ internal static class OwnerCommands
         (true, false) => new PingFeed(order.Key, order.Id),
         (false, true) => new WriteDevice(order.Key, order.Id),
         (false, false) => new PingDevice(order.Key, order.Id),
+    };
+
+    /// <summary>Creates a command without an ID, so that only its run can identify it.</summary>
+    internal static ICommand<long> CreateQueued(Order order) => (Feed.Keys.Contains(order.Key), order.IsWrite) switch
+    {
+        (true, true) => new WriteFeedLater(order.Key),
+        (true, false) => new PingFeedLater(order.Key),
+        (false, true) => new WriteDeviceLater(order.Key),
+        (false, false) => new PingDeviceLater(order.Key),
     };
 
     // The route is the one that the generator writes for the attributes.
@@ -29,10 +42,13 @@ internal static class OwnerCommands
             typeof(ForwardToOwnerBehavior<TCommand, long>), ServiceLifetime.Singleton, BehaviorOrder.ForwardToOwner, BehaviorSource.Handler);
         BehaviorPart transaction = new(
             typeof(TransactionalBehavior<TCommand, long>), ServiceLifetime.Singleton, BehaviorOrder.Transaction, BehaviorSource.Handler);
+        BehaviorPart[] watch = typeof(TCommand).IsAssignableTo(typeof(IIdentified))
+            ? []
+            : [new(typeof(AttemptWatch<TCommand>), ServiceLifetime.Singleton, BehaviorOrder.Validation, BehaviorSource.Handler)];
         RouteCatalog.Of(services).Add(new RequestRoute<TCommand, long>(
             typeof(TCommand).Name,
             new(typeof(THandler), ServiceLifetime.Singleton),
-            isTransactional ? [forward, transaction] : [forward]));
+            isTransactional ? [.. watch, forward, transaction] : [.. watch, forward]));
         return services;
     }
 }
@@ -51,24 +67,48 @@ internal sealed record WriteDevice(string Key, Guid MessageId) : ICommand<long>,
 
 internal sealed record PingDevice(string Key, Guid MessageId) : ICommand<long>, IIdentified;
 
+internal sealed record WriteFeedLater(string Key) : ICommand<long>;
+
+internal sealed record PingFeedLater(string Key) : ICommand<long>;
+
+internal sealed record WriteDeviceLater(string Key) : ICommand<long>;
+
+internal sealed record PingDeviceLater(string Key) : ICommand<long>;
+
 [NotRegistered]
+[Background(MaxAttempts = RunLedger.Attempts, FirstPauseSeconds = 1, LongestPauseSeconds = 3)]
 [ForwardToOwner<Feed>(nameof(WriteFeed.Key))]
 internal sealed class FeedHandler(IOwnedKey<Feed> owned, OwnerScenario scenario, CommandScope commands)
-    : OwnerHandler<Feed>(owned, scenario, commands), IRequestHandler<WriteFeed, long>, IRequestHandler<PingFeed, long>
+    : OwnerHandler<Feed>(owned, scenario, commands), IRequestHandler<WriteFeed, long>, IRequestHandler<PingFeed, long>,
+        IRequestHandler<WriteFeedLater, long>, IRequestHandler<PingFeedLater, long>
 {
     public ValueTask<CatgaResult<long>> HandleAsync(WriteFeed request, CancellationToken cancellationToken) => WorkAsync(cancellationToken);
 
     public ValueTask<CatgaResult<long>> HandleAsync(PingFeed request, CancellationToken cancellationToken) => PingAsync(cancellationToken);
+
+    public ValueTask<CatgaResult<long>> HandleAsync(WriteFeedLater request, CancellationToken cancellationToken) =>
+        WorkAsync(cancellationToken);
+
+    public ValueTask<CatgaResult<long>> HandleAsync(PingFeedLater request, CancellationToken cancellationToken) =>
+        PingAsync(cancellationToken);
 }
 
 [NotRegistered]
+[Background(MaxAttempts = RunLedger.Attempts, FirstPauseSeconds = 1, LongestPauseSeconds = 3)]
 [ForwardToOwner<Connection>(nameof(WriteDevice.Key))]
 internal sealed class DeviceHandler(IOwnedKey<Connection> owned, OwnerScenario scenario, CommandScope commands)
-    : OwnerHandler<Connection>(owned, scenario, commands), IRequestHandler<WriteDevice, long>, IRequestHandler<PingDevice, long>
+    : OwnerHandler<Connection>(owned, scenario, commands), IRequestHandler<WriteDevice, long>, IRequestHandler<PingDevice, long>,
+        IRequestHandler<WriteDeviceLater, long>, IRequestHandler<PingDeviceLater, long>
 {
     public ValueTask<CatgaResult<long>> HandleAsync(WriteDevice request, CancellationToken cancellationToken) => WorkAsync(cancellationToken);
 
     public ValueTask<CatgaResult<long>> HandleAsync(PingDevice request, CancellationToken cancellationToken) => PingAsync(cancellationToken);
+
+    public ValueTask<CatgaResult<long>> HandleAsync(WriteDeviceLater request, CancellationToken cancellationToken) =>
+        WorkAsync(cancellationToken);
+
+    public ValueTask<CatgaResult<long>> HandleAsync(PingDeviceLater request, CancellationToken cancellationToken) =>
+        PingAsync(cancellationToken);
 }
 
 /// <summary>Works for a while, and often ignores its token.</summary>
@@ -85,10 +125,14 @@ internal abstract class OwnerHandler<TOwner>(IOwnedKey<TOwner> owned, OwnerScena
     protected async ValueTask<CatgaResult<long>> WorkAsync(CancellationToken cancellationToken)
     {
         World world = scenario.World;
-        scenario.Ledger.FindSend(commands).HasStarted = true;
+        Send send = scenario.Ledger.FindSend(commands);
+        send.HasStarted = true;
         await owned.State.Node.Clock.PassAsync(
             world.UpTo(scenario.HasFaults ? world.Choose(0.01, 0.01, 0.5, 8) : 0.01),
             world.Chance(0.5) ? cancellationToken : CancellationToken.None);
-        return owned.FencingToken.Value;
+        if (send.Failures-- <= 0)
+            return owned.FencingToken.Value;
+
+        return world.Chance(0.5) ? CatgaError.Conflict("The owner is busy.") : throw new HandlerException();
     }
 }

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
@@ -5,6 +6,7 @@ using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Leadership;
 using Catga.Execution;
+using Catga.Jobs.Queues;
 using Catga.Jobs.Tests.Simulation.Clusters;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -48,6 +50,8 @@ internal sealed class OwnerNode : ClusterNode
 
     internal ServiceProvider Services { get; }
 
+    private QueueHost Queues => field ??= ActivatorUtilities.CreateInstance<QueueHost>(Services);
+
     public override IDisposable OnChanged(Action changed)
     {
         _changed += changed;
@@ -58,7 +62,16 @@ internal sealed class OwnerNode : ClusterNode
     {
         World.Note($"{Name} starts");
         _ = Services.GetRequiredService<KeyedTaskHost>().StartedAsync(CancellationToken.None);
+        _ = Queues.StartAsync(CancellationToken.None);
         _ = WatchAsync();
+    }
+
+    /// <summary>Removes the meters, which would keep the process from being collected.</summary>
+    internal void RemoveMeters()
+    {
+        Services.GetRequiredService<KeyedTaskHost>().Dispose();
+        Services.GetRequiredService<WorkMonitor>().Dispose();
+        Services.GetRequiredService<QueueKeeper>().Dispose();
     }
 
     internal override void BeginLeadership(long term)
@@ -73,8 +86,9 @@ internal sealed class OwnerNode : ClusterNode
         base.EndLeadership();
     }
 
-    protected override Task HandOverAsync() =>
-        Task.WhenAll(Services.GetServices<IHandsOver>().Select(each => each.HandOverAsync(CancellationToken.None)));
+    protected override Task HandOverAsync() => Task.WhenAll(
+        Services.GetServices<IHandsOver>().Select(each => each.HandOverAsync(CancellationToken.None))
+            .Append(Queues.StoppingAsync(CancellationToken.None)));
 
     private static IServiceCollection Register()
     {
@@ -84,14 +98,18 @@ internal sealed class OwnerNode : ClusterNode
             .AddSingleton<ICommandPosts, OwnerNetwork>()
             .AddSingleton<ITransactionRunner, OwnerStore>()
             .AddSingleton<IRecordsAnswers, OwnerStore>()
+            .AddSingleton<IJobStore, OwnerJobs>()
             .AddCatgaCluster()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton(Options.Create(new RaftClusterConfiguration()))
             .AddSingletonTasks<Feed>(Feed.Keys)
             .AddKeyClaims<Connection>()
-            .AddOwnerCommands();
+            .AddOwnerCommands()
+            .AddJobs(options => options.StopTimeout = TimeSpan.FromSeconds(1));
         using ServiceProvider first = services.BuildServiceProvider();
-        return services.AddSingleton(Options.Create(first.GetRequiredService<IOptions<MessageSerializerOptions>>().Value));
+        return services
+            .AddSingleton(Options.Create(first.GetRequiredService<IOptions<MessageSerializerOptions>>().Value))
+            .AddSingleton(Options.Create(first.GetRequiredService<IOptions<JobOptions>>().Value));
     }
 
     private async Task WatchAsync()

@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Cluster.KeyedTasks;
 using Catga.Inbox;
 using Catga.Jobs.Tests.Simulation.Clusters;
 using Catga.Jobs.Tests.Simulation.Worlds;
@@ -7,8 +6,9 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 namespace Catga.Jobs.Tests.Simulation.Owners;
 
 /// <summary>
-/// Sends commands to keyed tasks and to claims while nodes are killed, paused, separated, stopped and added, leaders
-/// change, and devices reconnect. The election, the network and the store are models; the rest is the product's code.
+/// Sends and enqueues commands for keyed tasks and claims while nodes are killed, paused, separated, stopped and added,
+/// leaders change, and devices reconnect. The election, the network and the store are models; the rest is the product's
+/// code.
 /// </summary>
 internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
 {
@@ -18,16 +18,19 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
 
     private int _names;
 
-    internal OwnerScenario(World world, Tally tally)
+    internal OwnerScenario(World world, Tally<Counted> tally)
         : base(world)
     {
         (Tally, Ledger) = (tally, new(world, tally));
+        Runs = new(world, Ledger, tally);
         Devices = [.. Enumerable.Range(1, 4).Select(number => new Device(this, $"device{number}"))];
     }
 
-    internal Tally Tally { get; }
+    internal Tally<Counted> Tally { get; }
 
     internal Ledger Ledger { get; }
+
+    internal RunLedger Runs { get; }
 
     internal Device[] Devices { get; }
 
@@ -48,9 +51,7 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
     {
         RetryJitter.Seed(World.Seed);
         await base.RunAsync();
-
-        // Only the meters would keep the processes from being collected.
-        Nodes.ForEach(node => node.Services.GetRequiredService<KeyedTaskHost>().Dispose());
+        Nodes.ForEach(node => node.RemoveMeters());
         while (ThreadPool.PendingWorkItemCount > 0)
             await Task.Yield();
     }
@@ -67,6 +68,7 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
         await World.PassAsync(TimeSpan.FromSeconds(5));
         (World.Slowness, World.Failures) = (World.Choose(0, 0.005, 0.03), World.Choose(0, 0.01, 0.05));
         _ = SendDuringFaultsAsync();
+        _ = EnqueueDuringFaultsAsync();
         for (int fault = 0; fault < Faults; fault++)
         {
             await World.PassAsync(World.UpTo(World.Choose(1, 5, 15)));
@@ -78,6 +80,7 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
         while (Leader is null || Alive.Any(node => !node.IsAwake || node.IsSeparated))
             await World.PassAsync(TimeSpan.FromSeconds(1));
         await World.PassAsync(TimeSpan.FromSeconds(20));
+        await Runs.CheckRestAsync();
         await CheckRestAsync();
     }
 
@@ -130,6 +133,19 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
             else if (World.Chance(0.015))
                 World.Choose(Devices).Disconnect();
             await World.PassAsync(World.UpTo(0.5));
+        }
+    }
+
+    // The timers have only two keys, so that each of them fires several times.
+    private async Task EnqueueDuringFaultsAsync()
+    {
+        while (HasFaults)
+        {
+            bool isTimer = World.Chance(0.4);
+            string key = isTimer ? World.Choose(Feed.Keys[0], Devices[0].Key) : World.Choose(Keys);
+            if (ChooseAwake() is { } node)
+                _ = Runs.AddAsync(node, new(key, World.NewId(), IsWrite: World.Chance(0.8)), isTimer);
+            await World.PassAsync(World.UpTo(4));
         }
     }
 

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Catga.Jobs.Tests.Simulation.Worlds;
 
 namespace Catga.Jobs.Tests.Simulation.Owners;
 
@@ -11,10 +11,10 @@ public sealed class OwnerSimulationTests
     {
         string output = await Simulator.RunAsync("owners", "--seeds", $"{seeds}");
 
-        // Without these situations, the histories would prove nothing.
+        // Without these situations, the histories would prove nothing. There are fewer runs than sends.
         Assert.Contains($"{seeds} seeds, 0 with", output, StringComparison.Ordinal);
         Assert.All(Enum.GetValues<Counted>(), counted => Assert.True(
-            int.Parse(output.Split($"{counted}: ")[1].Split('\n')[0], CultureInfo.InvariantCulture) > seeds, output));
+            Tally<Counted>.Read(output, counted) > (counted < Counted.SucceededRuns ? seeds : seeds / 6), output));
     }
 
     [Fact]

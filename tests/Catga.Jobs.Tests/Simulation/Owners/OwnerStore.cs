@@ -28,6 +28,8 @@ internal sealed class OwnerStore(OwnerScenario scenario, OwnerNode node, Command
         }
 
         CatgaResult<TResponse> result = await handler(state, cancellationToken);
+        if (!result.IsSuccess)
+            return result;
 
         // A commit that is on its way arrives, even if the node is paused or killed.
         await World.PassAsync(World.UpTo(World.Chance(World.Slowness) ? 8 : 0.01));

@@ -46,7 +46,8 @@ internal sealed class ClusterDeployment(World world) : RealDeployment(world)
 
     public override async ValueTask DisposeAsync()
     {
-        for (Task stopping = _cluster.DisposeAsync().AsTask(); !stopping.IsCompleted;)
+        // If the cluster has not started, the test must report that exception.
+        for (Task stopping = _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask; !stopping.IsCompleted;)
             await AdvanceAsync();
         await base.DisposeAsync();
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.Cluster;
 using Catga.Jobs.Tests.Simulation.Applications;
 using Catga.Jobs.Tests.Simulation.Worlds;
@@ -7,7 +8,7 @@ namespace Catga.Jobs.Tests.Simulation.Scenarios;
 /// <summary>Adds, repeats, stops and retries work on any process, and writes down the answers.</summary>
 internal sealed class Callers(World world, Fleet fleet)
 {
-    private readonly List<Task> _calls = [];
+    private readonly ConcurrentQueue<Task> _calls = new();
 
     internal required bool HasPoison { get; init; }
 
@@ -67,7 +68,7 @@ internal sealed class Callers(World world, Fleet fleet)
         }
     }
 
-    private DateTimeOffset Soon(IServiceProvider scope) => scope.GetRequiredService<TimeProvider>().GetUtcNow() + world.UpTo(3);
+    internal DateTimeOffset Soon(IServiceProvider scope) => scope.GetRequiredService<TimeProvider>().GetUtcNow() + world.UpTo(3);
 
     private void AddNew(Kind kind)
     {
@@ -115,28 +116,35 @@ internal sealed class Callers(World world, Fleet fleet)
 
     private void Ask(Assignment? work, Verb verb, string what, Func<IServiceProvider, IJobScheduler, Task<CatgaError?>> ask)
     {
+        if (Ask(verb, $"{what} {work}", ask) is { } call)
+            work?.Calls.Enqueue(call);
+    }
+
+    /// <summary>Starts a call on any process; returns null if no process is serving.</summary>
+    internal Call? Ask(Verb verb, string what, Func<IServiceProvider, IJobScheduler, Task<CatgaError?>> ask)
+    {
         if (fleet.Serving is not [_, ..] serving)
-            return;
+            return null;
 
         Replica replica = world.Choose(serving);
         Call call = new(verb, world.Time.Now);
-        work?.Calls.Enqueue(call);
-        _calls.Add(Task.WhenAny(Task.Run(AskAsync), replica.Ended));
+        _calls.Enqueue(Task.WhenAny(Task.Run(AskAsync), replica.Ended));
+        return call;
 
         async Task AskAsync()
         {
-            world.Note($"{replica} is asked to {what} {work}");
+            world.Note($"{replica} is asked to {what}");
             try
             {
                 await using AsyncServiceScope scope = replica.Services.CreateAsyncScope();
                 CatgaError? error = await ask(scope.ServiceProvider, scope.ServiceProvider.GetRequiredService<IJobScheduler>());
                 if (error?.Code != ClusterErrorCodes.OutcomeUnknown)
                     (call.IsAccepted, call.Ended, call.EndedMoment) = (error is null, world.Time.Now, world.Moment());
-                world.Note($"{replica} answers {error?.Code ?? "yes"}: {what} {work}");
+                world.Note($"{replica} answers {error?.Code ?? "yes"}: {what}");
             }
             catch (Exception failure)
             {
-                world.Note($"{replica} fails to {what} {work}: {failure.Message}");
+                world.Note($"{replica} fails to {what}: {failure.Message}");
             }
         }
     }

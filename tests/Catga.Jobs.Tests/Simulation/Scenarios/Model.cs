@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
 /// <summary>What must be true of every history. It knows only the answers, the committed effects and the runs.</summary>
 /// <remarks>No effect is ever undone, and each has its moments. So one look at the end covers the whole history.</remarks>
-internal sealed class Model(World world, Fleet fleet)
+internal sealed class Model(World world, Fleet fleet, Tally<Covered> tally)
 {
     internal required bool HasOnlyPoison { get; init; }
 
@@ -34,7 +34,7 @@ internal sealed class Model(World world, Fleet fleet)
         return null;
     }
 
-    internal async Task CheckAsync(Effect[] effects)
+    internal async Task CheckAsync(Effect[] effects, IEnumerable<ChainedTimer> timers)
     {
         IReadOnlyList<JobRun> runs = await FindAsync(state: null);
         ILookup<int, Effect> ofWork = effects.ToLookup(effect => effect.Number);
@@ -51,6 +51,11 @@ internal sealed class Model(World world, Fleet fleet)
             if (work.Kind == Kind.Export)
                 await CheckResultAsync(work, ofWork[work.Number].SingleOrDefault(effect => effect.Handler == nameof(Export)));
         }
+
+        foreach (ChainedTimer timer in timers)
+            new ChainModel(world, timer, ofWork, runs).Check(tally);
+        foreach (Payment payment in world.Payments.Values)
+            await new PaymentModel(world, payment, [.. ofWork[payment.Number]], runs).CheckAsync(Services.GetRequiredService<IJobScheduler>(), tally);
 
         // A claim can take long to reach the store, but the one after the next is sent a whole interval later.
         TimeSpan[] claims = fleet.HasNewDefaults ? [.. world.LimitedClaims] : [];
@@ -74,8 +79,9 @@ internal sealed class Model(World world, Fleet fleet)
             "A run has failed because another one kills its process.");
     }
 
-    private static bool Delivers(JobRun run, Assignment work, string handler) =>
-        run.Message == $"noted#{handler}" && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal);
+    internal static bool IsOf(JobRun run, int number) => run.Content.EndsWith($":{number}}}", StringComparison.Ordinal);
+
+    private static bool Delivers(JobRun run, Assignment work, string handler) => run.Message == $"noted#{handler}" && IsOf(run, work.Number);
 
     private static bool IsUntouched(Assignment work) =>
         !work.Calls.Any(call => call is { Verb: Verb.Stop or Verb.Retry, IsAccepted: not false });
@@ -167,7 +173,7 @@ internal sealed class Model(World world, Fleet fleet)
             $"{work} has taken effect after it was moved or canceled.");
         world.Require(
             effects.Length == 1 || changes.Any(change => change.Ended >= set.Began)
-            || runs.Any(run => run.State == JobRunState.Failed && run.Content.EndsWith($":{work.Number}}}", StringComparison.Ordinal)),
+            || runs.Any(run => run.State == JobRunState.Failed && IsOf(run, work.Number)),
             $"{work} is lost.");
     }
 
@@ -206,7 +212,8 @@ internal sealed class Model(World world, Fleet fleet)
         }
     }
 
-    private bool HasHandler(string name) => fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
+    private bool HasHandler(string name) =>
+        Payments.Handlers.Contains(name) || fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
 
     internal static async Task<string> ReadHealthAsync(Replica replica)
     {

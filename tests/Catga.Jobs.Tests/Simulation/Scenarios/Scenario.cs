@@ -4,7 +4,7 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
 /// <summary>One history: callers and faults for half a minute, calm until all work has ended, and then some trouble.</summary>
-internal sealed class Scenario(World world, Deployment deployment)
+internal sealed class Scenario(World world, Deployment deployment, Tally<Covered> tally)
 {
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestCalm = TimeSpan.FromMinutes(30);
@@ -32,13 +32,19 @@ internal sealed class Scenario(World world, Deployment deployment)
         TimeSpan end = world.Time.Now + Storm;
         (world.Slowness, world.Failures) = HasPoison ? (0, 0) : (world.Choose(0, 0.1, 0.4), world.Choose(0, 0.005, 0.02));
         Callers callers = new(world, _fleet) { HasPoison = HasPoison };
-        await Task.WhenAll(RepeatAsync(callers.Act, seconds: 2), HasPoison ? Task.CompletedTask : RepeatAsync(_fleet.Disturb, seconds: 10));
+        ChainCallers chains = new(world, callers);
+        PaymentCallers payments = new(world, callers) { HasPoison = deployment.CanRestart && world.Seed % 20 == 10 };
+        await Task.WhenAll(
+            RepeatAsync(callers.Act, seconds: 2),
+            RepeatAsync(chains.Act, seconds: 9),
+            RepeatAsync(payments.Act, seconds: 6),
+            HasPoison ? Task.CompletedTask : RepeatAsync(_fleet.Disturb, seconds: 10));
 
         world.Note("The faults end");
         (world.Slowness, world.Failures, _awaited) = (0, 0, "the processes and the callers");
         await _fleet.CalmAsync();
         await callers.EndAsync();
-        Model model = new(world, _fleet) { HasOnlyPoison = HasPoison };
+        Model model = new(world, _fleet, tally) { HasOnlyPoison = HasPoison };
 
         // Work moves from the outbox to the queues, and a request can still be on its way to the store.
         for (int quiet = 0; quiet < 2;)
@@ -48,7 +54,7 @@ internal sealed class Scenario(World world, Deployment deployment)
             (quiet, _awaited) = (open is null ? quiet + 1 : 0, open ?? "a second look");
         }
 
-        await model.CheckAsync(await deployment.ReadEffectsAsync());
+        await model.CheckAsync(await deployment.ReadEffectsAsync(), chains.Timers);
         _awaited = "the job to run again";
         Replica last = _fleet.Serving[0];
         _ = (await last.Services.GetRequiredService<IJobScheduler>().ResumeAsync(Workshop.Job)).GetValueOrThrow();

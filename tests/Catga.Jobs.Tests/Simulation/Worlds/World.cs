@@ -9,6 +9,7 @@ internal sealed class World
     private readonly Random _random;
     private readonly ConcurrentQueue<(TimeSpan Time, string Text)> _history = new();
     private long _moment;
+    private int _number = 1_000;
 
     internal World(int seed) => (Seed, _random, Clock) = (seed, new(seed), new(Time));
 
@@ -27,6 +28,10 @@ internal sealed class World
 
     internal ConcurrentDictionary<int, Assignment> Assignments { get; } = new();
 
+    internal ConcurrentDictionary<int, Firing> Firings { get; } = new();
+
+    internal ConcurrentDictionary<int, Payment> Payments { get; } = new();
+
     /// <summary>The numbers of the work that was done beside some trouble, in its order.</summary>
     internal ConcurrentQueue<int> Done { get; } = new();
 
@@ -39,6 +44,9 @@ internal sealed class World
 
     /// <summary>Returns a growing number, which orders what happens at the same time.</summary>
     internal long Moment() => Interlocked.Increment(ref _moment);
+
+    /// <summary>Returns a number for a firing or a payment. No assignment has it.</summary>
+    internal int NextNumber() => Interlocked.Increment(ref _number);
 
     internal int Next(int count)
     {

@@ -1,16 +1,6 @@
 namespace Catga.Jobs.Tests.Simulation.Owners;
 
-/// <summary>Counts what has happened in all seeds. A rule proves nothing if its situation never occurs.</summary>
-internal sealed class Tally
-{
-    private readonly int[] _counts = new int[Enum.GetValues<Counted>().Length];
-
-    public override string ToString() =>
-        string.Join('\n', Enum.GetValues<Counted>().Select(each => $"{each}: {_counts[(int)each]}"));
-
-    internal void Add(Counted counted) => _counts[(int)counted]++;
-}
-
+/// <summary>The situations that the simulation of owners counts.</summary>
 internal enum Counted
 {
     /// <summary>Sends that have succeeded.</summary>
@@ -42,4 +32,25 @@ internal enum Counted
 
     /// <summary>Claims that were granted while an earlier connection of the device was open.</summary>
     Takeovers,
+
+    /// <summary>Enqueued commands and firings of timers that have succeeded.</summary>
+    SucceededRuns,
+
+    /// <summary>Runs that have used all their attempts.</summary>
+    FailedRuns,
+
+    /// <summary>Runs that were taken from a worker without a heartbeat.</summary>
+    RescuedRuns,
+
+    /// <summary>Firings that have succeeded after an earlier firing of their timer, with the same command.</summary>
+    RepeatedFirings,
+
+    /// <summary>Attempts of a run whose transaction was already committed.</summary>
+    AttemptsAfterCommit,
+
+    /// <summary>Attempts that have reached another owner than the first attempt of their run.</summary>
+    AttemptsOnNextOwner,
+
+    /// <summary>Attempts of a run whose key had no owner.</summary>
+    AttemptsWithoutOwner,
 }

@@ -1,0 +1,133 @@
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Scenarios;
+
+/// <summary>What must be true of a timer that sets itself.</summary>
+/// <remarks>
+/// A transactional firing is done when its effect is committed, and its call of <c>SetTimerAsync</c> counts only then.
+/// Any other firing is done when its handler returns, and its call counts like that of any caller.
+/// </remarks>
+internal sealed class ChainModel(World world, ChainedTimer timer, ILookup<int, Effect> effects, IReadOnlyList<JobRun> runs)
+{
+    /// <summary>The firings whose calls take effect by themselves, unless they were refused.</summary>
+    private Firing[] Direct { get; } =
+        [.. timer.Firings.Where(firing => firing.Set.IsAccepted != false && (firing.Setter is null || !timer.IsTransactional))];
+
+    private TimerChange[] Cancellations { get; } = [.. timer.Cancellations.Where(change => change.IsAccepted != false)];
+
+    private IEnumerable<TimerChange> CertainChanges =>
+        Direct.Where(firing => !MayBeIgnored(firing)).Select(firing => firing.Set).Concat(Cancellations);
+
+    internal void Check(Tally<Covered> tally)
+    {
+        foreach (Firing firing in timer.Firings)
+        {
+            CheckNotLost(firing);
+            CheckNotDoubled(firing);
+            CheckNotReplaced(firing);
+            Count(firing, tally);
+        }
+
+        CheckNoFork();
+        CheckNoStop();
+    }
+
+    private static bool IsLong(Firing firing) => firing is { Timer.SetsFirst: true, IsLast: false } && firing.Duration > firing.Timer.Period;
+
+    private bool IsCommitted(FiringAttempt attempt) => effects[attempt.Firing.Number].Any(effect => effect.Began == attempt.Began);
+
+    private IEnumerable<FiringAttempt> Successes(Firing firing) =>
+        firing.Attempts.Where(attempt => timer.IsTransactional ? IsCommitted(attempt) : attempt.Finished is not null);
+
+    /// <summary>Whether the firing was stored; null if its caller does not know.</summary>
+    private bool? IsSet(Firing firing) =>
+        timer.IsTransactional && firing.Setter is { } setter ? IsCommitted(setter) : MayBeIgnored(firing) ? null : firing.Set.IsAccepted;
+
+    // If a handler has set the timer between a firing and its attempt, the run can be detached. Its call then does nothing.
+    private bool MayBeIgnored(Firing firing) => firing.Setter is { Firing: var parent } setter && Direct.Any(other =>
+        other.Setter is not null && other != parent && other.Set.Ended > parent.Set.Began && other.Set.Began < setter.Began);
+
+    private bool HasFailed(Firing firing) => runs.Any(run => run.State == JobRunState.Failed && Model.IsOf(run, firing.Number));
+
+    // A change replaces what was set before it, but the firings that follow from a firing must not replace it.
+    private void CheckNotLost(Firing firing)
+    {
+        if ((IsSet(firing) != true && firing.Attempts.IsEmpty) || Successes(firing).Any() || HasFailed(firing))
+            return;
+
+        world.Require(
+            Direct.Where(other => !other.Chain.Contains(firing)).Select(other => other.Set).Concat(Cancellations)
+                .Any(change => change.Ended > firing.Set.Began),
+            firing.Attempts.LastOrDefault()?.IsCanceled == true
+                ? $"{firing} was canceled and not repeated, although only its successors have set the timer."
+                : $"{firing} is lost.");
+    }
+
+    // Without a transaction, only a cancellation or the loss of the run explains that a finished handler starts again.
+    private void CheckNotDoubled(Firing firing)
+    {
+        int[] attempts = [.. Successes(firing).Where(attempt => !attempt.IsCanceled).Select(attempt => attempt.Number)];
+        world.Require(effects[firing.Number].Count() <= 1 && attempts.Distinct().Count() == attempts.Length, $"{firing} is doubled.");
+        world.Require(IsSet(firing) != false || firing.Attempts.IsEmpty, $"{firing} was refused or rolled back, and has run.");
+        world.Require(
+            timer.Firings.SelectMany(other => other.Attempts)
+                .All(other => firing.Attempts.All(own => (own.RunId == other.RunId) == (other.Firing == firing))),
+            $"The run ID of {firing} changes, or another firing has it too.");
+    }
+
+    private void CheckNotReplaced(Firing firing)
+    {
+        // A transactional firing cannot commit after its chain was replaced, even if its handler has started.
+        TimerChange set = timer.IsTransactional ? firing.Chain.First().Set : firing.Set;
+        foreach (TimerChange change in CertainChanges.Where(change => set.Ended < change.Began))
+        {
+            world.Require(
+                (change.AnsweredAt >= firing.Due || firing.Attempts.IsEmpty) && effects[firing.Number].All(effect => effect.Ended < change.Ended),
+                $"{firing} has run after it was moved or canceled.");
+        }
+    }
+
+    private void CheckNoFork()
+    {
+        // Of two calls that have returned before either firing is due, one has replaced the other.
+        Firing[] begun = [.. Direct.Where(firing => !firing.Attempts.IsEmpty)];
+        foreach ((Firing one, Firing other) in from one in begun from other in begun where one.Number < other.Number select (one, other))
+        {
+            world.Require(
+                new[] { one.Set.AnsweredAt, other.Set.AnsweredAt }.Max() >= new[] { one.Due, other.Due }.Min(),
+                $"The chain forks into {one} and {other}.");
+        }
+
+        Effect[] line = [.. timer.Firings.SelectMany(firing => effects[firing.Number]).OrderBy(effect => effect.Began)];
+        world.Require(line.Zip(line.Skip(1)).All(pair => pair.First.Ended < pair.Second.Began), $"Two firings of the {timer} overlap.");
+    }
+
+    // Concurrent calls excuse the loss of each other's firings, but one of them must go on.
+    private void CheckNoStop()
+    {
+        if (Direct.LastOrDefault(firing => firing is { Setter: null, Set.IsAccepted: true })?.Set is not { } start)
+            return;
+
+        world.Require(
+            timer.Firings.Any(firing => HasFailed(firing) || (firing.IsLast && Successes(firing).Any(each => each.Finished > start.Began)))
+            || Cancellations.Any(change => change.Ended > start.Began),
+            $"The chain of the {timer} has stopped.");
+    }
+
+    private void Count(Firing firing, Tally<Covered> tally)
+    {
+        if (Successes(firing).Any())
+        {
+            tally.AddIf(firing.IsLast, timer.IsTransactional ? Covered.TransactionalChains : Covered.NontransactionalChains);
+            tally.AddIf(IsLong(firing), timer.IsTransactional ? Covered.LongTransactionalFirings : Covered.LongNontransactionalFirings);
+            tally.AddIf(timer.Firings.Count(next => next.Setter?.Firing == firing) > 1, Covered.RepeatedFirings);
+        }
+        else if (IsSet(firing) == true)
+        {
+            bool isCanceled = Cancellations.Any(change => change.Began > firing.Set.Began);
+            bool isMoved = Direct.Any(other => other.Setter is null && other.Set.Began > firing.Set.Began);
+            tally.AddIf(isCanceled != isMoved, isCanceled ? Covered.CanceledFirings : Covered.MovedFirings);
+            tally.AddIf((isCanceled || isMoved) && !firing.Attempts.IsEmpty, Covered.LateChanges);
+        }
+    }
+}
