@@ -48,6 +48,24 @@ internal sealed class Chains(Replica replica, IJobScheduler jobs, TimeProvider c
             attempt.IsCanceled = true;
             World.Note($"{replica} cancels {firing}");
         });
+        try
+        {
+            await WorkAsync(attempt, cancellationToken);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            attempt.HasFailed = true;
+            throw;
+        }
+
+        attempt.Finished = World.Moment();
+        World.Note($"{replica} returns from {firing}");
+        return attempt;
+    }
+
+    private async Task WorkAsync(FiringAttempt attempt, CancellationToken cancellationToken)
+    {
+        Firing firing = attempt.Firing;
         if (firing.Timer.SetsFirst)
             await SetNextAsync(attempt);
 
@@ -57,10 +75,6 @@ internal sealed class Chains(Replica replica, IJobScheduler jobs, TimeProvider c
             await SetNextAsync(attempt);
         if (firing is { FailsOnce: true, Attempts.Count: 1 })
             throw new HandlerException();
-
-        attempt.Finished = World.Moment();
-        World.Note($"{replica} returns from {firing}");
-        return attempt;
     }
 
     private async Task SetNextAsync(FiringAttempt attempt)

@@ -55,6 +55,10 @@ internal sealed class ChainModel(World world, ChainedTimer timer, ILookup<int, E
         if ((IsSet(firing) != true && firing.Attempts.IsEmpty) || Successes(firing).Any() || HasFailed(firing))
             return;
 
+        // As with a recurring job, the next run replaces the retry of a failed attempt. A crash is not such a failure.
+        if (firing.Attempts.Any(attempt => attempt.HasFailed) && Direct.Any(other => other.Chain.SkipLast(2).Contains(firing)))
+            return;
+
         world.Require(
             Direct.Where(other => !other.Chain.Contains(firing)).Select(other => other.Set).Concat(Cancellations)
                 .Any(change => change.Ended > firing.Set.Began),

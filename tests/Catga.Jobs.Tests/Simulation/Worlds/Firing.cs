@@ -66,6 +66,9 @@ internal sealed class FiringAttempt(Firing firing, long began, Guid runId, int n
     internal long? Finished { get; set; }
 
     internal bool IsCanceled { get; set; }
+
+    /// <summary>Whether the handler has thrown an exception other than a cancellation.</summary>
+    internal bool HasFailed { get; set; }
 }
 
 /// <summary>A call that sets or cancels a timer. Without an answer, it can take effect at any time.</summary>
