@@ -34,8 +34,10 @@ internal sealed class Cell : IAsyncDisposable
     internal static async Task<Cell> OpenAsync(Bank bank, Origin origin, Rule rule, bool ownsBank)
     {
         Cell cell = new(bank, origin, rule, ownsBank);
+
+        // Earlier cells can have changed the leader, and the owner must be neither it nor the sender.
         if (origin == Origin.SendToOwner)
-            await cell.ClaimAsync(bank.Cluster.Nodes[1], cell.Account.Name);
+            await cell.ClaimAsync(bank.Cluster.Followers[0], cell.Account.Name);
         return cell;
     }
 

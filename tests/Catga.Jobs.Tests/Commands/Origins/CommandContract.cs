@@ -231,7 +231,7 @@ public abstract class CommandContract(Banks banks, Edition edition)
         TestCluster cluster = cell.Bank.Cluster;
         Task<Outcome> sending = await cell.BeginAsync();
         if (cell is { Origin: Origin.SendToOwner, Bank.SetUp: SetUp.DatabaseInCluster })
-            await cell.ClaimAsync(cluster.Nodes[0], cell.Account.Name);
+            await cell.ClaimAsync(cluster.Leader, cell.Account.Name);
         else
             cluster.Elect(cluster.Followers[0]);
         return await sending;
