@@ -94,7 +94,12 @@ internal sealed record PauseQueue(string Queue, bool IsPaused, string? Caller) :
 /// <param name="CallerVersion">The version of that run when its attempt began.</param>
 [MessageName("catga.jobs.change_timer")]
 internal sealed record ChangeTimer(IReadOnlyList<Guid> Ids, JobRun? Run, Guid? CallerId, long? CallerVersion)
-    : IRequest;
+    : IRequest
+{
+    /// <summary>The <see cref="CurrentRun.Id"/> of the caller, which identifies one firing of a timer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Guid? CallerWorkId { get; init; }
+}
 
 /// <summary>Changes all runs that a search finds, and returns their number.</summary>
 [MessageName("catga.jobs.change_runs")]

@@ -255,7 +255,7 @@ internal sealed class JobScheduler(
         Guid[] ids = RunIds.OfTimer(owner, name);
         return current.Run is { } own && DetachedRuns.IsCopy(own, ids)
             ? new(ids, Run: null, CallerId: ids[0], CallerVersion: null)
-            : new(ids, Run: null, current.Run?.Id, current.Run?.Version);
+            : new(ids, Run: null, current.Run?.Id, current.Run?.Version) { CallerWorkId = current.Id };
     }
 
     internal ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> ReadOutcomeAsync(

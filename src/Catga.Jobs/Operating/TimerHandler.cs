@@ -30,6 +30,9 @@ internal sealed class TimerHandler(
 
         async ValueTask<JobRun[]> PlanAsync(IReadOnlyList<JobRun> stored)
         {
+            if (isOwnHandler && request.Run is not null && stored.Any(run => HasReplacedCaller(run, request)))
+                return [];
+
             // The handler of a timer must not overwrite its own run, which its commit ends.
             Guid? own = stored.Any(run => run.Id == request.CallerId && run.Version == request.CallerVersion)
                 ? request.CallerId
@@ -61,6 +64,11 @@ internal sealed class TimerHandler(
                     .Select(run => JobPlanner.Cancel(run, Now)),
             ]),
             cancellationToken);
+
+    // Without a transaction, a handler outlives the change that canceled or moved its timer, and must not undo it.
+    private static bool HasReplacedCaller(JobRun stored, ChangeTimer request) =>
+        stored.Id == request.CallerId && request.CallerWorkId is { } firing
+        && (stored.State == JobRunState.Cancelled || RunIds.OfWork(stored) != firing);
 
     /// <summary>Plans and stores the changes of a timer, and returns whether there were any.</summary>
     private async ValueTask<CatgaResult<bool>> ChangeAsync(
@@ -104,7 +112,13 @@ internal sealed class TimerHandler(
     {
         DateTimeOffset now = Now;
         if (request.Run is not { } run)
-            return [.. open.Select(each => JobPlanner.Cancel(each, now))];
+        {
+            return
+            [
+                .. open.Select(each => JobPlanner.Cancel(each, now)),
+                .. own is null && open is [var only] ? FenceOtherId(request, stored, only.Id) : [],
+            ];
+        }
 
         // Concurrent callers choose the same ID, so that one of them conflicts.
         Guid id = open is [var first, ..] ? first.Id : request.Ids.First(each => each != own);

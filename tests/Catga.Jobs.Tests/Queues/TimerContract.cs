@@ -173,6 +173,33 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task A_handler_without_a_transaction_cannot_undo_a_move_or_a_cancellation_of_its_timer(bool moves)
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
+        TaskCompletionSource<CatgaResult<Unit>> setAgain = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        site.Act = async call =>
+        {
+            await site.Gate.Task;
+            setAgain.SetResult(await call.Services.GetRequiredService<IJobScheduler>()
+                .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), Cancelled));
+        };
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), Cancelled)).GetValueOrThrow();
+        await site.AdvanceUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
+
+        (moves
+            ? await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)
+            : await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
+        site.Gate.SetResult();
+
+        Assert.True((await setAgain.Task).IsSuccess);
+        Assert.Equal(
+            moves ? ["""{"text":"moved"}"""] : [],
+            (await site.FindAsync(new RunSearch { State = JobRunState.Waiting })).Select(run => run.Content));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public async Task A_cancellation_after_the_start_is_too_late_and_leaves_the_run_alone(bool hasTransaction)
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
