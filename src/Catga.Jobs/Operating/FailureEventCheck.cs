@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
 using Catga.Jobs.Running;
 using Catga.Messaging;
@@ -24,12 +25,16 @@ internal sealed class FailureEventCheck(IServiceProvider services) : IStartCheck
         return default;
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A request that is sent keeps its interface.")]
+    private static bool IsRequest(Type type) => Array.Exists(
+        type.GetInterfaces(), each => each.IsGenericType && each.GetGenericTypeDefinition() == typeof(IRequest<>));
+
     private string? FindMistake(Type failure, Type command)
     {
-        if (command.IsAbstract || command == typeof(object) || command.IsAssignableTo(typeof(INotification)))
+        if (command.IsAbstract || !IsRequest(command))
         {
-            return "Catga sends this event only for the exact type of a command. To learn that an event handler has "
-                + "failed, let it enqueue a command that does the work.";
+            return "Catga sends this event only for the exact type of a command, so add a handler for each command. To "
+                + "learn that an event handler has failed, let it enqueue a command that does the work.";
         }
 
         MessageSerializerOptions messages = services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value;

@@ -26,8 +26,12 @@ internal sealed class FailureEvents(
 
     public async ValueTask<JobRun[]> CreateAsync(JobRun failed, CancellationToken cancellationToken)
     {
-        if (failed.IsDelivery || failed.Content.Length == 0 || store.WhyNoQueues is not null)
+        // No handler could read the event of an unreadable command, and its run must stay retryable after a fix.
+        if (failed is { IsDelivery: true } or { Content: "" } or { Cause.IsUnreadable: true }
+            || store.WhyNoQueues is not null)
+        {
             return [];
+        }
 
         MessageEnvelope envelope = new()
         {
@@ -61,7 +65,7 @@ internal sealed class FailureEvents(
             json.WriteStartObject();
             json.WritePropertyName(FailureEventNames.Command);
             json.WriteRawValue(failed.Content, skipInputValidation: true);
-            WriteError(json, failed.ReturnedError ?? new(CatgaErrorCodes.HandlerFailed, failed.Error ?? ""));
+            WriteError(json, failed.Cause?.ReturnedError ?? new(CatgaErrorCodes.HandlerFailed, failed.Error ?? ""));
             json.WriteString(FailureEventNames.RunId, failed.Id);
             json.WriteNumber(FailureEventNames.Attempts, failed.Starts);
             json.WriteEndObject();

@@ -22,6 +22,10 @@ internal sealed record AttemptOutcome(JobRun Run, AttemptEnd End, string? Error 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public CatgaError? ReturnedError { get; init; }
 
+    /// <summary>Whether the attempt failed because the stored command could not be deserialized.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnreadable { get; init; }
+
     /// <summary>How long a postponed run waits; null for the usual time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan? Delay { get; init; }

@@ -78,7 +78,9 @@ internal static class JobPlanner
                 counted.WithResult(outcome.Result) with { State = JobRunState.Waiting, StartAt = now + delay },
             _ => counted.WithResult(outcome.Result) with
             {
-                State = JobRunState.Failed, EndedAt = now, ReturnedError = outcome.ReturnedError,
+                State = JobRunState.Failed,
+                EndedAt = now,
+                Cause = new(outcome.ReturnedError, outcome.IsUnreadable),
             },
         };
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Text.Json;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Execution;
@@ -130,7 +131,7 @@ internal sealed class JobAttempt(
         (JobRun run, CommandTarget target) = (active.Run, rule.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
         RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
-        CatgaResult<object?>? answer = null;
+        (CatgaResult<object?>? answer, object? command) = (null, null);
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, commands.Describe(run, rule, policy, content), content)
             {
@@ -147,8 +148,8 @@ internal sealed class JobAttempt(
             {
                 active.OfHandler = token;
                 using IDisposable watch = hung.Watch(target.HandlerType, run.Id, active.ShowHang, token);
-                CatgaResult<object?> result =
-                    await target.SendAsync(services, commands.Read(run, target, content), token).ConfigureAwait(false);
+                command = commands.Read(run, target, content);
+                CatgaResult<object?> result = await target.SendAsync(services, command, token).ConfigureAwait(false);
                 answer = result;
                 if (!active.IsCommitting)
                     RequireFinished(active, target, isCommitting: false);
@@ -175,7 +176,11 @@ internal sealed class JobAttempt(
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptEnd.Interrupted)
             : isHeld && !outcome.IsCertain ? new(run, AttemptEnd.Failed)
-            : Describe(run, target, outcome, error) with { Result = results.Write(run, rule, error) };
+            : Describe(run, target, outcome, error) with
+            {
+                Result = results.Write(run, rule, error),
+                IsUnreadable = command is null && outcome.Exception is JsonException,
+            };
     }
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.

@@ -30,7 +30,7 @@ internal sealed class JobWriter(
             JobRun[] events = run.State == JobRunState.Failed
                 ? await failureEvents.CreateAsync(run, cancellationToken).ConfigureAwait(false)
                 : [];
-            JobRun stored = run with { ReturnedError = null };
+            JobRun stored = run with { Cause = null };
             runs.AddRange([events is [] ? stored : stored.WithHeader(JobRun.FailureEventHeader, "stored"), .. events]);
         }
 

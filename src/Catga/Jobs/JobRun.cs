@@ -138,8 +138,8 @@ public sealed record JobRun
     [JsonIgnore]
     public bool HasFailureEvent => Headers?.ContainsKey(FailureEventHeader) == true;
 
-    /// <summary>The error that the last attempt returned, for the failure event. It is never stored.</summary>
-    internal CatgaError? ReturnedError { get; init; }
+    /// <summary>Why the run has just failed, for the failure event. It is never stored.</summary>
+    internal FailureCause? Cause { get; init; }
 
     /// <summary>Whether the run delivers a message of the outbox or of a bus.</summary>
     internal bool IsDelivery => Headers?.ContainsKey(MessageIdHeader) == true;
@@ -186,6 +186,11 @@ public sealed record JobRun
         return this with { Headers = headers.Count == 0 ? null : headers };
     }
 }
+
+/// <summary>Why the last attempt of a run failed.</summary>
+/// <param name="ReturnedError">The error that the handler returned; null after an exception or a crash.</param>
+/// <param name="IsUnreadable">Whether the command could not be deserialized, so that no handler was called.</param>
+internal sealed record FailureCause(CatgaError? ReturnedError, bool IsUnreadable);
 
 /// <summary>The progress of a handler.</summary>
 /// <param name="Percent">0 to 100.</param>

@@ -98,6 +98,24 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         Assert.Empty(site.Calls);
     }
 
+    [Fact]
+    public async Task An_unreadable_command_causes_no_event_and_can_be_retried()
+    {
+        await using Site site = await CreateSite().StartAsync();
+        DateTimeOffset now = site.Clock.GetUtcNow();
+        JobRun unreadable = new()
+        {
+            Id = Guid.NewGuid(), Job = "", Message = typeof(Mail).FullName!, Content = """{"text":[]}""", DueAt = now, StartAt = now,
+            Queue = "mails",
+        };
+
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().TryAddAsync(unreadable, Cancelled));
+        await site.WaitForStateAsync(unreadable.Id, JobRunState.Failed);
+
+        Assert.False(Assert.Single(await site.FindAsync(new RunSearch())).HasFailureEvent);
+        Assert.True((await site.Jobs.RetryRunAsync(unreadable.Id, Cancelled)).IsSuccess);
+    }
+
     private protected Site CreateSite(Func<bool>? hasHandlers = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults)
     {
         More = services =>
@@ -172,14 +190,14 @@ public sealed class FailureEventsOnPostgres(TestServers servers) : FailureEventC
     }
 
     [Fact]
-    public async Task A_handler_for_the_failure_of_an_event_stops_startup()
+    public async Task A_handler_for_the_failure_of_another_type_than_a_command_stops_startup()
     {
         await using Site site = CreateSite(
-            more: services => services.AddNotificationHandler<RunFailed<INotification>, Compensation<INotification>>());
+            more: services => services.AddNotificationHandler<RunFailed<MailHandler>, Compensation<MailHandler>>());
 
         Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => site.StartAsync(replicas: 1));
 
-        Assert.Contains("RunFailed<INotification> cannot be used", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("RunFailed<MailHandler> cannot be used", refusal.Message, StringComparison.Ordinal);
     }
 }
 
