@@ -1,5 +1,6 @@
 using System.Transactions;
 using Catga.Cluster;
+using Catga.Cluster.Leadership;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
@@ -30,7 +31,8 @@ internal sealed class JobScheduler(
     CommandCaller caller,
     IServiceProvider services,
     TimeProvider clock,
-    ILogger<JobScheduler> logger)
+    ILogger<JobScheduler> logger,
+    LateCommands? late = null)
     : IJobScheduler
 {
     private const int MostRecords = 1_000;
@@ -317,8 +319,21 @@ internal sealed class JobScheduler(
                     JobRun? added = (request as EnqueueRun)?.Run ?? (request as EnqueueRuns)?.Runs[0];
                     if (added is not null && !Interlocked.Exchange(ref _hasEnqueued, value: true))
                         newRuns.CheckUnsaved(added, services);
-                    return handler.HandleAsync(request, cancellationToken);
+
+                    // A transaction passes the leader's fence when it commits.
+                    return late is { Applies: true } && !store.IsInTransaction
+                        && (added ?? (request as AddRun)?.Run ?? (request as ChangeTimer)?.Run) is { } run
+                        ? CheckTermAndHandleAsync(handler, request, run, cancellationToken)
+                        : handler.HandleAsync(request, cancellationToken);
                 },
                 cancellationToken)
             : access.Sender.SendAsync(request, cancellationToken);
+
+    private async ValueTask<CatgaResult<TResponse>> CheckTermAndHandleAsync<TRequest, TResponse>(
+        IRequestHandler<TRequest, TResponse> handler, TRequest request, JobRun run, CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+    {
+        await late!.CheckAsync(run.Message).ConfigureAwait(false);
+        return await handler.HandleAsync(request, cancellationToken).ConfigureAwait(false);
+    }
 }
