@@ -25,6 +25,7 @@ internal sealed class ChainModel(World world, ChainedTimer timer, ILookup<int, E
             CheckNotLost(firing);
             CheckNotDoubled(firing);
             CheckNotReplaced(firing);
+            CheckNotRevived(firing);
             Count(firing, tally);
         }
 
@@ -43,9 +44,17 @@ internal sealed class ChainModel(World world, ChainedTimer timer, ILookup<int, E
     private bool? IsSet(Firing firing) =>
         timer.IsTransactional && firing.Setter is { } setter ? IsCommitted(setter) : MayBeIgnored(firing) ? null : firing.Set.IsAccepted;
 
-    // If a handler has set the timer between a firing and its attempt, the run can be detached. Its call then does nothing.
-    private bool MayBeIgnored(Firing firing) => firing.Setter is { Firing: var parent } setter && Direct.Any(other =>
-        other.Setter is not null && other != parent && other.Set.Ended > parent.Set.Began && other.Set.Began < setter.Began);
+    // The call of a handler does nothing if another change has detached, moved or canceled its firing.
+    private bool MayBeIgnored(Firing firing) => firing.Setter is { Firing: var parent }
+        && Direct.Where(other => other != parent && other != firing).Select(other => other.Set).Concat(Cancellations)
+            .Any(change => change.Ended > parent.Set.Began && change.Began < firing.Set.Ended);
+
+    // With several attempts, another one can have completed the firing before the change.
+    private void CheckNotRevived(Firing firing) => world.Require(
+        firing.Attempts.IsEmpty || firing.Setter is not { Firing: { Attempts.Count: 1 } parent }
+        || !Direct.Where(other => other.Setter is null).Select(other => other.Set).Concat(Cancellations)
+            .Any(change => change.IsAccepted == true && parent.Set.Ended < change.Began && change.Ended < firing.Set.Began),
+        $"{firing} has undone a move or a cancellation.");
 
     private bool HasFailed(Firing firing) => runs.Any(run => run.State == JobRunState.Failed && Model.IsOf(run, firing.Number));
 
