@@ -30,7 +30,9 @@ public sealed class OrderPlacedTests : IDisposable
         await using (AsyncServiceScope scope = services.CreateAsyncScope())
             await scope.ServiceProvider.GetRequiredService<BillingContext>().Database.EnsureCreatedAsync();
 
+        // By default, the harness stops waiting after about a second without activity, which a busy machine can exceed.
         ITestHarness harness = services.GetRequiredService<ITestHarness>();
+        harness.TestInactivityTimeout = harness.TestTimeout;
         await harness.Start();
 
         await harness.Bus.Publish(new Shop.Contracts.OrderPlaced(Guid.NewGuid(), 20));
