@@ -215,7 +215,7 @@ public interface IJobScheduler
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
     /// Success; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if the run has not
-    /// failed.
+    /// failed, or if its failure event prevents a retry.
     /// </returns>
     ValueTask<CatgaResult<Unit>> RetryRunAsync(Guid id, CancellationToken cancellationToken = default);
 
