@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
 using Catga.Raft.Hosting.Transport;
@@ -26,7 +27,7 @@ internal sealed class LockClient(
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MaxNetworkDelay = TimeSpan.FromSeconds(2);
 
-    private readonly LocalLockQueue _localQueue = new(clock);
+    private readonly KeyedAsyncLock<string> _localQueue = new();
     private readonly LogThrottle _logThrottle = new(clock);
 
     public async ValueTask<DistributedLock?> TryAcquireAsync(
@@ -42,15 +43,23 @@ internal sealed class LockClient(
 
         earlyStart.Begin();
         long start = clock.GetTimestamp();
-        using LocalLockQueue.Permit? permit =
-            await _localQueue.TakeAsync(resource, timeout, cancellationToken).ConfigureAwait(false);
-        return permit is null
-            ? null
-            : await AskAsync(resource, timeout, start, permit, cancellationToken).ConfigureAwait(false);
+
+        // The callers on this node ask one at a time, so the leader has one request for a lock from each node.
+        using KeyedAsyncLock<string>.Ticket ticket = _localQueue.Enqueue(resource);
+        if (!ticket.Acquired.IsCompleted)
+        {
+            using TimeLimit limit = new(timeout, clock, cancellationToken);
+            await ticket.Acquired.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return ticket.Acquired.IsCompleted
+            ? await AskAsync(resource, timeout, start, ticket, cancellationToken).ConfigureAwait(false)
+            : null;
     }
 
     private async ValueTask<DistributedLock?> AskAsync(
-        string resource, TimeSpan timeout, long start, LocalLockQueue.Permit permit,
+        string resource, TimeSpan timeout, long start, KeyedAsyncLock<string>.Ticket ticket,
         CancellationToken cancellationToken)
     {
         Guid holder = Guid.NewGuid();
@@ -67,7 +76,7 @@ internal sealed class LockClient(
                     left > TimeSpan.Zero ? left : TimeSpan.Zero, MaxWait, options.Value.TimeToLive / 2);
                 long askedAt = clock.GetTimestamp();
                 LockRequest request =
-                    new(LockAction.Acquire, resource, holder, wait, engine.Status.NodeId, permit.Behind);
+                    new(LockAction.Acquire, resource, holder, wait, engine.Status.NodeId, ticket.Waiting);
                 CatgaResult<LockReply> answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
                 if (answer is { IsSuccess: true, Value: { IsHeld: true, Token: var token } })
                 {

@@ -38,7 +38,7 @@ internal sealed class Lane : IDisposable
     /// <summary>The messages that are bound to the queue.</summary>
     internal required IReadOnlyCollection<IncomingMessage> Messages { get; init; }
 
-    internal required PerKeySequencer Order { get; init; }
+    internal required KeyedAsyncLock<string> Order { get; init; }
 
     /// <summary>The policy for retries. It has no jitter, because each delay has a queue on the broker.</summary>
     internal AttemptPolicy Attempts { get; }

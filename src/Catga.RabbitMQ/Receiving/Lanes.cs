@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Messaging;
 using Catga.Starting;
 using Microsoft.Extensions.Options;
@@ -30,7 +31,7 @@ internal sealed class Lanes(IMessageReceiver receiver, QueueTopology queues, IOp
     private Dictionary<string, Lane> Create()
     {
         Dictionary<string, Lane> lanes = new(StringComparer.Ordinal);
-        PerKeySequencer sharedOrder = new();
+        KeyedAsyncLock<string> sharedOrder = new();
         foreach (string queue in queues.FindQueues(receiver.Messages))
         {
             ILookup<bool, IncomingMessage> messages = receiver.Messages.ToLookup(each => queues.QueueOf(each) == queue);

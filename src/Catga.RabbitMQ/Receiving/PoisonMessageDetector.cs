@@ -50,14 +50,21 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
             }
 
             Task ready = judged.Verdict == CrashVerdict.Suspect ? Task.WhenAll(_moved, _returned) : _moved;
-            Task done = judged.Lane.Order.RunAsync(judged.Key, async () =>
-            {
-                await ready.ConfigureAwait(false);
-                await handle(judged).ConfigureAwait(false);
-            });
+            Task done = HandleInOrderAsync(judged, ready, handle);
             if (judged.Verdict == CrashVerdict.Suspect || judged.Delivery.Redelivered)
                 _returned = Task.WhenAll(_returned, done);
         }
+    }
+
+    private static async Task HandleInOrderAsync(
+        ReceivedDelivery arrival, Task ready, Func<ReceivedDelivery, Task> handle)
+    {
+        using KeyedAsyncLock<string>.Ticket? ticket = arrival.Key is { } key ? arrival.Lane.Order.Enqueue(key) : null;
+
+        // The caller takes the next message from the connection, so it must not run the handler itself.
+        await (ticket?.Acquired ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await ready.ConfigureAwait(false);
+        await handle(arrival).ConfigureAwait(false);
     }
 
     private CrashVerdict Judge(ReceivedDelivery arrival)

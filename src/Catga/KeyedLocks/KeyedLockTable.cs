@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
@@ -15,7 +15,7 @@ namespace Catga.KeyedLocks;
 /// </remarks>
 internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
 {
-    private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
+    private readonly KeyedAsyncLock<string> _locks = new();
 
     internal static KeyedLockTable Of(IServiceProvider services) =>
         services.GetService<KeyedLockTable>() ?? throw new InvalidOperationException(
@@ -56,16 +56,14 @@ internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
 
         // Handlers that already hold a key or a transaction could deadlock here, so they do not wait. A database
         // detects the deadlock, and the replicated store retries one of their transactions.
-        TaskCompletionSource? own = outer is null && around.Transaction is null
-            ? new(TaskCreationOptions.RunContinuationsAsynchronously)
-            : null;
-
-        // Nothing has happened yet, so the next leader can run the command if this one stops leading meanwhile.
-        if (own is not null)
+        using KeyedAsyncLock<string>.Ticket? ticket =
+            outer is null && around.Transaction is null ? _locks.Enqueue(key) : null;
+        if (ticket is not null)
+        {
+            // Nothing has happened yet, so the next leader can run the command if this one stops leading meanwhile.
             commands.FindOwn(messageType, isNested: false)?.Reach(CommandProgress.InTransaction);
-
-        while (own is not null && _running.GetOrAdd(key, own.Task) is var other && other != own.Task)
-            await other.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await ticket.Acquired.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
 
         HeldKeyLock held = new(key, messageType, outer);
         commands.Context = around with { HeldLock = held };
@@ -76,8 +74,6 @@ internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
         finally
         {
             held.HasEnded = true;
-            if (own is not null && _running.TryRemove(key, out _))
-                own.SetResult();
         }
     }
 }
