@@ -23,7 +23,7 @@ public static class InboxRegistrationExtensions
         services.TryAddSingleton<IIdempotencyKeyOwners, CommandCallerResolver>();
         services.TryAddSingleton<IInboxStore, InMemoryInboxStore>();
         services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<InMemoryInboxOptions>, InMemoryInboxOptionsValidator>());
+            ServiceDescriptor.Singleton<IValidateOptions<InMemoryInboxOptions>, CoreOptionsValidator>());
         SettingsSection.AddTo<InMemoryInboxOptions>(services, "InMemoryInbox");
         services.AddOptions<InMemoryInboxOptions>().ValidateOnStart();
         return services;

@@ -28,8 +28,7 @@ public static class MessagingRegistrationExtensions
         services.TryAddSingleton<MessageReader>();
         services.TryAddScoped<ReceivedMessage>();
         services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<MessageSerializerOptions>,
-                MessageSerializerOptionsValidator>());
+            ServiceDescriptor.Singleton<IValidateOptions<MessageSerializerOptions>, CoreOptionsValidator>());
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IPostConfigureOptions<MessageSerializerOptions>, RoundTripOptionsSetup>());
         SettingsSection.AddTo<MessageSerializerOptions>(services, "Messages");

@@ -34,7 +34,7 @@ public static class OutboxRegistrationExtensions
         services.TryAddSingleton(CreateRelay);
         WorkMonitor.AddTo(services);
         services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<OutboxRelayOptions>, OutboxRelayOptionsValidator>());
+            ServiceDescriptor.Singleton<IValidateOptions<OutboxRelayOptions>, CoreOptionsValidator>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, UndeliverableMessageCheck>());
         SettingsSection.AddTo<OutboxRelayOptions>(services, "Outbox");
         services.AddOptions<OutboxRelayOptions>().ValidateOnStart();
@@ -62,7 +62,7 @@ public static class OutboxRegistrationExtensions
         services.TryAddSingleton<IOutboxDeadLetters>(
             static provider => provider.GetRequiredService<InMemoryOutboxStore>());
         services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<InMemoryOutboxOptions>, InMemoryOutboxOptionsValidator>());
+            ServiceDescriptor.Singleton<IValidateOptions<InMemoryOutboxOptions>, CoreOptionsValidator>());
         SettingsSection.AddTo<InMemoryOutboxOptions>(services, "InMemoryOutbox");
         ProcessRole.AddTo(services, ProcessRoleKind.Relay, static _ => "in this process, from an outbox in memory");
         services.AddOptions<InMemoryOutboxOptions>().ValidateOnStart();
