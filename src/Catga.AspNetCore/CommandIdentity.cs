@@ -16,7 +16,7 @@ internal sealed class CommandIdentity(Type command, RequestActivator shape, ISer
     private readonly Action<object, object>? _setRepeated = SetterOf(command, nameof(IIdentified.MayBeRepeated));
     private readonly ILogger _logger = services.GetRequiredService<ILogger<CommandIdentity>>();
     private readonly bool _refusesTwoIds = new WarningFilter(services).IsError(WarningCode.KeyOverridden);
-    private bool _hasWarned;
+    private readonly WarningDeduplicator _warnings = new();
 
     internal bool TakesKey => _setId is not null;
 
@@ -29,7 +29,7 @@ internal sealed class CommandIdentity(Type command, RequestActivator shape, ISer
         bool isUnused = IdempotencyKey.IsIn(context) && !RequestKeyOwner.Enter(context).IsRead;
         if (request is not IIdentified { MessageId: var id })
         {
-            if (isUnused && !Interlocked.Exchange(ref _hasWarned, true))
+            if (isUnused && _warnings.IsNew())
                 BindingLog.KeyIgnored(_logger, command.Name);
             return request;
         }

@@ -1,11 +1,9 @@
-using System.Collections.Concurrent;
-
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Accepts or rejects values that can be parsed, but perhaps not as the client intended.</summary>
 internal sealed class AmbiguousValues(IServiceProvider services)
 {
-    private readonly ConcurrentDictionary<(RequestMember, Ambiguity), bool> _reported = new();
+    private readonly WarningDeduplicator _warnings = new();
     private readonly ILogger _logger = services.GetRequiredService<ILogger<AmbiguousValues>>();
 
     private readonly bool? _areRefused =
@@ -24,7 +22,7 @@ internal sealed class AmbiguousValues(IServiceProvider services)
             return !areRefused;
 
         bool accepts = ambiguity == Ambiguity.Slight;
-        if (_reported.TryAdd((member, ambiguity), true))
+        if (_warnings.IsNew((member, ambiguity)))
             BindingLog.Ambiguous(_logger, what, member.Name, member.Owner.Name, accepts ? "accepted" : "not accepted");
         return accepts;
     }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Catga.Starting;
 
 namespace Catga.AspNetCore.Binding;
@@ -7,14 +6,14 @@ namespace Catga.AspNetCore.Binding;
 internal sealed class BindingProblemReporter(IServiceProvider services)
 {
     private readonly ILogger _logger = services.GetRequiredService<ILogger<BindingPlan>>();
-    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+    private readonly WarningDeduplicator _warnings = new();
 
     /// <summary>Reports a member that breaks every request that needs it. Other endpoints still work.</summary>
     internal void AlwaysFails(string problem)
     {
         if (services.GetService<CoreDefaults>() is { RefusesUnreadableMembers: true })
             throw new InvalidOperationException(WarningFilter.Format(WarningCode.MemberNotReadable, problem));
-        if (_reported.TryAdd(problem, true))
+        if (_warnings.IsNew(problem))
             BindingLog.CannotBeRead(new WarningFilter(services).For(WarningCode.MemberNotReadable, _logger), problem);
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Catga.Starting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Infrastructure;
@@ -16,7 +15,7 @@ internal sealed class AttributeSelection(
     private const string Setting = "CatgaHttpOptions.Attributes (Catga:Http:Attributes)";
 
     // ASP.NET Core builds an endpoint several times.
-    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+    private readonly WarningDeduplicator _warnings = new();
 
     private EndpointAttributeMode Mode => services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.Attributes;
 
@@ -139,7 +138,7 @@ internal sealed class AttributeSelection(
     private void Report(LogLevel level, string problem)
     {
         ILogger logger = services.GetRequiredService<ILogger<AttributeSelection>>();
-        if (Mode == EndpointAttributeMode.Default && _reported.TryAdd(problem, true)
+        if (Mode == EndpointAttributeMode.Default && _warnings.IsNew(problem)
             && new WarningFilter(services).Allows(WarningCode.AttributeConflict))
         {
             ProtectionLog.Attribute(logger, level, problem);

@@ -49,7 +49,9 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<ICommandTransport>(
             static provider => provider.GetRequiredService<HttpCommandTransport>());
         services.TryAddSingleton<ForwardedExceptionSerializer>();
-        services.TryAddSingleton<SerializationWarningDeduplicator>();
+
+        // Member names in serialization warnings can come from other nodes, or from converters that generate them.
+        services.TryAddSingleton(static _ => new WarningDeduplicator(capacity: 1000));
         services.TryAddSingleton<ReleaseCheck>();
         services.TryAddSingleton<ValueCheck>();
         services.TryAddSingleton<CommandSerializer>();

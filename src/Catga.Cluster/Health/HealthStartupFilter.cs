@@ -29,7 +29,7 @@ internal sealed class HealthStartupFilter(
 
     private readonly ConcurrentDictionary<string, bool> _isOfCatga = new(StringComparer.Ordinal);
     private Func<HttpContext, bool>[] _branches = [];
-    private bool _hasWarned;
+    private readonly WarningDeduplicator _warnings = new();
 
     private ILogger Logger => services.GetRequiredService<ILogger<HealthStartupFilter>>();
 
@@ -95,7 +95,7 @@ internal sealed class HealthStartupFilter(
         }
 
         bool isLeft = services.GetService<CoreDefaults>() is { LeavesHealthToApplication: true };
-        if (!isLeft && !Interlocked.Exchange(ref _hasWarned, true)
+        if (!isLeft && _warnings.IsNew()
             && new WarningFilter(services).Allows(WarningCode.HealthPathTaken))
         {
             HealthLog.AnswersFirst(Logger, path);

@@ -17,7 +17,7 @@ internal sealed class ContextRules(
     Pitfalls? pitfalls = null)
 {
     private readonly WarningFilter _filter = new(services);
-    private bool _hasWarnedOfIsolation;
+    private readonly WarningDeduplicator _warnings = new();
 
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
     internal LogOnceLogger Warnings { get; } = new(logger);
@@ -116,7 +116,7 @@ internal sealed class ContextRules(
         bool isSerializable = context.Database.CurrentTransaction is { } begun
             ? begun.GetDbTransaction().IsolationLevel == System.Data.IsolationLevel.Serializable
             : Transaction.Current?.IsolationLevel == IsolationLevel.Serializable;
-        if (isSerializable && !Interlocked.Exchange(ref _hasWarnedOfIsolation, value: true))
+        if (isSerializable && _warnings.IsNew())
             ContextLog.IsSerializable(Warnings, request);
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.EntityFrameworkCore.Contexts;
@@ -6,7 +5,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Logs each distinct message once. Messages can contain the names of types, but no values.</summary>
 internal sealed class LogOnceLogger(ILogger inner) : ILogger
 {
-    private readonly ConcurrentDictionary<(string Message, Type? Exception), bool> _logged = new();
+    private readonly WarningDeduplicator _warnings = new();
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => inner.BeginScope(state);
@@ -20,7 +19,7 @@ internal sealed class LogOnceLogger(ILogger inner) : ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (_logged.TryAdd((formatter(state, exception), exception?.GetType()), value: true))
+        if (_warnings.IsNew((formatter(state, exception), exception?.GetType())))
             inner.Log(logLevel, eventId, state, exception, formatter);
     }
 }

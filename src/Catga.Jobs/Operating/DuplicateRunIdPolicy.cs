@@ -19,7 +19,7 @@ internal sealed class DuplicateRunIdPolicy(
     // A caller that retries calculates its time again.
     private static readonly TimeSpan TimeOfRetry = TimeSpan.FromMinutes(1);
 
-    private bool _hasWarned;
+    private readonly WarningDeduplicator _warnings = new();
 
     // Before a canceled ID could be used again, a repeated call of SendAtAsync left it canceled.
     internal bool ReplacesCancelled(JobRun run)
@@ -28,7 +28,7 @@ internal sealed class DuplicateRunIdPolicy(
             return false;
 
         bool? chosen = options.Value.ReplacesCancelled ?? (run.Queue is null ? null : true);
-        if (chosen is null && !defaults.ExpectsReusedIds && !Interlocked.Exchange(ref _hasWarned, value: true))
+        if (chosen is null && !defaults.ExpectsReusedIds && _warnings.IsNew())
             JobLog.ReplacesCancelled(logger, run.Message, run.Id);
         return chosen ?? true;
     }

@@ -35,7 +35,7 @@ internal sealed class NewRuns(
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MinStep = TimeSpan.FromMicroseconds(1);
 
-    private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
+    private readonly WarningDeduplicator _warnings = new();
     private readonly ConcurrentDictionary<Type, bool> _checked = new();
     private readonly Lock _lock = new();
     private DateTimeOffset _lastStart;
@@ -100,7 +100,7 @@ internal sealed class NewRuns(
         if (!isQueued)
         {
             bool hasHeaders = RunKeys.ContextOf(run with { Headers = commands.Headers }).Length > 0;
-            if (hasHeaders && _warned.TryAdd(run.Message, true))
+            if (hasHeaders && _warnings.IsNew(run.Message))
                 JobLog.LosesHeaders(logger, run.Message);
             return run with { Id = id ?? RunIds.Generate(now), HasOwnId = id is not null };
         }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -27,7 +26,7 @@ internal sealed class StoredCommands(
     ILogger<StoredCommands> logger,
     IdentifiedMessageReader? ofBus = null)
 {
-    private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
+    private readonly WarningDeduplicator _warnings = new();
 
     /// <summary>Creates the command context for the handler. A delivered message keeps its original ID.</summary>
     internal CommandContext Describe(
@@ -99,7 +98,7 @@ internal sealed class StoredCommands(
                 throw new JsonException(renamed);
             }
 
-            if (_warned.TryAdd($"{name} {renamed}", true))
+            if (_warnings.IsNew($"{name} {renamed}"))
                 JobLog.MayBeRenamed(logger, name, renamed);
         }
 
@@ -118,7 +117,7 @@ internal sealed class StoredCommands(
                 return changed;
         }
 
-        if (_warned.TryAdd(run.Job, true))
+        if (_warnings.IsNew(run.Job))
             JobLog.KeepsItsId(logger, run.Job);
         return command;
     }

@@ -10,7 +10,7 @@ internal sealed partial class BadRequestWatch(IOptions<RouteHandlerOptions> opti
     : MatcherPolicy, IEndpointSelectorPolicy
 {
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _watched = [];
-    private bool _hasWarned;
+    private readonly WarningDeduplicator _warnings = new();
 
     public override int Order => int.MaxValue;
 
@@ -55,7 +55,7 @@ internal sealed partial class BadRequestWatch(IOptions<RouteHandlerOptions> opti
             context.Response.OnStarting(() =>
             {
                 int status = context.Response.StatusCode;
-                if (status >= StatusCodes.Status500InternalServerError && !Interlocked.Exchange(ref _hasWarned, true))
+                if (status >= StatusCodes.Status500InternalServerError && _warnings.IsNew())
                     LogServerError(logger, endpoint.DisplayName, status);
                 return Task.CompletedTask;
             });

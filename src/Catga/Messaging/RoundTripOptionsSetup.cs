@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -8,14 +7,14 @@ namespace Catga.Messaging;
 internal sealed class RoundTripOptionsSetup(CoreDefaults? defaults = null, ILogger<MessageSerializer>? logger = null)
     : IPostConfigureOptions<MessageSerializerOptions>
 {
-    private readonly ConcurrentDictionary<Type, bool> _reported = new();
+    private readonly WarningDeduplicator _warnings = new();
 
     public void PostConfigure(string? name, MessageSerializerOptions options) =>
         RoundTripResolver.AddTo(options.Json, defaults is { RefusesChangedValues: true } ? null : Warn);
 
     private void Warn(Type type, string member)
     {
-        if (logger is not null && _reported.TryAdd(type, true))
+        if (logger is not null && _warnings.IsNew(type))
             MessagingLog.ChangedWhenRead(logger, type, member);
     }
 }

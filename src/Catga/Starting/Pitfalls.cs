@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -7,14 +6,14 @@ namespace Catga.Starting;
 /// <summary>Reports a likely mistake that shows only at run time. Each text is logged once.</summary>
 internal sealed class Pitfalls(IServiceProvider services, ILogger<Pitfalls>? logger = null)
 {
-    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+    private readonly WarningDeduplicator _warnings = new();
     private readonly WarningFilter _filter = new(services);
 
     /// <summary>Logs a cause and its remedy. The text may contain type names, but no values.</summary>
     /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
     internal void Warn(WarningCode code, string text)
     {
-        if (_filter.IsError(code) || _reported.TryAdd(text, value: true))
+        if (_filter.IsError(code) || _warnings.IsNew(text))
             _filter.Warn(logger ?? NullLogger<Pitfalls>.Instance, code, text);
     }
 }

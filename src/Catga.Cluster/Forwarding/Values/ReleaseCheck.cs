@@ -7,7 +7,7 @@ namespace Catga.Cluster.Forwarding.Values;
 
 /// <summary>Reports the members in which the releases of two nodes differ, as during a rolling update.</summary>
 internal sealed class ReleaseCheck(
-    IOptions<MessageSerializerOptions> messages, SerializationWarningDeduplicator warnings,
+    IOptions<MessageSerializerOptions> messages, WarningDeduplicator warnings,
     ILogger<ReleaseCheck> logger)
 {
     private readonly JsonSerializerOptions _json = messages.Value.Json;
@@ -27,7 +27,7 @@ internal sealed class ReleaseCheck(
     /// <summary>Logs the differences of a command that ran despite them.</summary>
     public void Report(string message, IReadOnlyList<string> differences)
     {
-        foreach (string problem in differences.Where(each => warnings.IsNew(message, each)))
+        foreach (string problem in differences.Where(each => warnings.IsNew((message, each))))
             ValuesLog.ReleasesDiffer(logger, message, problem);
     }
 
@@ -36,7 +36,7 @@ internal sealed class ReleaseCheck(
     {
         if (Compare(message, contract, response) is not { } differences)
             return;
-        foreach (string problem in differences.Where(each => warnings.IsNew($"response to {message}", each)))
+        foreach (string problem in differences.Where(each => warnings.IsNew(($"response to {message}", each))))
             ValuesLog.ResponsesDiffer(logger, message, problem);
     }
 

@@ -9,7 +9,7 @@ namespace Catga.Cluster.Forwarding.Values;
 internal sealed class ValueCheck(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
-    SerializationWarningDeduplicator warnings,
+    WarningDeduplicator warnings,
     ILogger<ValueCheck> logger)
     : IForwardingCheck
 {
@@ -65,13 +65,13 @@ internal sealed class ValueCheck(
     {
         if (problems is null)
             return;
-        foreach (string problem in problems.Where(each => warnings.IsNew($"{request}", each)))
+        foreach (string problem in problems.Where(each => warnings.IsNew(($"{request}", each))))
             ValuesLog.DiffersOnFollower(logger, request.Name, problem);
     }
 
     private void WarnOfLimit(Type request, string found, string setting, object limit)
     {
-        if (warnings.IsNew($"{request}", setting))
+        if (warnings.IsNew(($"{request}", setting)))
         {
             ValuesLog.DiffersOnFollower(
                 logger, request.Name, $"{found}, and forwarding fails above Cluster:Forwarding:{setting} ({limit}).");

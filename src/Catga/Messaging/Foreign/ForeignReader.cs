@@ -14,7 +14,7 @@ internal sealed class ForeignReader(
 {
     private readonly MessageSerializerOptions _options = options.Value;
     private readonly ConcurrentDictionary<JsonTypeInfo, DeserializableMembers> _members = new();
-    private readonly ConcurrentDictionary<(string, string), bool> _reported = new();
+    private readonly WarningDeduplicator _warnings = new();
 
     private bool IsStrict => defaults is { RefusesDoubtfulContent: true };
 
@@ -39,7 +39,7 @@ internal sealed class ForeignReader(
         };
         ReadOnlyMemory<byte> content = adapter.Adapt(envelope.Payload, contract);
         RefuseOtherContent(envelope, adapter);
-        if (adapter.HasShiftedTime && !IsStrict && logger is not null && _reported.TryAdd((envelope.Name, "UTC"), true))
+        if (adapter.HasShiftedTime && !IsStrict && logger is not null && _warnings.IsNew((envelope.Name, "UTC")))
             MessagingLog.ArrivesInUtc(logger, envelope.Name);
 
         if (adapter.Problems.Count > 0 && _options.RefusesIncompleteMessages)
@@ -52,7 +52,7 @@ internal sealed class ForeignReader(
 
         foreach (string problem in adapter.Problems)
         {
-            if (logger is not null && _reported.TryAdd((envelope.Name, problem), true))
+            if (logger is not null && _warnings.IsNew((envelope.Name, problem)))
                 MessagingLog.Incomplete(logger, envelope.Name, envelope.Id, problem);
         }
 
