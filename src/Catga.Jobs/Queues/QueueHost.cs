@@ -17,7 +17,7 @@ internal sealed class QueueHost(
     JobHistoryTrimmer history,
     Heartbeat heartbeat,
     RunRescue rescue,
-    QueueKeeper keeper,
+    QueueMaintainer maintainer,
     StandbyJobPlanner jobs,
     IServiceProvider services,
     IOptions<JobOptions> options,
@@ -71,7 +71,7 @@ internal sealed class QueueHost(
             heartbeat.RunAsync(stoppingToken),
             defaults.EachProcessPlans ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
             runner.RunAsync(
-                token => KeepAsync(queue => ServeUndeclaredQueue(queue, stoppingToken), token), stoppingToken),
+                token => MaintainAsync(queue => ServeUndeclaredQueue(queue, stoppingToken), token), stoppingToken),
             store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(_loops.Values).ConfigureAwait(false);
@@ -103,19 +103,19 @@ internal sealed class QueueHost(
         _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
     }
 
-    private async Task KeepAsync(Action<string> serve, CancellationToken cancellationToken)
+    private async Task MaintainAsync(Action<string> serve, CancellationToken cancellationToken)
     {
         while (true)
         {
             await access.PauseAsync(Step, clock, cancellationToken).ConfigureAwait(false);
             if (!access.IsHere)
             {
-                keeper.Forget();
+                maintainer.Reset();
             }
-            else if (await keeper.KeepAsync(clock.GetUtcNow(), cancellationToken).ConfigureAwait(false))
+            else if (await maintainer.RunAsync(clock.GetUtcNow(), cancellationToken).ConfigureAwait(false) is { } all)
             {
                 Volatile.Write(ref _mayRemoveWorkers, 1);
-                foreach (QueueStatus left in keeper.Queues.Where(queue => queue is { Due: > 0, Name.Length: > 0 }))
+                foreach (QueueStatus left in all.Where(queue => queue is { Due: > 0, Name.Length: > 0 }))
                 {
                     if (!left.IsForOthers)
                         serve(left.Name);

@@ -58,7 +58,7 @@ internal sealed class MemoryDeployment(World world) : Deployment
         foreach (Replica replica in _database.Replicas)
         {
             replica.Services.GetRequiredService<WorkMonitor>().Dispose();
-            replica.Services.GetRequiredService<QueueKeeper>().Dispose();
+            replica.Services.GetRequiredService<QueueMetrics>().Dispose();
         }
     }
 

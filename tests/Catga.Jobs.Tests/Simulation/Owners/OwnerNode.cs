@@ -71,7 +71,7 @@ internal sealed class OwnerNode : ClusterNode
     {
         Services.GetRequiredService<KeyedTaskHost>().Dispose();
         Services.GetRequiredService<WorkMonitor>().Dispose();
-        Services.GetRequiredService<QueueKeeper>().Dispose();
+        Services.GetRequiredService<QueueMetrics>().Dispose();
     }
 
     internal override void BeginLeadership(long term)
