@@ -121,6 +121,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<ActiveRuns>()
         .AddSingleton<StoredCommands>()
         .AddSingleton<JobAttempt>()
+        .AddSingleton<RunCommandSender>()
         .AddSingleton<JobHistoryTrimmer>()
         .AddSingleton<JobWriter>()
         .AddSingleton<RunCompleter>()
