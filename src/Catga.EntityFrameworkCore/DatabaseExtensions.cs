@@ -57,7 +57,7 @@ public static class DatabaseExtensions
         }
 
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-        return await FenceTable.EnterAsync(context, $"application/{resource}", token, cancellationToken)
+        return await FenceTable.EnterAsync(context, FenceName.Application + resource, token, cancellationToken)
             .ConfigureAwait(false) is { } newest
             ? new CatgaError(
                 CatgaErrorCodes.Fenced,

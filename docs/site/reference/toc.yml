@@ -46,6 +46,8 @@
     href: ../docs/reference/engines.md
   - name: Operations reference
     href: ../docs/reference/operations.md
+  - name: Stored formats
+    href: ../docs/reference/stored-formats.md
   - name: Differences from MediatR
     href: ../docs/reference/mediatr.md
 - name: Diagnostics

@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Jobs;
 /// </remarks>
 internal sealed class DatabaseHandlerRecordStore(ApplicationDatabase database) : IHandlerStore
 {
-    private const string Prefix = "handler/";
+    private const string Prefix = FenceName.Handler;
     private const int MaxPartLength = 220;
 
     public Task<IReadOnlyList<string>> ExchangeAsync(

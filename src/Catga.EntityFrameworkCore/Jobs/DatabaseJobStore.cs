@@ -45,7 +45,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     {
         // A long job must survive a restart of the database. On SQLite, its own transaction blocks the renewal.
         _lease =
-            new(database, heartbeat, options, clock, logger) { Resource = FenceRow.Jobs, StopsIfRenewalFails = false };
+            new(database, heartbeat, options, clock, logger) { Resource = FenceName.Jobs, StopsIfRenewalFails = false };
         _lease.Register();
         (_database, _current, _served, _notifications) = (database, current, served, notifications);
         (_calls, _defaults, _isolation) = (calls, defaults, options.Value.IsolationLevel);

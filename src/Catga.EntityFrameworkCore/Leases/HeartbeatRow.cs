@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Leases;
 /// <summary>The row of a process or a lease, as read by a heartbeat.</summary>
 internal sealed record HeartbeatRow(string Name, long Token, DateTime? Time)
 {
-    internal const string Prefix = "process/";
+    internal const string Prefix = FenceName.Process;
 
     /// <summary>The process that writes the row, and the length of its lease; null for the row of a lease.</summary>
     internal (long Id, long Milliseconds)? Owner => Name.Split('/') is [_, var id, var lease, ..]
@@ -16,7 +16,7 @@ internal sealed record HeartbeatRow(string Name, long Token, DateTime? Time)
             : null;
 
     /// <summary>The lease to which the token of a process belongs.</summary>
-    internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceRow.Outbox;
+    internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceName.Outbox;
 
     // Without the process rows, the query uses the index, and scans no row that a handler has locked.
     internal static IReadOnlyList<HeartbeatRow> ReadAll(HeartbeatBatch beat, bool withProcesses)
@@ -24,8 +24,8 @@ internal sealed record HeartbeatRow(string Name, long Token, DateTime? Time)
         IQueryable<FenceRow> rows = beat.Context.Set<FenceRow>();
         rows = withProcesses
             ? rows.Where(row =>
-                row.Resource == FenceRow.Outbox || row.Resource == FenceRow.Jobs || row.Resource.StartsWith(Prefix))
-            : rows.Where(row => row.Resource == FenceRow.Outbox || row.Resource == FenceRow.Jobs);
+                row.Resource == FenceName.Outbox || row.Resource == FenceName.Jobs || row.Resource.StartsWith(Prefix))
+            : rows.Where(row => row.Resource == FenceName.Outbox || row.Resource == FenceName.Jobs);
         return beat.Read(
             rows.Select(row => new { row.Resource, row.Token, row.HeldUntil }),
             static row =>

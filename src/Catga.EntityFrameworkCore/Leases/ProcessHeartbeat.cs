@@ -226,10 +226,10 @@ internal sealed class ProcessHeartbeat(
 
         // After a failure, the statements run one by one, and those whose rows a transaction can lock come last. So a
         // lock cannot make this process look frozen.
-        Array.Find(held, lease => lease.Resource == FenceRow.Jobs)?.AddRenewal(beat, rows, start);
+        Array.Find(held, lease => lease.Resource == FenceName.Jobs)?.AddRenewal(beat, rows, start);
         if (KeepsConnection)
             Worker?.AddTo(beat);
-        Array.Find(held, lease => lease.Resource == FenceRow.Outbox)?.AddRenewal(beat, rows, start);
+        Array.Find(held, lease => lease.Resource == FenceName.Outbox)?.AddRenewal(beat, rows, start);
         pooler.AddTo(beat);
         await beat.RunAsync(together: _failures == 0 && SessionTag.IsPossible(context), cancellationToken)
             .ConfigureAwait(false);

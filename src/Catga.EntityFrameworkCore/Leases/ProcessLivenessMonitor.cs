@@ -73,9 +73,9 @@ internal sealed class ProcessLivenessMonitor(
         DateTime until = clock.GetUtcNow().UtcDateTime + Lease;
         _shownUntil = until > _shownUntil.AddSeconds(1) ? until : _shownUntil.AddSeconds(1);
         string name = $"{HeartbeatRow.Prefix}{sessionTag.Id}/{(long)Lease.TotalMilliseconds}";
-        Show(beat, rows, name, leases.GetValueOrDefault(FenceRow.Outbox)?.LastToken ?? 0);
-        if (leases.GetValueOrDefault(FenceRow.Jobs)?.LastToken is { } jobs)
-            Show(beat, rows, $"{name}/{FenceRow.Jobs}", jobs);
+        Show(beat, rows, name, leases.GetValueOrDefault(FenceName.Outbox)?.LastToken ?? 0);
+        if (leases.GetValueOrDefault(FenceName.Jobs)?.LastToken is { } jobs)
+            Show(beat, rows, $"{name}/{FenceName.Jobs}", jobs);
 
         beat.Then(async token =>
         {

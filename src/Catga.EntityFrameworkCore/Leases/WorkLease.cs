@@ -28,7 +28,7 @@ internal sealed class WorkLease(
     private TimeSpan _waitsUntil = TimeSpan.MinValue;
 
     /// <summary>The name of the work in the table of fencing tokens.</summary>
-    internal string Resource { get; init; } = FenceRow.Outbox;
+    internal string Resource { get; init; } = FenceName.Outbox;
 
     /// <summary>Whether the work stops when renewal fails, rather than when another process takes over.</summary>
     internal bool StopsIfRenewalFails { get; init; } = true;

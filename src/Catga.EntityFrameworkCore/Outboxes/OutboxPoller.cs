@@ -76,7 +76,7 @@ internal sealed class OutboxPoller(
 
     private static IQueryable<int> Find(DbContext context, FencingToken token, DateTime dueUntil) =>
         context.Set<FenceRow>()
-            .Where(fence => fence.Resource == FenceRow.Outbox && fence.Token > token.Value)
+            .Where(fence => fence.Resource == FenceName.Outbox && fence.Token > token.Value)
             .Select(_ => Fenced)
             .Concat(context.Set<OutboxRow>()
                 .Where(row => row.State == OutboxState.Ready)
@@ -92,7 +92,7 @@ internal sealed class OutboxPoller(
     private static async Task<FencingToken?> FindTokenAsync(DbContext context, CancellationToken cancellationToken)
     {
         long? newest =
-            await FenceTable.FindAsync(context, FenceRow.Outbox, cancellationToken).ConfigureAwait(false);
+            await FenceTable.FindAsync(context, FenceName.Outbox, cancellationToken).ConfigureAwait(false);
         return newest is null ? null : new FencingToken(newest.Value);
     }
 

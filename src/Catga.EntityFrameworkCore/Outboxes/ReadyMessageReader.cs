@@ -31,13 +31,13 @@ internal sealed class ReadyMessageReader(ApplicationDatabase database, ServedDat
                 context, token, max)
             : TableStatements.QueryCommitted<OutboxRow>(context)
                 .Where(row => row.State == OutboxState.Ready
-                    && !context.Set<FenceRow>().Any(fence => fence.Resource == FenceRow.Outbox && fence.Token > token))
+                    && !context.Set<FenceRow>().Any(fence => fence.Resource == FenceName.Outbox && fence.Token > token))
                 .OrderBy(row => row.Position).Take(max).AsAsyncEnumerable();
 
     private static Func<DbContext, long, int, IAsyncEnumerable<OutboxRow>> Compile() =>
         EF.CompileAsyncQuery((DbContext context, long token, int max) => context.Set<OutboxRow>().AsNoTracking()
             .Where(row => row.State == OutboxState.Ready
-                && !context.Set<FenceRow>().Any(fence => fence.Resource == FenceRow.Outbox && fence.Token > token))
+                && !context.Set<FenceRow>().Any(fence => fence.Resource == FenceName.Outbox && fence.Token > token))
             .OrderBy(row => row.Position).Take(max));
 
     private async Task<List<OutboxRow>?> TrySendAsync(
@@ -58,7 +58,7 @@ internal sealed class ReadyMessageReader(ApplicationDatabase database, ServedDat
         [
             messages.Create(dialect.ReadMessages, (nameof(OutboxRow.State), OutboxState.Ready), (null, max)),
             fences.Create(
-                dialect.FindNewerToken, (nameof(FenceRow.Resource), FenceRow.Outbox), (nameof(FenceRow.Token), token)),
+                dialect.FindNewerToken, (nameof(FenceRow.Resource), FenceName.Outbox), (nameof(FenceRow.Token), token)),
         ];
         List<OutboxRow> rows = [];
         return await _session.TrySendAsync(statements, ReadAsync, cancellationToken).ConfigureAwait(false)

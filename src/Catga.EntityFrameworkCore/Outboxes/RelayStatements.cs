@@ -219,7 +219,7 @@ internal sealed class RelayStatements(
             cancellationToken);
 
     private static IQueryable<FenceRow> FindNewer(DbContext context, FencingToken token) =>
-        context.Set<FenceRow>().Where(fence => fence.Resource == FenceRow.Outbox && fence.Token > token.Value);
+        context.Set<FenceRow>().Where(fence => fence.Resource == FenceName.Outbox && fence.Token > token.Value);
 
     private static IQueryable<OutboxRow> Select(DbContext context, IReadOnlyList<Guid> messageIds) =>
         context.Set<OutboxRow>()
@@ -235,7 +235,7 @@ internal sealed class RelayStatements(
         {
             return await database.RunInTransactionAsync<CatgaResult<T>>(
                 async (context, cancelled) =>
-                    await FenceTable.EnterAsync(context, FenceRow.Outbox, token, cancelled).ConfigureAwait(false)
+                    await FenceTable.EnterAsync(context, FenceName.Outbox, token, cancelled).ConfigureAwait(false)
                         is { } newest
                         ? Fenced(token, newest)
                         : CatgaResult<T>.Success(await change(context, cancelled).ConfigureAwait(false)),

@@ -29,7 +29,7 @@ internal sealed class ServiceRecordStore(
 
     public async Task<string?> AgreeAsync(string purpose, string? proposal, CancellationToken cancellationToken)
     {
-        string resource = Shorten($"bus/name/{purpose}/");
+        string resource = Shorten($"{FenceName.Bus}name/{purpose}/");
         if (await ReadAsync(resource, cancellationToken).ConfigureAwait(false) is [var row, ..])
             return await ReadTextAsync(row.Token, cancellationToken).ConfigureAwait(false);
         if (proposal is null)
@@ -49,7 +49,7 @@ internal sealed class ServiceRecordStore(
             .ToDictionary(entry => PrefixOf(list, entry.Key), StringComparer.Ordinal);
         HashSet<string> missing = [.. own.Keys];
         int length = PrefixOf(list, "").Length;
-        foreach (Row row in (await ReadAsync($"bus/{list}/", cancellationToken).ConfigureAwait(false)).Where(IsOwn))
+        foreach (Row row in (await ReadAsync(PrefixOf(list), cancellationToken).ConfigureAwait(false)).Where(IsOwn))
         {
             string prefix = row.Resource[..length];
             if (own.TryGetValue(prefix, out (string Key, string Value) entry) && DigestOf(entry.Value) == row.Token)
@@ -63,7 +63,7 @@ internal sealed class ServiceRecordStore(
 
         // Reads after writing, so that of two applications that start together at least one sees the other.
         List<ServiceEntry> others = [];
-        foreach (Row row in await ReadAsync($"bus/{list}/", cancellationToken).ConfigureAwait(false))
+        foreach (Row row in await ReadAsync(PrefixOf(list), cancellationToken).ConfigureAwait(false))
         {
             if (IsOwn(row) || !own.TryGetValue(row.Resource[..length], out (string Key, string Value) entry))
                 continue;
@@ -94,7 +94,9 @@ internal sealed class ServiceRecordStore(
     private static long DigestOf(string text) =>
         long.MaxValue & BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private static string PrefixOf(string list, string key) => $"bus/{list}/{DigestOf(key):x16}/";
+    private static string PrefixOf(string list, string key) => $"{PrefixOf(list)}{DigestOf(key):x16}/";
+
+    private static string PrefixOf(string list) => $"{FenceName.Bus}{list}/";
 
     private static string Shorten(string resource) => resource[..int.Min(resource.Length, FenceRow.MaxResourceLength)];
 
@@ -118,7 +120,7 @@ internal sealed class ServiceRecordStore(
 
     private async Task<string?> ReadTextAsync(long digest, CancellationToken cancellationToken)
     {
-        string prefix = $"bus/text/{digest:x16}/";
+        string prefix = $"{FenceName.Bus}text/{digest:x16}/";
         return await ReadAsync(prefix, cancellationToken).ConfigureAwait(false) is [var row, ..]
             ? row.Resource[prefix.Length..]
             : null;

@@ -15,25 +15,23 @@ namespace Catga.EntityFrameworkCore.Starting;
 /// <param name="service">The name of this service.</param>
 internal sealed class TableOwnership(DbContext context, string service)
 {
-    private const string NamePrefix = "service/";
-
     // Many databases ignore the case of a key.
     private readonly long _digest = long.MaxValue
         & BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(service.ToUpperInvariant())));
 
     /// <summary>Registers as the owner of the tables. Returns the name of another owner, or null.</summary>
     internal Task<string?> ClaimTablesAsync(CancellationToken cancellationToken) =>
-        ClaimAsync("service", cancellationToken);
+        ClaimAsync(FenceName.TableOwner, cancellationToken);
 
     /// <summary>Registers as the owner of a message's replies. Returns the name of another owner, or null.</summary>
     internal Task<string?> ClaimRepliesAsync(string message, CancellationToken cancellationToken) =>
-        ClaimAsync($"receiver/{TextHashId.Of(message):N}", cancellationToken);
+        ClaimAsync($"{FenceName.Receiver}{TextHashId.Of(message):N}", cancellationToken);
 
     private async Task<string?> ClaimAsync(string claim, CancellationToken cancellationToken)
     {
         if (await FindAsync(claim, cancellationToken).ConfigureAwait(false) is not { } owner)
         {
-            await AddAsync(NamePrefix + service, cancellationToken).ConfigureAwait(false);
+            await AddAsync(FenceName.ServiceName + service, cancellationToken).ConfigureAwait(false);
             await AddAsync(claim, cancellationToken).ConfigureAwait(false);
             owner = await FindAsync(claim, cancellationToken).ConfigureAwait(false) ?? _digest;
         }
@@ -42,10 +40,10 @@ internal sealed class TableOwnership(DbContext context, string service)
             return null;
 
         string? name = await context.Set<FenceRow>()
-            .Where(row => row.Token == owner && row.Resource.StartsWith(NamePrefix))
+            .Where(row => row.Token == owner && row.Resource.StartsWith(FenceName.ServiceName))
             .Select(row => row.Resource)
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
-        return name?[NamePrefix.Length..] ?? "";
+        return name?[FenceName.ServiceName.Length..] ?? "";
     }
 
     private async Task AddAsync(string resource, CancellationToken cancellationToken)

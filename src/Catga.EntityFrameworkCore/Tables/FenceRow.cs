@@ -8,12 +8,6 @@ public class FenceRow : TableRow
 {
     internal const int MaxResourceLength = 250;
 
-    /// <summary>The resource of the relay.</summary>
-    internal const string Outbox = "outbox";
-
-    /// <summary>The resource of the process that runs the jobs.</summary>
-    internal const string Jobs = "jobs";
-
     public required virtual string Resource { get; init; }
 
     public required virtual long Token { get; init; }

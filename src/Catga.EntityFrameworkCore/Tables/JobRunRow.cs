@@ -9,9 +9,6 @@ public class JobRunRow : TableRow
 {
     private const int MaxNameLength = 200;
 
-    // No columns can be added to this table, so the stack trace and trace context are appended to the error.
-    private const string Separator = "\n\u001e";
-
     public required virtual Guid Id { get; init; }
 
     /// <summary>The job name; empty for a delayed command.</summary>
@@ -74,16 +71,13 @@ public class JobRunRow : TableRow
         Node = run.Node,
         BeganAt = run.BeganAt?.UtcDateTime,
         EndedAt = run.EndedAt?.UtcDateTime,
-        Error = run switch
-        {
-            { Error: null } => null,
-            { StackTrace: null, TraceParent: null } => StorableText.Clean(run.Error),
-            _ => StorableText.Clean(string.Join(Separator, run.Error, run.StackTrace, run.TraceParent)),
-        },
+        Error = new PackedRunError(run.Error, run.StackTrace, run.TraceParent).Format(),
         Version = run.Version + 1,
     };
 
-    internal JobRun ToRun() => new()
+    internal JobRun ToRun() => ToRun(PackedRunError.Parse(Error));
+
+    private JobRun ToRun(PackedRunError packed) => new()
     {
         Id = Id,
         Job = Job,
@@ -98,9 +92,9 @@ public class JobRunRow : TableRow
         Node = Node,
         BeganAt = BeganAt is { } began ? new DateTimeOffset(began) : null,
         EndedAt = EndedAt is { } ended ? new DateTimeOffset(ended) : null,
-        Error = Error?.Split(Separator)[0],
-        StackTrace = Error?.Split(Separator) is [_, .., { Length: > 0 } stack, _] ? stack : null,
-        TraceParent = Error?.Split(Separator) is [_, _, .., { Length: > 0 } trace] ? trace : null,
+        Error = packed.Error,
+        StackTrace = packed.StackTrace,
+        TraceParent = packed.TraceParent,
         Version = Version,
     };
 }

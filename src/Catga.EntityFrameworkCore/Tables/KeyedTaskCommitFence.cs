@@ -44,7 +44,7 @@ internal sealed class KeyedTaskCommitFence(CommandScope commands, ApplicationDat
     public bool Guards(DbContext? context) => FindFence(context) is not null;
 
     // Databases differ in how they compare and limit texts, so the row has a digest of the key.
-    private static string RowOf(KeyFence fence) => $"task/{fence.CreateId()}";
+    private static string RowOf(KeyFence fence) => FenceName.OwnedKey + fence.CreateId();
 
     private KeyFence? FindFence(DbContext? context) =>
         commands.Context.Fence is { } fence && database.IsUsedByApplication(context) ? fence : null;

@@ -112,7 +112,7 @@ internal sealed class ServedDatabase(
     private static async Task<bool> SharesTablesAsync(
         DbContext reader, DbContext writer, CancellationToken cancellationToken)
     {
-        string probe = $"probe/{Guid.NewGuid():N}";
+        string probe = $"{FenceName.Probe}{Guid.NewGuid():N}";
         await writer.TryInsertAsync(new FenceRow { Resource = probe, Token = 0 }, cancellationToken)
             .ConfigureAwait(false);
         try

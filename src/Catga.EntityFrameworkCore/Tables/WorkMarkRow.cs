@@ -26,16 +26,16 @@ public class WorkMarkRow : TableRow
     {
         table.StoreWholeValues();
         table.ToTable("CatgaWorkers");
-        table.HasKey(mark => mark.Name);
-        table.Property(mark => mark.Name).HasMaxLength(MaxNameLength);
-        table.Property(mark => mark.Version).IsConcurrencyToken();
+        table.HasKey(record => record.Name);
+        table.Property(record => record.Name).HasMaxLength(MaxNameLength);
+        table.Property(record => record.Version).IsConcurrencyToken();
     }
 
-    internal static WorkMarkRow Create(CoordinationRecord mark) => new()
+    internal static WorkMarkRow Create(CoordinationRecord record) => new()
     {
-        Name = mark.Name,
-        Progress = mark.Progress,
-        SilentMilliseconds = mark.SilentMilliseconds,
-        Version = mark.Version + 1,
+        Name = record.Name,
+        Progress = record.Progress,
+        SilentMilliseconds = record.SilentMilliseconds,
+        Version = record.Version + 1,
     };
 }

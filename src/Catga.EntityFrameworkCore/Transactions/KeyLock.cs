@@ -26,7 +26,8 @@ internal static class KeyLock
             return;
 
         uint row = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))) % Rows;
-        await transaction.WriteAsync(each => LockAsync(each, $"catga/key/{row}", cancellationToken), cancellationToken)
+        string name = $"{FenceName.KeyLock}{row}";
+        await transaction.WriteAsync(each => LockAsync(each, name, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         await transaction.Others.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
     }

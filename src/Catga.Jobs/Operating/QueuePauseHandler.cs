@@ -22,15 +22,15 @@ internal sealed class QueuePauseHandler(
 
         for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
         {
-            CoordinationRecord mark = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
-            if (mark.Version == 0 && !await ExistsAsync(queue, cancellationToken).ConfigureAwait(false))
+            CoordinationRecord record = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
+            if (record.Version == 0 && !await ExistsAsync(queue, cancellationToken).ConfigureAwait(false))
                 return Unknown(queue);
-            if (IsDone(request, mark))
+            if (IsDone(request, record))
                 return Unit.Value;
 
             JobChanges change = pauses
-                ? new() { Coordination = mark.With(new(clock.GetUtcNow(), Until: null)) }
-                : new() { RemovedCoordination = mark };
+                ? new() { Coordination = new QueuePause(clock.GetUtcNow(), Until: null).WriteTo(record) }
+                : new() { RemovedCoordination = record };
             if (!await store.SaveAsync(change, cancellationToken).ConfigureAwait(false))
                 continue;
 
@@ -45,8 +45,8 @@ internal sealed class QueuePauseHandler(
         return JobChangeHandler.KeepsChanging;
     }
 
-    private static bool IsDone(PauseQueue request, CoordinationRecord mark) =>
-        request.IsPaused ? mark.ReadPause() is { Until: null } : mark.Version == 0;
+    private static bool IsDone(PauseQueue request, CoordinationRecord record) =>
+        request.IsPaused ? QueuePause.Read(record) is { Until: null } : record.Version == 0;
 
     private Task<CoordinationRecord> FindAsync(string queue, CancellationToken cancellationToken) =>
         store.Queues.FindRecordAsync(CoordinationRecord.PauseOf(queue), cancellationToken);
@@ -62,8 +62,8 @@ internal sealed class QueuePauseHandler(
         {
             try
             {
-                CoordinationRecord mark = await FindAsync(request.Queue, CancellationToken.None).ConfigureAwait(false);
-                Log(request, IsDone(request, mark));
+                CoordinationRecord pause = await FindAsync(request.Queue, CancellationToken.None).ConfigureAwait(false);
+                Log(request, IsDone(request, pause));
             }
             catch (Exception failure)
             {

@@ -84,11 +84,11 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
     private async Task<Dictionary<Guid, RunProgress>> ReadProgressAsync(CancellationToken cancellationToken)
     {
         Dictionary<Guid, RunProgress> progress = [];
-        IReadOnlyList<CoordinationRecord> marks =
+        IReadOnlyList<CoordinationRecord> records =
             store.WhyNoQueues is null
                 ? await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false)
                 : [];
-        foreach ((Guid id, RunProgress reported) in marks.SelectMany(CoordinationRecordExtensions.ReadProgress))
+        foreach ((Guid id, RunProgress reported) in records.SelectMany(CoordinationRecordExtensions.ReadProgress))
             progress[id] = reported;
         foreach (ActiveRun own in process.All.Where(each => each.Progress is not null))
             progress[own.Run.Id] = own.Progress!;

@@ -7,26 +7,20 @@ namespace Catga.Jobs.Planning;
 /// <summary>Calculates IDs. Those derived from a job or a run are the same on every node.</summary>
 internal static class RunIds
 {
-    // The scheduler's table has no column for whether the caller chose an ID, so generated IDs end with these bytes.
-    private static ReadOnlySpan<byte> Generated => [0xCA, 0x76, 0xA0];
-
-    private static ReadOnlySpan<byte> OfTimers => [0xCA, 0x76, 0xA0, 0x71, 0x3E];
-
     /// <summary>Creates the id of a delayed command that is in no queue.</summary>
-    internal static Guid Generate(DateTimeOffset now) =>
-        new([.. Guid.CreateVersion7(now).ToByteArray().AsSpan(..^Generated.Length), .. Generated]);
+    internal static Guid Generate(DateTimeOffset now) => RunIdSuffix.Generated.WriteTo(Guid.CreateVersion7(now));
 
-    internal static bool IsGenerated(Guid id) => id.ToByteArray().AsSpan().EndsWith(Generated);
+    internal static bool IsGenerated(Guid id) => RunIdSuffix.Generated.Matches(id);
 
     /// <summary>Returns the IDs of a timer. It needs two, because its handler can set it again while it runs.</summary>
     internal static Guid[] OfTimer(string owner, string name) =>
     [
         .. Enumerable.Range(0, 2)
             .Select(slot => Digest(string.Create(CultureInfo.InvariantCulture, $"{slot} {name.Length} {name} {owner}")))
-            .Select(id => new Guid([.. id.ToByteArray().AsSpan(..^OfTimers.Length), .. OfTimers])),
+            .Select(RunIdSuffix.Timer.WriteTo),
     ];
 
-    internal static bool IsOfTimer(Guid id) => id.ToByteArray().AsSpan().EndsWith(OfTimers);
+    internal static bool IsOfTimer(Guid id) => RunIdSuffix.Timer.Matches(id);
 
     /// <summary>Returns the ID that detects duplicate work. A timer reuses its run IDs for new work.</summary>
     internal static Guid OfWork(JobRun run) => IsOfTimer(run.Id)

@@ -87,10 +87,10 @@ internal sealed class QueueCoordinator(
     {
         for (bool isSaved = false; !isSaved;)
         {
-            CoordinationRecord mark =
+            CoordinationRecord record =
                 await store.Queues.FindRecordAsync(beat.Worker, cancellationToken).ConfigureAwait(false);
-            mark = mark with { Progress = beat.Progress, SilentMilliseconds = 0 };
-            isSaved = await store.SaveAsync(new() { Coordination = mark }, cancellationToken).ConfigureAwait(false);
+            record = record with { Progress = beat.Progress, SilentMilliseconds = 0 };
+            isSaved = await store.SaveAsync(new() { Coordination = record }, cancellationToken).ConfigureAwait(false);
         }
 
         return await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
@@ -138,7 +138,8 @@ internal sealed class QueueCoordinator(
         }
 
         IReadOnlyList<JobRun> ready = await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false);
-        (long sent, queueVersion) = (clock.GetTimestamp(), rate is null ? queueVersion : queueVersion!.WithNewStamp());
+        long sent = clock.GetTimestamp();
+        queueVersion = rate is null ? queueVersion : RateLimitStamp.Renew(queueVersion!);
         IReadOnlyList<JobRun> saved = await writer.SaveFirstAsync(
             [.. ready.Select(run => (JobRun[])[run.Claim(request.Worker, request.Node, now)])],
             queueVersion,

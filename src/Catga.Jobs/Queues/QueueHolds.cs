@@ -40,14 +40,14 @@ internal sealed class QueueHolds(
         for (int attempt = 0; attempt < MaxConflictAttempts; attempt++)
         {
             // A hold never shortens a pause.
-            CoordinationRecord mark = await FindAsync(request.Queue, cancellationToken).ConfigureAwait(false);
-            QueuePause? stored = mark.ReadPause();
+            CoordinationRecord record = await FindAsync(request.Queue, cancellationToken).ConfigureAwait(false);
+            QueuePause? stored = QueuePause.Read(record);
             if (stored is not null && !(stored.Until < now + request.Time))
                 return Unit.Value;
 
             QueuePause hold = new(stored?.Since ?? now, now + request.Time);
             RecordHold(request.Queue, hold.Until);
-            if (await store.SaveAsync(new() { Coordination = mark.With(hold) }, cancellationToken)
+            if (await store.SaveAsync(new() { Coordination = hold.WriteTo(record) }, cancellationToken)
                 .ConfigureAwait(false))
                 return Unit.Value;
         }
@@ -68,14 +68,14 @@ internal sealed class QueueHolds(
         if (!_holds.TryGetValue(queue, out DateTimeOffset known) || known > now)
             return;
 
-        CoordinationRecord mark = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
-        DateTimeOffset? until = mark.ReadPause()?.Until;
+        CoordinationRecord record = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
+        DateTimeOffset? until = QueuePause.Read(record)?.Until;
         if (until > now)
         {
             RecordHold(queue, until);
         }
         else if (until is null
-            || await store.SaveAsync(new() { RemovedCoordination = mark }, cancellationToken).ConfigureAwait(false))
+            || await store.SaveAsync(new() { RemovedCoordination = record }, cancellationToken).ConfigureAwait(false))
         {
             _holds.TryRemove(new(queue, known));
             store.Announce(queue);

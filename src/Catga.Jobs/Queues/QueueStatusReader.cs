@@ -24,7 +24,8 @@ internal sealed class QueueStatusReader(
         ILookup<string, RunCount> counts = (await store.CountAsync(now, cancellationToken).ConfigureAwait(false))
             .ToLookup(count => count.Queue, StringComparer.Ordinal);
         Dictionary<string, QueuePause> pauses = store.WhyNoQueues is null
-            ? (await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false)).ReadPauses()
+            ? QueuePause.ReadAll(
+                await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false))
             : [];
 
         // The process that has held a queue may be gone.

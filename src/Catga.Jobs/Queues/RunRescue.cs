@@ -46,7 +46,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
         ILookup<string, RunClaim> workers =
             claims.Where(claim => claim.Worker != process.Worker)
                 .ToLookup(claim => claim.Worker, StringComparer.Ordinal);
-        IReadOnlyList<CoordinationRecord> marks =
+        IReadOnlyList<CoordinationRecord> records =
             workers.Count == 0
                 ? []
                 : await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false);
@@ -55,24 +55,24 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
         _watched = [];
         foreach (IGrouping<string, RunClaim> worker in workers)
         {
-            CoordinationRecord mark =
-                marks.FirstOrDefault(each => each.Name == worker.Key) ?? new(worker.Key, Version: 0);
-            TimeSpan watched = before.TryGetValue(mark, out TimeSpan time) ? time + step : TimeSpan.Zero;
-            TimeSpan silence = TimeSpan.FromMilliseconds(mark.SilentMilliseconds) + watched;
+            CoordinationRecord record =
+                records.FirstOrDefault(each => each.Name == worker.Key) ?? new(worker.Key, Version: 0);
+            TimeSpan watched = before.TryGetValue(record, out TimeSpan time) ? time + step : TimeSpan.Zero;
+            TimeSpan silence = TimeSpan.FromMilliseconds(record.SilentMilliseconds) + watched;
             if (watched == TimeSpan.Zero || silence < SuspicionThreshold)
             {
-                _watched[mark] = watched;
+                _watched[record] = watched;
                 continue;
             }
 
             // This fails if the worker has just sent a heartbeat, or if another process has counted the same time. A
             // worker that continues after its runs were rescued gets a full new timeout.
             bool isOver = silence >= FindHeartbeatTimeout(store.Queues.Heartbeats);
-            mark = mark with { SilentMilliseconds = isOver ? 0 : (int)silence.TotalMilliseconds };
-            if (!await store.SaveAsync(new() { Coordination = mark }, cancellationToken).ConfigureAwait(false))
+            record = record with { SilentMilliseconds = isOver ? 0 : (int)silence.TotalMilliseconds };
+            if (!await store.SaveAsync(new() { Coordination = record }, cancellationToken).ConfigureAwait(false))
                 continue;
 
-            _watched[mark with { Version = mark.Version + 1 }] = TimeSpan.Zero;
+            _watched[record with { Version = record.Version + 1 }] = TimeSpan.Zero;
             if (isOver)
                 await RescueAsync([.. worker], now, cancellationToken).ConfigureAwait(false);
         }
@@ -82,10 +82,10 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
     internal async Task RemoveIdleWorkersAsync(CancellationToken cancellationToken)
     {
         HashSet<CoordinationRecord> before = _seen;
-        IReadOnlyList<CoordinationRecord> marks =
+        IReadOnlyList<CoordinationRecord> records =
             await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false);
-        _seen = [.. marks.Where(CoordinationRecordExtensions.IsOfWorker)];
-        foreach (CoordinationRecord idle in _seen.Where(mark => before.Contains(mark) && !_watched.ContainsKey(mark)))
+        _seen = [.. records.Where(CoordinationRecordExtensions.IsOfWorker)];
+        foreach (CoordinationRecord idle in _seen.Where(each => before.Contains(each) && !_watched.ContainsKey(each)))
             await store.SaveAsync(new() { RemovedCoordination = idle }, cancellationToken).ConfigureAwait(false);
     }
 

@@ -85,7 +85,7 @@ public sealed class KilledLeaders(TestServers servers, EtcdServer etcd)
 
     /// <summary>Returns the token of the jobs lease; null with the individual calls, whose leader takes none.</summary>
     private static Task<long?> FindJobTokenAsync(SaleReplicas replicas) => replicas.ReadAsync(
-        database => FenceTable.FindAsync(database, FenceRow.Jobs, TestContext.Current.CancellationToken));
+        database => FenceTable.FindAsync(database, FenceName.Jobs, TestContext.Current.CancellationToken));
 
     private async Task KillAsync(Setup setup, Route route, TimeSpan? lease = null)
     {
