@@ -15,12 +15,10 @@ internal sealed class DeferredConventions : IEndpointConventionBuilder
     private readonly List<Action<EndpointBuilder>> _conventions = [];
     private bool _isBuilt;
 
-    /// <summary>Intercepts the conventions of an endpoint.</summary>
-    /// <param name="endpoint">The endpoint in its data source.</param>
-    /// <param name="handler">The method that describes the endpoint.</param>
-    /// <param name="complete">
-    /// Gets the endpoint, the metadata that is not from its groups, and its filters. Returns the metadata to add.
-    /// </param>
+    /// <summary>
+    /// Intercepts the conventions of an endpoint. <paramref name="complete"/> gets the endpoint, the metadata that is
+    /// not from its groups, and its filters. It returns the metadata to add.
+    /// </summary>
     internal DeferredConventions(
         IEndpointConventionBuilder endpoint,
         MethodInfo handler,

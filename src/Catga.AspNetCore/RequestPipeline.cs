@@ -3,9 +3,6 @@ using Catga.AspNetCore.Binding;
 namespace Catga.AspNetCore;
 
 /// <summary>Binds the request of an endpoint, runs the filters and the handler, and writes the response.</summary>
-/// <param name="binder">Builds the request.</param>
-/// <param name="send">Runs the filters and the handler.</param>
-/// <param name="throwsOnBadRequest">Whether this application throws exceptions for bad requests.</param>
 internal sealed class RequestPipeline(
     RequestBinder binder, Func<object, HttpContext, ValueTask<object?>> send, bool throwsOnBadRequest)
 {

@@ -94,10 +94,9 @@ internal sealed record Snapshot
 internal sealed record Member(
     string Name, string Address, MemberRole Kind, ClusterRole? Role, long? Term, long? Behind, bool IsDrained);
 
-/// <summary>A change of the leader.</summary>
-/// <param name="At">When this node noticed the change.</param>
-/// <param name="Leader">The new leader; null when the last one was lost.</param>
-/// <param name="Term">The term of the leader.</param>
+/// <summary>
+/// A change of the leader, and when this node noticed it. The leader is null if the last one was lost.
+/// </summary>
 internal sealed record LeaderChange(DateTimeOffset At, string? Leader, long Term);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

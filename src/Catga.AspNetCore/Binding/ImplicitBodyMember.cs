@@ -5,12 +5,9 @@ namespace Catga.AspNetCore.Binding;
 
 /// <summary>
 /// The only member that is an object. The client may send this object itself as the body, instead of a body that names
-/// the members.
+/// the members. <paramref name="isFirst"/> says whether an ambiguous body is read as the object itself.
+/// <paramref name="sources"/> covers all members of the request.
 /// </summary>
-/// <param name="member">The member.</param>
-/// <param name="sources">The sources of all members of the request.</param>
-/// <param name="isFirst">Whether an ambiguous body is read as the object itself.</param>
-/// <param name="json">Reads the JSON.</param>
 internal sealed class ImplicitBodyMember(
     RequestMember member, IReadOnlyList<MemberSource> sources, bool isFirst, JsonContract json)
 {

@@ -1,11 +1,10 @@
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Passes JSON through, and rejects it as soon as a property name or a key is too long.</summary>
+/// <summary>Passes UTF-8 JSON through, and rejects it as soon as a property name or a key is too long.</summary>
 /// <remarks>
 /// If a value is wrong, System.Text.Json puts the names on its path into its exception, and needs thirteen times their
 /// size for that. One name of 30 MB would fill a heap of 512 MiB.
 /// </remarks>
-/// <param name="json">The JSON in UTF-8.</param>
 internal sealed class NameLimitStream(Stream json) : Stream
 {
     /// <summary>The maximum name size. A value's path then has at most 16 MB, at the default depth of 64.</summary>

@@ -12,11 +12,7 @@ internal static class EndpointDescription
     private const string Json = "application/json";
     private const string Problem = "application/problem+json";
 
-    /// <summary>Describes what the endpoint reads.</summary>
-    /// <param name="request">The type of the request.</param>
-    /// <param name="binder">Reads the request.</param>
-    /// <param name="pattern">The pattern with all its groups.</param>
-    /// <param name="application">The JSON settings of the application.</param>
+    /// <summary>Describes what the endpoint reads. The pattern includes all its groups.</summary>
     internal static IEnumerable<object> OfInput(
         Type request, RequestBinder binder, RoutePattern pattern, JsonSerializerOptions application)
     {

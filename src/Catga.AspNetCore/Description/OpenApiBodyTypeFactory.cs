@@ -14,11 +14,10 @@ namespace Catga.AspNetCore.Description;
 /// </summary>
 internal static class OpenApiBodyTypeFactory
 {
-    /// <summary>Creates a type that has only some members of the request.</summary>
-    /// <param name="request">The type of the request.</param>
-    /// <param name="members">The members that the body contains.</param>
-    /// <param name="leftOut">The names of the members that come from elsewhere. They distinguish the types.</param>
-    /// <param name="application">The JSON settings of the application.</param>
+    /// <summary>
+    /// Creates a type that has only the members of the request that the body contains. <paramref name="leftOut"/> names
+    /// the members that come from elsewhere, and distinguishes the types.
+    /// </summary>
     internal static Type Create(
         Type request, IEnumerable<MemberSource> members, IEnumerable<string> leftOut, JsonSerializerOptions application)
     {

@@ -4,11 +4,10 @@ using Microsoft.AspNetCore.Authorization.Infrastructure;
 
 namespace Catga.AspNetCore.Protection;
 
-/// <summary>Decides which attributes of a request and of its handler become metadata of an endpoint.</summary>
-/// <param name="request">The name of the request.</param>
-/// <param name="attributes">All attributes.</param>
-/// <param name="hasOwnBehavior">Whether a behavior of the application runs, which may check them too.</param>
-/// <param name="services">The services of the application.</param>
+/// <summary>
+/// Decides which attributes of a request and of its handler become metadata of an endpoint.
+/// <paramref name="hasOwnBehavior"/> says whether a behavior of the application runs, which may check them too.
+/// </summary>
 internal sealed class AttributeSelection(
     string request, object[] attributes, bool hasOwnBehavior, IServiceProvider services)
 {

@@ -111,8 +111,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
             _ = connection.DisposeAfterAsync(_running);
     }
 
-    // Some drivers do not return when the server hangs. The work is then abandoned, and its connection is not used
-    // again.
+    // Some drivers do not return when the server hangs. The work is then abandoned, and its connection is not reused.
     private async Task<T> RunAsync<T>(
         Func<LeaseConnection, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {

@@ -4,10 +4,7 @@ using Catga.Cluster.Database.Leases;
 
 namespace Catga.Cluster.Database.Etcd;
 
-/// <summary>Keeps the leases in etcd, each under a separate key.</summary>
-/// <param name="etcd">Sends the requests.</param>
-/// <param name="cluster">The name of the cluster, with which the keys begin.</param>
-/// <param name="logger">The log.</param>
+/// <summary>Keeps the leases in etcd, each under a separate key that begins with the name of the cluster.</summary>
 internal sealed class EtcdLeases(EtcdClient etcd, string cluster, ILogger<EtcdLeases> logger) : ILeaseStore
 {
     private readonly Dictionary<string, LeaseRevision> _stamps = new(StringComparer.Ordinal);

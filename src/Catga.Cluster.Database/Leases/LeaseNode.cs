@@ -30,11 +30,10 @@ internal sealed class LeaseNode
     private bool _hasAnnounced;
     private TimeSpan _ineligibleUntil = TimeSpan.MinValue;
 
-    /// <summary>Creates the node, which does nothing until it is called.</summary>
-    /// <param name="store">Contains the leases.</param>
-    /// <param name="rules">The description of this node, and the lease timings.</param>
-    /// <param name="clock">The clock of this node.</param>
-    /// <param name="changed">Called when the status or the leadership has changed.</param>
+    /// <summary>
+    /// Creates the node, which does nothing until it is called. It calls <paramref name="changed"/> when the status or
+    /// the leadership has changed.
+    /// </summary>
     public LeaseNode(ILeaseStore store, LeaseAcquisitionPolicy rules, TimeProvider clock, Action changed)
     {
         (_store, _rules, _clock, _changed) = (store, rules, clock, changed);

@@ -47,9 +47,7 @@ internal sealed class QuickTakeover(ISessionLocks locks, TimeProvider clock)
         return answers.Contains(false);
     }
 
-    /// <summary>Whether both signals indicate that the holder of a lease has exited.</summary>
-    /// <param name="leader">The lease, as it was just read.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Whether both signals indicate that the holder of a lease, which was just read, has exited.</summary>
     public async Task<bool> HasEndedAsync(LeaseRecord? leader, CancellationToken cancellationToken)
     {
         // Leaders of older versions, and those without the option, have no lock.

@@ -6,13 +6,11 @@ using k8s.Models;
 
 namespace Catga.Cluster.Kubernetes.Leases;
 
-/// <summary>Converts between the leases of a cluster and the objects of Kubernetes.</summary>
+/// <summary>Converts between the leases of a cluster and Kubernetes objects. Timestamps are only for display.</summary>
 /// <remarks>
 /// The election reads only an annotation. The other fields are those that controllers of Kubernetes write, so that
 /// <c>kubectl get lease</c> shows the leader.
 /// </remarks>
-/// <param name="cluster">The name of the cluster.</param>
-/// <param name="clock">Provides the timestamps, which are only for display.</param>
 internal sealed class KubernetesLeaseMapper(string cluster, TimeProvider clock)
 {
     private const string Label = "catga-cluster";

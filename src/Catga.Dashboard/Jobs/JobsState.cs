@@ -31,14 +31,11 @@ internal sealed record JobState(
     public RunState? SkippedFor { get; init; }
 }
 
-/// <summary>One run of a job, or a delayed command.</summary>
-/// <param name="Id">The id of the run.</param>
-/// <param name="Job">The name of the job; empty for a delayed command.</param>
-/// <param name="Command">The name of the command.</param>
-/// <param name="State">The state of the run.</param>
-/// <param name="At">When the run ended, began or was due, whichever is the last known.</param>
-/// <param name="Attempts">How often it was attempted.</param>
-/// <param name="Error">Why it has failed; null if it has not.</param>
+/// <summary>
+/// One run of a job, or a delayed command, for which <paramref name="Job"/> is empty. <paramref name="At"/> is
+/// when the run ended, began or was due, whichever is the last known. <paramref name="Error"/> is null unless the
+/// run has failed.
+/// </summary>
 internal sealed record RunState(
     Guid Id, string Job, string Command, JobRunState State, DateTimeOffset At, int Attempts, string? Error)
 {

@@ -3,9 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Catga.Dashboard.Lists;
 
-/// <summary>One page of search results.</summary>
-/// <param name="Items">The items.</param>
-/// <param name="Next">Where the list continues; null at its end.</param>
+/// <summary>One page of search results, and where the list continues (null at its end).</summary>
 internal sealed record ListPart(IReadOnlyList<ListItem> Items, long? Next)
 {
     /// <summary>How many items the search has read, if it stopped only because of its time limit.</summary>

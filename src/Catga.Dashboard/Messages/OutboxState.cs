@@ -17,10 +17,5 @@ internal sealed record OutboxState(
     public Example? RetriedExample { get; init; }
 }
 
-/// <summary>A message that could not be delivered.</summary>
-/// <param name="Id">The id of the message.</param>
-/// <param name="Name">The name of the message.</param>
-/// <param name="Attempts">How many attempts have failed.</param>
-/// <param name="Error">Why the last attempt failed.</param>
-/// <param name="CreatedAt">When the message was stored.</param>
+/// <summary>A message that could not be delivered, with the number of failed attempts and the last error.</summary>
 internal sealed record DeadLetter(Guid Id, string Name, int Attempts, string? Error, DateTimeOffset CreatedAt);

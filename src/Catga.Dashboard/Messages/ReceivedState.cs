@@ -2,9 +2,7 @@ using Catga.Dashboard.Lists;
 
 namespace Catga.Dashboard.Messages;
 
-/// <summary>The messages from a bus that could not be handled.</summary>
-/// <param name="Count">The number of these messages.</param>
-/// <param name="Oldest">The oldest ones.</param>
+/// <summary>The number of messages from a bus that could not be handled, and the oldest of them.</summary>
 internal sealed record ReceivedState(int Count, IReadOnlyList<FailedMessage> Oldest)
 {
     /// <summary>How many other messages wait in the queues of the service; null if the bus cannot report it.</summary>
@@ -16,12 +14,9 @@ internal sealed record ReceivedState(int Count, IReadOnlyList<FailedMessage> Old
     public Example? RetriedExample { get; init; }
 }
 
-/// <summary>A message that could not be handled.</summary>
-/// <param name="Id">The id of the message.</param>
-/// <param name="Name">The name of the message.</param>
-/// <param name="Sender">The service that has sent it; null if unknown.</param>
-/// <param name="Attempts">How many attempts have failed.</param>
-/// <param name="Error">Why the last attempt failed.</param>
-/// <param name="FailedAt">When the last attempt failed; null if unknown.</param>
+/// <summary>
+/// A message that could not be handled, with the number of failed attempts and the error and time of the last one.
+/// The sending service and the time are null if unknown.
+/// </summary>
 internal sealed record FailedMessage(
     Guid Id, string Name, string? Sender, int Attempts, string? Error, DateTimeOffset? FailedAt);

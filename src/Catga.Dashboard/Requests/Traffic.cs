@@ -10,20 +10,13 @@ internal sealed record Traffic(double PerSecond, double? MedianMilliseconds, dou
         durations.Count / seconds, durations.FindMilliseconds(0.5), durations.FindMilliseconds(0.99));
 }
 
-/// <summary>The requests of the last hour that have the same name, on all nodes.</summary>
-/// <param name="Name">The name of the request.</param>
-/// <param name="Count">Their number.</param>
-/// <param name="Failed">How many of them have failed.</param>
-/// <param name="MedianMilliseconds">The median duration.</param>
-/// <param name="SlowestMilliseconds">The 99th percentile of the durations.</param>
-/// <param name="Errors">The last failures, newest first.</param>
+/// <summary>
+/// The requests of the last hour that have the same name, on all nodes. <paramref name="SlowestMilliseconds"/> is the
+/// 99th percentile of the durations, and <paramref name="Errors"/> has the last failures, newest first.
+/// </summary>
 internal sealed record NamedRequests(
     string Name, long Count, long Failed, double? MedianMilliseconds, double? SlowestMilliseconds,
     IReadOnlyList<RequestError> Errors);
 
-/// <summary>Why a request has failed.</summary>
-/// <param name="At">When it failed.</param>
-/// <param name="Node">The node that has reported it.</param>
-/// <param name="Code">The error code, or the type of the exception.</param>
-/// <param name="Message">The explanation.</param>
+/// <summary>Why a request has failed, as a node reports it. The code is an error code or an exception type.</summary>
 internal sealed record RequestError(DateTimeOffset At, string Node, string Code, string Message);

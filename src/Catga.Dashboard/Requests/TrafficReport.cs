@@ -23,10 +23,7 @@ internal sealed record RequestFigures(
     public const string ReportName = "dashboard.requests.v1";
 }
 
-/// <summary>A request that has failed.</summary>
-/// <param name="At">When it failed.</param>
-/// <param name="Code">The error code, or the type of the exception.</param>
-/// <param name="Message">The explanation.</param>
+/// <summary>A request that has failed. The code is an error code or an exception type.</summary>
 internal sealed record FailedRequest(DateTimeOffset At, string Code, string Message);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

@@ -10,10 +10,7 @@ internal sealed class DetachedEntityMonitor(ContextRules rules)
     // The references are weak, because an entity that the application has released needs no monitoring.
     private readonly ConditionalWeakTable<object, DetachedEntry> _dropped = [];
 
-    /// <summary>Starts monitoring an entry.</summary>
-    /// <param name="entry">The entry from before the rollback.</param>
-    /// <param name="request">The type of the request that was rolled back.</param>
-    /// <param name="origin">Where the entry comes from.</param>
+    /// <summary>Starts monitoring an entry from before the rollback of a request.</summary>
     internal void Watch(EntityEntry entry, Type request, EntryOrigin origin)
     {
         _dropped.AddOrUpdate(entry.Entity, new(new(entry), request, origin));

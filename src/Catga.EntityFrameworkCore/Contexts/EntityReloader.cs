@@ -18,10 +18,10 @@ internal static class EntityReloader
     internal static bool HasLoadedCollection(EntityEntry entry) => TrackedEntries.WithoutDetection(
         entry.Context, () => entry.Collections.Any(each => each.IsLoaded && !each.Metadata.TargetEntityType.IsOwned()));
 
-    /// <summary>Reloads some entities.</summary>
-    /// <param name="tracked">Their entries.</param>
-    /// <param name="takesToken">Decides whether an unchanged entity gets its row's newer concurrency token.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <summary>
+    /// Reloads some entities. <paramref name="takesToken"/> decides whether an unchanged entity gets its row's
+    /// newer concurrency token.
+    /// </summary>
     internal static async Task ReloadAsync(
         IEnumerable<EntityEntry> tracked, Func<IEntityType, bool> takesToken, CancellationToken cancellationToken)
     {

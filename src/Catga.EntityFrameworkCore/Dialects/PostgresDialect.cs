@@ -90,8 +90,7 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
     public string RequireOneRow(string change) =>
         $"WITH changed AS ({change} RETURNING '1'::text) SELECT COALESCE((TABLE changed), '{MissedRow}')::int";
 
-    // The driver derives the type of each array from its values, and the server converts only between these and their
-    // columns.
+    // The driver infers each array's type from its values. The server converts only between these and their columns.
     public string? InsertAll(IReadOnlyList<string> types) =>
         types.All(type => type is "uuid" or "text" or "integer" or "bigint" or "boolean" or "timestamp with time zone"
             || type.StartsWith("character", StringComparison.Ordinal))

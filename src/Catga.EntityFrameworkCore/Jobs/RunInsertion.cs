@@ -18,10 +18,10 @@ internal sealed class RunInsertion(
     // A large command would delay the other commands in its batch.
     private const int MaxBatchedLength = 16_384;
 
-    /// <summary>Returns false if there is a run with this id.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="checksOtherTable">Whether the ID can also exist in the other of the two run tables.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <summary>
+    /// Returns false if there is a run with this ID. <paramref name="checksOtherTable"/> says whether the ID can also
+    /// exist in the other of the two run tables.
+    /// </summary>
     internal async ValueTask<bool> TryAddAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
     {
         current.Transaction?.CheckForEmptyKeys($"the command {run.Message}", run.Content);

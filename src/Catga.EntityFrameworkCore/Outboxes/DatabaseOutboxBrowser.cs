@@ -4,11 +4,10 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Outboxes;
 
-/// <summary>Lists the messages of the outbox in the application's database.</summary>
-/// <param name="database">The database.</param>
-/// <param name="store">The outbox, which keeps the order of a key when it removes a message.</param>
-/// <param name="wake">Tells the relay that a message can be published.</param>
-/// <param name="clock">The clock.</param>
+/// <summary>
+/// Lists the messages of the outbox in the application's database. The store keeps the order of a key when it removes a
+/// message. <paramref name="wake"/> tells the relay that a message can be published.
+/// </summary>
 internal sealed class DatabaseOutboxBrowser(
     ApplicationDatabase database, IOutboxStore store, Action wake, TimeProvider clock) : IOutboxList
 {

@@ -5,15 +5,10 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <summary>Compares strings ordinally, although many databases ignore case, accents or trailing spaces.</summary>
 internal static class ExactStringComparison
 {
-    /// <summary>Finds the rows whose column has exactly this value.</summary>
-    /// <param name="rows">The rows.</param>
-    /// <param name="context">The context of the rows.</param>
-    /// <param name="column">The name of the column.</param>
-    /// <param name="value">The value.</param>
-    /// <returns>
-    /// The rows. The first comparison uses the index of the column. The second one is exact: the dot prevents the
-    /// database from ignoring blanks at the end.
-    /// </returns>
+    /// <summary>
+    /// Finds the rows whose column has exactly this value. The first comparison uses the index of the column. The
+    /// second one is exact: the dot prevents the database from ignoring blanks at the end.
+    /// </summary>
     internal static IQueryable<TRow> WhereExactly<TRow>(
         this IQueryable<TRow> rows, DbContext context, string column, string value)
     {

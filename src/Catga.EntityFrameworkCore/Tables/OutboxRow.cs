@@ -67,10 +67,10 @@ public class OutboxRow : TableRow
         table.Property(message => message.DueAt).HasConversion<UtcConverter>();
     }
 
-    /// <summary>Creates the row of a new message.</summary>
-    /// <param name="message">The message.</param>
-    /// <param name="now">The current time.</param>
-    /// <param name="isClaimed">Whether the relay gets the message without reading this row.</param>
+    /// <summary>
+    /// Creates the row of a new message. If <paramref name="isClaimed"/>, the relay gets the message without
+    /// reading this row.
+    /// </summary>
     internal static OutboxRow Create(EnqueuedMessage message, DateTime now, bool isClaimed)
     {
         MessageEnvelope envelope = message.Envelope;

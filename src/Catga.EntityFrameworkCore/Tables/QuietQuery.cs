@@ -15,11 +15,9 @@ internal static class QuietQuery
         return found.Count == 0 ? null : found.Min();
     }
 
-    /// <summary>Returns the rows that a query finds.</summary>
-    /// <param name="context">The context of the query.</param>
-    /// <param name="query">Creates the query.</param>
-    /// <param name="read">Reads the columns of a row, in the order of the query.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <summary>
+    /// Returns the rows that a query finds. <paramref name="read"/> reads a row's columns in the query's order.
+    /// </summary>
     internal static Task<IReadOnlyList<T>> ReadQuietlyAsync<T>(
         this DbContext context,
         Func<DbContext, IQueryable> query,

@@ -25,11 +25,9 @@ internal sealed class ReplyStatements(
 
     /// <summary>
     /// Begins to handle a message in the transaction of the context. If another transaction handles the same message,
-    /// this method waits for its end.
+    /// this method waits for its end. <paramref name="reply"/> is the success reply if it is known in advance, or a row
+    /// without a reply.
     /// </summary>
-    /// <param name="context">The context.</param>
-    /// <param name="reply">The success reply if it is known in advance, or a row without a reply.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The reply of an earlier transaction; null when the caller must handle the message.</returns>
     internal async Task<ReplyRow?> BeginAsync(DbContext context, ReplyRow reply, CancellationToken cancellationToken) =>
         await TryInsertAsync(context, reply, cancellationToken).ConfigureAwait(false)
@@ -192,8 +190,7 @@ internal sealed class ReplyStatements(
             : JsonSerializer.Deserialize(row.Error!, TableJson.Default.CatgaError)!;
     }
 
-    // An expired reply is ignored, and so is the row of a handler that failed while the enclosing transaction was
-    // committed.
+    // An expired reply is ignored, as is the row of a handler that failed while the enclosing transaction committed.
     private bool IsReply(ReplyRow row) => row.ExpiresAt > Now && (row.Response ?? row.Error) is not null;
 
     /// <summary>Creates a row, by default without a reply.</summary>

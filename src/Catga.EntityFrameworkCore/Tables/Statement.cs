@@ -27,11 +27,10 @@ internal sealed record Statement(string Text, params (RelationalTypeMapping? Typ
         return batch;
     }
 
-    /// <summary>Sends statements in one round trip, under the execution strategy of a context.</summary>
-    /// <param name="context">The context.</param>
-    /// <param name="statements">The statements.</param>
-    /// <param name="read">Reads the rows, anew after each retry; null if there are none.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <summary>
+    /// Sends statements in one round trip, under the execution strategy of a context. <paramref name="read"/> reads the
+    /// rows anew after each retry, and is null if there are none.
+    /// </summary>
     /// <returns>How many rows each statement has changed.</returns>
     internal static Task<int[]> SendAsync(
         DbContext context,

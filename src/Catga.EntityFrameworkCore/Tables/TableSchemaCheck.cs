@@ -8,8 +8,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>Compares the tables of a model with those of its database.</summary>
-/// <param name="context">A context whose connection is open.</param>
+/// <summary>Compares the tables of a model with those of its database. The context's connection must be open.</summary>
 internal sealed class TableSchemaCheck(DbContext context)
 {
     private readonly ISqlGenerationHelper _sql = context.GetService<ISqlGenerationHelper>();
@@ -65,9 +64,8 @@ internal sealed class TableSchemaCheck(DbContext context)
     }
 }
 
-/// <summary>A table of the model that the database does not have, or not with all columns.</summary>
-/// <param name="Name">The name of the table.</param>
-/// <param name="IsOfCatga">Whether it is one of Catga's tables.</param>
-/// <param name="Reason">The database's error message.</param>
-/// <param name="IsDenied">Whether permission was denied, in which case the table may exist.</param>
+/// <summary>
+/// A table of the model that the database does not have, or not with all columns. <paramref name="Reason"/> is the
+/// database's error message. If permission was denied, the table may exist.
+/// </summary>
 internal sealed record MissingTable(string Name, bool IsOfCatga, string Reason, bool IsDenied);

@@ -84,10 +84,9 @@ internal static class UntrackedRowWriter
     }
 }
 
-/// <summary>A row to insert, to replace or to remove.</summary>
-/// <param name="Row">The row.</param>
-/// <param name="StoredVersion">The version that the stored row must have; 0 for a new row.</param>
-/// <param name="IsRemoved">Whether the row is removed.</param>
+/// <summary>
+/// A row to insert, to replace or to remove, and the version that the stored row must have (0 for a new row).
+/// </summary>
 internal sealed record RowChange(TableRow Row, long StoredVersion = 0, bool IsRemoved = false)
 {
     internal EntityState State =>

@@ -4,12 +4,11 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>A point to which a unit of work can roll back its rows, entities, messages, replies and actions.</summary>
-/// <param name="work">The unit of work.</param>
-/// <param name="request">The type of the request.</param>
-/// <param name="attempt">
-/// The attempt inside a command's behaviors, whose savepoint ends with that command. Null for a nested command.
-/// </param>
+/// <summary>
+/// A point to which a unit of work can roll back its rows, entities, messages, replies and actions.
+/// <paramref name="attempt"/> is the attempt inside a command's behaviors, whose savepoint ends with that command. It
+/// is null for a nested command.
+/// </summary>
 internal sealed class Checkpoint(UnitOfWork work, Type request, Attempt? attempt)
 {
     private readonly bool _isPartOfCommit = work.IsEnding;

@@ -8,7 +8,6 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// Entity Framework ignores an error when it releases a savepoint, and opens a lost connection again for the next
 /// statement. What follows would be saved outside the transaction, without what came before.
 /// </remarks>
-/// <param name="current">Provides the transaction of the running handler.</param>
 internal sealed class ConnectionGuard(CurrentTransaction current) : DbConnectionInterceptor
 {
     public override InterceptionResult ConnectionOpening(

@@ -5,9 +5,6 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>
 /// Calls the event handlers in the scope of the running request, and stores the messages that they add.
 /// </summary>
-/// <param name="publisher">Calls the handlers.</param>
-/// <param name="outbox">The outbox that the handlers use.</param>
-/// <param name="store">Stores the messages in the transaction.</param>
 internal sealed class DomainEventPublisher(IPublisher publisher, OutboxBuffer outbox, IOutboxStore store)
 {
     // The outbox of the request can be closed already, because the last changes are saved after the handler.

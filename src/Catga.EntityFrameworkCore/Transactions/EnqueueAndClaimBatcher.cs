@@ -39,10 +39,10 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
         context.Dialect() is IBatchDialect && SessionSetupComparison.IsPlain(context)
         && TransactionLimiter.FindPoolSize(context) is null or >= SmallestPool;
 
-    /// <summary>Sends statements that never wait for a row, and that do no harm if a retry repeats them.</summary>
-    /// <param name="statements">The statements.</param>
-    /// <param name="read">Reads their rows; null if they have none.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <summary>
+    /// Sends statements that never wait for a row, and that do no harm if a retry repeats them. <paramref name="read"/>
+    /// is null if they have no rows.
+    /// </summary>
     /// <returns>False if the caller has to send them alone.</returns>
     internal async Task<bool> TrySendAsync(
         Statement[] statements, Func<DbDataReader, Task>? read, CancellationToken cancellationToken)

@@ -14,14 +14,9 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>
 /// Runs one handler in a transaction. The execution strategy of the context decides whether there are further attempts.
+/// <paramref name="command"/> is null if the handler is not running a command. <paramref name="state"/>
+/// is the first argument of <paramref name="handler"/>.
 /// </summary>
-/// <param name="context">The context of the handler.</param>
-/// <param name="parts">The services that all transactions share.</param>
-/// <param name="services">The services of the handler's scope.</param>
-/// <param name="requestType">The type of the request.</param>
-/// <param name="command">The command that the handler runs; null when it runs for another reason.</param>
-/// <param name="handler">Calls the handler.</param>
-/// <param name="state">The first argument of <paramref name="handler"/>.</param>
 internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     DbContext context,
     TransactionServices parts,

@@ -104,9 +104,7 @@ internal abstract class TransactionBoundary(DbContext context, UnitOfWork? outer
         Array.Exists(texts, text => failure.Message.Contains(text, StringComparison.Ordinal));
 }
 
-/// <summary>A transaction that Catga begins and commits.</summary>
-/// <param name="context">The context of the handler.</param>
-/// <param name="parts">The services that all transactions share.</param>
+/// <summary>A transaction that Catga begins and commits on the context of the handler.</summary>
 internal sealed class OwnedBoundary(DbContext context, TransactionServices parts)
     : TransactionBoundary(context, parts.Current.Transaction)
 {

@@ -14,10 +14,10 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
 
     internal int Count => _waiting.Count;
 
-    /// <summary>Adds the reply to a success.</summary>
-    /// <param name="key">The message.</param>
-    /// <param name="result">What its handler has returned.</param>
-    /// <param name="isNew">Whether its row must be inserted, because no placeholder row exists.</param>
+    /// <summary>
+    /// Adds the reply to a success. If <paramref name="isNew"/>, no placeholder row exists, so its row
+    /// must be inserted.
+    /// </summary>
     internal void Add<TResponse>(ReplyKey key, CatgaResult<TResponse> result, bool isNew = false)
     {
         ReplyRow before = parts.Replies.Write(key, result);

@@ -2,11 +2,10 @@ using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Compatibility;
 
-/// <summary>The runs that one scheduler pass starts, and the time of the next pass.</summary>
-/// <param name="node">The node that runs the commands.</param>
-/// <param name="concurrencyLimit">The concurrency limit.</param>
-/// <param name="running">The runs that already count toward the limit.</param>
-/// <param name="now">The current time.</param>
+/// <summary>
+/// The runs that one scheduler pass starts, and the time of the next pass. The runs in <paramref name="running"/>
+/// already count toward the concurrency limit.
+/// </summary>
 internal sealed class UnqueuedSchedulingPass(
     JobNode node, int concurrencyLimit, IReadOnlyCollection<JobRun> running, DateTimeOffset now)
     : SchedulingPass(now, DueRuns.Lead)

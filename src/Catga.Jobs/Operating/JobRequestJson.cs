@@ -37,10 +37,7 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 
-/// <summary>Changes a job.</summary>
-/// <param name="Name">The name of the job.</param>
-/// <param name="Action">What to do.</param>
-/// <param name="Description">The new description, for <see cref="JobAction.Save"/>.</param>
+/// <summary>Changes a job. The new description is for <see cref="JobAction.Save"/>.</summary>
 [MessageName("catga.jobs.change_job")]
 internal sealed record ChangeJob(string Name, JobAction Action, JobRecord? Description = null) : IRequest;
 
@@ -80,10 +77,7 @@ internal sealed record EnqueueRun(JobRun Run) : IRequest;
 [MessageName("catga.jobs.enqueue_runs")]
 internal sealed record EnqueueRuns(IReadOnlyList<JobRun> Runs) : IRequest;
 
-/// <summary>Pauses or resumes a queue.</summary>
-/// <param name="Queue">The name of the queue.</param>
-/// <param name="IsPaused">Whether it is paused afterwards.</param>
-/// <param name="Caller">The caller's name, for the log; null if it is unknown.</param>
+/// <summary>Pauses or resumes a queue. The caller's name is for the log, and null if it is unknown.</summary>
 [MessageName("catga.jobs.pause_queue")]
 internal sealed record PauseQueue(string Queue, bool IsPaused, string? Caller) : IRequest;
 
@@ -121,8 +115,6 @@ internal sealed record ReadQueues : IRequest<IReadOnlyList<QueueStatus>>;
 [MessageName("catga.jobs.read_jobs")]
 internal sealed record ReadJobs(string? After, int Max) : IRequest<IReadOnlyList<JobRecord>>;
 
-/// <summary>Reads the newest runs of a job, or the runs of all jobs that have failed.</summary>
-/// <param name="Job">The name of the job; null for the failed runs.</param>
-/// <param name="Max">The maximum number of runs.</param>
+/// <summary>Reads the newest runs of a job, or the failed runs of all jobs if <paramref name="Job"/> is null.</summary>
 [MessageName("catga.jobs.read_runs")]
 internal sealed record ReadRuns(string? Job, int Max) : IRequest<IReadOnlyList<JobRun>>;

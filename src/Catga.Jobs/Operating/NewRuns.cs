@@ -68,11 +68,10 @@ internal sealed class NewRuns(
                 + "in the worker.");
     }
 
-    /// <summary>Creates the run of a command.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="time">When it is due; null if it is enqueued now.</param>
-    /// <param name="id">The ID that the caller has chosen; null for a new one.</param>
-    /// <param name="services">The services of the caller.</param>
+    /// <summary>
+    /// Creates the run of a command. Without a due time, it is enqueued now. Without an ID, it gets a new one. The
+    /// services are those of the caller.
+    /// </summary>
     internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
     {
         BackgroundHandlerDescriptor rule = Find(command);

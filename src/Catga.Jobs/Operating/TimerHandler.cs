@@ -173,7 +173,6 @@ internal sealed class TimerHandler(
     }
 }
 
-/// <summary>Cancels a timer unless a worker has claimed it, and returns whether it did.</summary>
-/// <param name="Ids">The run IDs of the timer.</param>
+/// <summary>Cancels the timer with these run IDs unless a worker has claimed it, and returns whether it did.</summary>
 [MessageName("catga.jobs.try_cancel_timer")]
 internal sealed record TryCancelTimer(IReadOnlyList<Guid> Ids) : IRequest<bool>;

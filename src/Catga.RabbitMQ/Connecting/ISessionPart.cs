@@ -3,9 +3,7 @@ namespace Catga.RabbitMQ.Connecting;
 /// <summary>A component that starts with each new connection, and ends with it.</summary>
 internal interface ISessionPart
 {
-    /// <summary>Starts on a new connection.</summary>
-    /// <param name="session">The connection.</param>
-    /// <param name="cancellationToken">Cancelled when the service stops.</param>
+    /// <summary>Starts on a new connection. The token is canceled when the service stops.</summary>
     Task StartAsync(BrokerSession session, CancellationToken cancellationToken);
 
     /// <summary>Stops accepting work, and waits for running work. Called just before shutdown.</summary>

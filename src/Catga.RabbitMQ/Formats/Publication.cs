@@ -2,13 +2,10 @@ using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Formats;
 
-/// <summary>A message in the form in which the broker gets it.</summary>
-/// <param name="Exchange">The exchange.</param>
-/// <param name="RoutingKey">The routing key.</param>
-/// <param name="Properties">
-/// The properties. The client changes their headers, so they belong to one publication.
-/// </param>
-/// <param name="Body">The content.</param>
+/// <summary>
+/// A message in the form in which the broker gets it. The client changes the headers in <paramref name="Properties"/>,
+/// so the properties belong to one publication.
+/// </summary>
 internal sealed record Publication(
     string Exchange, string RoutingKey, BasicProperties Properties, ReadOnlyMemory<byte> Body)
 {

@@ -13,10 +13,10 @@ internal sealed class Lane : IDisposable
     private readonly SemaphoreSlim? _sharedSlots;
     private readonly int _limit;
 
-    /// <summary>Applies the options of a queue.</summary>
-    /// <param name="queue">The name of the queue.</param>
-    /// <param name="options">The options of the service.</param>
-    /// <param name="sharedSlots">The concurrency slots shared by all queues without their own limit.</param>
+    /// <summary>
+    /// Applies the options of a queue. All queues without their own concurrency limit use
+    /// <paramref name="sharedSlots"/>.
+    /// </summary>
     internal Lane(string queue, RabbitMqOptions options, SemaphoreSlim sharedSlots)
     {
         RabbitMqQueueOptions? own = options.Queues.GetValueOrDefault(queue);

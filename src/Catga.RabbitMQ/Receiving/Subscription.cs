@@ -25,11 +25,10 @@ internal sealed class Subscription
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _running;
 
-    /// <summary>Prepares a new channel.</summary>
-    /// <param name="session">The session, which ends if the broker closes the channel.</param>
-    /// <param name="channel">The channel.</param>
-    /// <param name="lane">The queue.</param>
-    /// <param name="receive">Gets each message. It must not wait for the handler.</param>
+    /// <summary>
+    /// Prepares a new channel. The session ends if the broker closes the channel. <paramref name="receive"/> gets each
+    /// message, and must not wait for the handler.
+    /// </summary>
     internal Subscription(
         BrokerSession session, IChannel channel, Lane lane, Action<Subscription, BasicDeliverEventArgs> receive)
     {

@@ -74,8 +74,7 @@ internal ref struct ByteReader(ReadOnlyMemory<byte> bytes)
 
     public byte[] Bytes() => Take(Count()).ToArray();
 
-    /// <summary>Reads a string.</summary>
-    /// <param name="maxBytes">The maximum length in UTF-8.</param>
+    /// <summary>Reads a string of at most <paramref name="maxBytes"/> bytes in UTF-8.</summary>
     public string Text(int maxBytes = int.MaxValue)
     {
         ReadOnlySpan<byte> text = Take(Count(most: maxBytes));

@@ -138,8 +138,7 @@ internal static class RecoveredClusterIdentityFactory
     {
         long now = clock.GetUtcNow().ToUnixTimeMilliseconds() * 1000;
 
-        // The node gets a new incarnation. If the old folder were started again somewhere, it would be a different
-        // member.
+        // The node gets a new incarnation. If the old folder were restarted somewhere, it would be a different member.
         MemberId self = new(
             node, new Incarnation(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));
         Founding founding = FoundingRecordPolicy.Alone(

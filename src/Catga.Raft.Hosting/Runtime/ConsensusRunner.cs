@@ -220,8 +220,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
                 HostLog.StateIsOutdated(_services.Logger, found.Acknowledged.Index.Value, found.Last.Index.Value);
                 break;
             case RaftEffect.BecameLeader(Term term):
-                // All earlier entries are applied first, so that an active leader has seen everything that is
-                // committed.
+                // All earlier entries are applied first, so that an active leader has seen all that is committed.
                 _services.Applying.Post(() => _services.EventQueue.Post(() => Announce(term)));
                 break;
             case RaftEffect.LostLeadership:

@@ -128,8 +128,7 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
         if (refusal.Reason is not (RefusalReason.InvalidChange or RefusalReason.WouldLoseQuorum))
             return;
 
-        // Waiting does not make this change possible, for example the removal of the last voter. So the request is
-        // rejected immediately.
+        // Waiting cannot make this change possible (such as removing the last voter), so it is rejected immediately.
         foreach ((RequestedMembershipChange request, PendingOperation operation) in _requests)
         {
             if (request.ChangeFor(configuration) == change)

@@ -12,8 +12,7 @@ internal sealed record NodeServices
     // A follower that is behind by less than this gets entries; otherwise it gets a snapshot.
     private const int MaxEntriesKept = 10_000;
 
-    // This is large enough that a node with an older copy of its folder almost never uses a term that already had a
-    // leader.
+    // Large enough that a node with an older copy of its folder almost never uses a term that already had a leader.
     private const int MaxTermStepAfterStart = 1000;
 
     public required RaftHostOptions Options { get; init; }

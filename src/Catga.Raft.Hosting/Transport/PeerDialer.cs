@@ -39,8 +39,7 @@ internal sealed class PeerDialer(
             }
             catch (Exception failure)
             {
-                // The dialer must continue after any exception. Otherwise the node would never connect to this peer
-                // again.
+                // The dialer must continue after any exception, or the node would never connect to this peer again.
                 TransportLog.DialingFailed(logger, failure, endpoint);
                 await PauseAsync(options.MaxBackOff, stopping).ConfigureAwait(false);
             }

@@ -55,8 +55,7 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
             return this;
         }
 
-        // Only these entries are known to match. After them, the log may contain entries of an older leader (Raft
-        // §5.3).
+        // Only these entries are known to match. Later ones in the log may be from an older leader (Raft §5.3).
         LogIndex matched = request.PreviousIndex + request.Entries.Count;
         Node.Send(from, new AppendAccepted(Node.Term, request.Round, Node.Promise, matched));
         Node.CommitTo(LogIndex.Min(request.CommitIndex, matched));

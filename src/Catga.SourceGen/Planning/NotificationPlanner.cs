@@ -35,8 +35,7 @@ internal static class NotificationPlanner
             .ToEquatableArray();
     }
 
-    // A class that handles a notification and also its base type runs only once, as a handler of the most specific
-    // type.
+    // A class that handles a notification and its base type runs only once, as a handler of the most specific type.
     private static IEnumerable<NotificationHandlerModel> ApplicableHandlers(
         NotificationHandlerModel sample, IEnumerable<NotificationHandlerModel> handlers) =>
         handlers

@@ -42,8 +42,7 @@ internal static class GenericBehaviorCloser
         return null;
     }
 
-    // The pattern is a type argument of the interface that the behavior implements: TRequest, List<TItem>, Order[] or
-    // Order.
+    // The pattern is a type argument of the behavior's interface: TRequest, List<TItem>, Order[] or Order.
     private static bool Unify(
         ITypeSymbol pattern, ITypeSymbol type, Dictionary<ITypeParameterSymbol, ITypeSymbol> found) =>
         pattern switch

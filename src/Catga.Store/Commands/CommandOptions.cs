@@ -7,9 +7,7 @@ internal sealed class CommandOptions
 
     public string? this[string name] => _values.GetValueOrDefault(name);
 
-    /// <summary>Reads the options.</summary>
-    /// <param name="arguments">The arguments after the command.</param>
-    /// <param name="names">The options that the command has.</param>
+    /// <summary>Reads the options with these names from the arguments after the command.</summary>
     public static CatgaResult<CommandOptions> Read(string[] arguments, params string[] names)
     {
         CommandOptions options = new();

@@ -1,8 +1,6 @@
 namespace Catga.Store.Commands;
 
-/// <summary>How a command ended.</summary>
-/// <param name="ExitCode">The exit code of the process.</param>
-/// <param name="Lines">What the operator reads.</param>
+/// <summary>How a command ended: the exit code of the process, and the lines for the operator.</summary>
 internal sealed record CommandResult(int ExitCode, IEnumerable<string> Lines)
 {
     public const int Succeeded = 0;

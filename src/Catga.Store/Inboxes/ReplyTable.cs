@@ -25,10 +25,10 @@ internal sealed class ReplyTable(StoreTable replies, StoreTable order, bool trac
     // The record with this key contains the log index of the last reply that was removed. Replies have longer keys.
     private static ReadOnlySpan<byte> RemovalKey => [];
 
-    /// <summary>Finds the reply to a message of a client or of a consumer of the outbox.</summary>
-    /// <param name="key">The message and its caller.</param>
-    /// <param name="state">The state.</param>
-    /// <param name="time">The time of the leader, in ticks.</param>
+    /// <summary>
+    /// Finds the reply to a message of a client or of a consumer of the outbox. <paramref name="key"/> identifies the
+    /// message and its caller. <paramref name="time"/> is the leader's time, in ticks.
+    /// </summary>
     internal static StoredReply? FindHandled(byte[] key, StoreState state, long time) =>
         Clients.Find(key, state, time) ?? Consumers.Find(key, state, time);
 
@@ -56,8 +56,7 @@ internal sealed class ReplyTable(StoreTable replies, StoreTable order, bool trac
         }
     }
 
-    /// <summary>Removes one expired reply.</summary>
-    /// <returns>False if there is none.</returns>
+    /// <summary>Removes one expired reply; false if there is none.</summary>
     internal static bool RemoveOneExpired(StoreStateBuilder update) =>
         Clients.RemoveOldest(update, onlyIfExpired: true)
         || Consumers.RemoveOldest(update, onlyIfExpired: true)

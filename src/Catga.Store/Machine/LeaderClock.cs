@@ -20,9 +20,7 @@ internal sealed class LeaderClock(ClusterTime cluster, TimeProvider clock, ILogg
     private DateTimeOffset _start;
     private long _startTimestamp;
 
-    /// <summary>Gets the current time, in ticks.</summary>
-    /// <param name="term">The term of the leader.</param>
-    /// <param name="applied">The state of this node.</param>
+    /// <summary>Gets the current time in ticks, given the leader's term and the state of this node.</summary>
     internal long GetTime(long term, StoreCounters applied)
     {
         lock (_lock)

@@ -38,13 +38,11 @@ internal sealed class StoreLogClient(
     /// <summary>Returns the reason why this node cannot write to the log; null if it is the leader.</summary>
     internal CatgaError? FindRefusal() => host.Leadership is null ? CreateLeaderError() : null;
 
-    /// <summary>Writes a command to the log and waits until this node has applied it.</summary>
+    /// <summary>
+    /// Writes a command to the log and waits until this node has applied it. If the wait is canceled when the command
+    /// is already in the log, the result is an unknown outcome and not an exception.
+    /// </summary>
     /// <typeparam name="TAnswer">The type of the result of <see cref="StoreCommand.Apply"/>.</typeparam>
-    /// <param name="command">The command.</param>
-    /// <param name="cancellationToken">
-    /// Ends the wait. If the command is already in the log, the result is an unknown outcome and not an exception.
-    /// </param>
-    /// <returns>The result, or an error.</returns>
     internal ValueTask<CatgaResult<TAnswer>> ProposeAsync<TAnswer>(
         StoreCommand command, CancellationToken cancellationToken) =>
         ProposeAsync<TAnswer>(command, running: null, cancellationToken);

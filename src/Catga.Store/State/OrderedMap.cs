@@ -4,11 +4,10 @@ namespace Catga.Store.State;
 
 /// <summary>
 /// Records in the order of their keys. A map never changes: <see cref="Put"/> and <see cref="Remove"/> return a new
-/// map, which shares most of its memory with the old one.
+/// map, which shares most of its memory with the old one. <paramref name="cost"/> is the memory that the records
+/// use, in bytes.
 /// </summary>
 /// <remarks>An <c>ImmutableSortedDictionary</c> cannot begin in the middle, as <see cref="Range"/> does.</remarks>
-/// <param name="records">The records, sorted by their keys.</param>
-/// <param name="cost">How much memory the records use, in bytes.</param>
 internal sealed class OrderedMap(ImmutableList<StoredRecord> records, long cost)
 {
     internal static OrderedMap Empty { get; } = new([], cost: 0);

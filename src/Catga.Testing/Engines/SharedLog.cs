@@ -82,8 +82,7 @@ internal sealed class SharedLog
         }
     }
 
-    /// <summary>Applies the entries that a node does not have yet.</summary>
-    /// <returns>The result of the last one.</returns>
+    /// <summary>Applies the entries that a node does not have yet, and returns the result of the last one.</summary>
     public object? CatchUp(FakeNode node)
     {
         lock (_lock)

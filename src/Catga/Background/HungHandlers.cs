@@ -8,11 +8,10 @@ internal sealed class HungHandlers(
 {
     private static readonly TimeSpan HangThreshold = TimeSpan.FromSeconds(5);
 
-    /// <summary>Monitors a handler until the returned object is disposed.</summary>
-    /// <param name="handler">The class of the handler.</param>
-    /// <param name="id">The id of its run or its message.</param>
-    /// <param name="whenHung">Called if the handler hangs.</param>
-    /// <param name="cancellationToken">The token of the handler.</param>
+    /// <summary>
+    /// Monitors a handler until the returned object is disposed, and calls <paramref name="whenHung"/> if it hangs. The
+    /// ID is that of its run or its message, and the token is the handler's own.
+    /// </summary>
     internal IDisposable Watch(Type handler, Guid id, Action? whenHung, CancellationToken cancellationToken)
     {
         TaskCompletionSource ended = new();

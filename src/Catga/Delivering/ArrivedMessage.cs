@@ -3,10 +3,7 @@ using Catga.Messaging;
 
 namespace Catga.Delivering;
 
-/// <summary>A message that is about to be handled.</summary>
-/// <param name="Envelope">The message as it has arrived.</param>
-/// <param name="Delivery">Where it comes from.</param>
-/// <param name="Headers">The headers to propagate.</param>
+/// <summary>A message that is about to be handled, with its origin and the headers to propagate.</summary>
 internal record ArrivedMessage(
     MessageEnvelope Envelope, MessageDelivery Delivery, IReadOnlyDictionary<string, string> Headers)
 {

@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Delivering;
 
 /// <summary>Runs an event handler with its key lock, its transaction and its outbox.</summary>
-/// <param name="scope">The services of the handler.</param>
 internal sealed class EventHandlerPipeline(IServiceProvider scope) : IKeyLockedHandlerRunner
 {
     public async ValueTask RunAsync(

@@ -45,11 +45,10 @@ internal sealed class EventTargetResolver(
         return end > 0 ? Array.Find(Of(name[..end]), target => target.IsSeparate && target.Name == name) : null;
     }
 
-    /// <summary>Lists an event's handlers in order.</summary>
-    /// <param name="eventType">The event.</param>
-    /// <param name="isForEachNode">
-    /// Whether each node gets the event. A transaction, which takes effect once, is then never the default.
-    /// </param>
+    /// <summary>
+    /// Lists an event's handlers in order. If each node gets the event, a transaction is never the default, because it
+    /// takes effect only once.
+    /// </summary>
     internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
         (eventType, !isForEachNode && (defaults.EventsGetTransactions || eventType.IsAssignableTo(typeof(IRunFailed)))),
         static (key, self) => self.Plan(key.Item1, key.Item2), this);

@@ -81,8 +81,7 @@ internal sealed class RouteBinder
         };
     }
 
-    // A class that handles a notification and also its base type runs only once, as a handler of the most specific
-    // type.
+    // A class that handles a notification and its base type runs only once, as a handler of the most specific type.
     private IEnumerable<NotificationSubscription> SubscriptionsTo(NotificationRoute route)
     {
         IEnumerable<NotificationRoute> routes = _catalog.Routes

@@ -116,11 +116,10 @@ internal sealed class RouteCatalog(IServiceCollection services)
     }
 
     /// <summary>
-    /// Lists all behaviors of a request in the order in which they run. If none was added at run time, the result is
-    /// the array of the route itself.
+    /// Lists all behaviors of a request in the order in which they run. If none was added at run time, the result
+    /// is the array of the route itself. <paramref name="declaredOnly"/> omits the behaviors that Catga adds
+    /// because of the others.
     /// </summary>
-    /// <param name="route">The request.</param>
-    /// <param name="declaredOnly">Whether to omit the behaviors that Catga adds because of the others.</param>
     internal BehaviorPart[] BehaviorsOf(HandlerRoute route, bool declaredOnly = false)
     {
         if (_runTimeBehaviors.Count == 0)
@@ -133,8 +132,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
         return all.Length == route.Behaviors.Length ? route.Behaviors : all;
     }
 
-    // The descriptors are created here, because each generic method that creates one would have to be JIT-compiled at
-    // startup.
+    // The descriptors are created here, because each generic method that created one would be JIT-compiled at startup.
     private void RegisterMediator()
     {
         services.Add(new ServiceDescriptor(typeof(RouteCatalog), this));

@@ -82,13 +82,10 @@ internal sealed class CommandExecutor(
     }
 
     /// <summary>
-    /// Runs a command whose sender has a scope already, and gets the exceptions of the handler. The handler is
-    /// canceled if this node stops leading or owning the key, and a hand-over waits for it.
+    /// Runs a command whose sender has a scope already, and gets the exceptions of the handler. The handler is canceled
+    /// if this node stops leading or owning the key, and a hand-over waits for it. <paramref name="state"/> is the
+    /// first argument of <paramref name="handler"/>.
     /// </summary>
-    /// <param name="command">The command.</param>
-    /// <param name="handler">Calls the handler.</param>
-    /// <param name="state">The first argument of <paramref name="handler"/>.</param>
-    /// <param name="cancellationToken">Cancelled when the sender no longer waits.</param>
     internal async ValueTask<CommandOutcome<T>> RunAsync<TState, T>(
         RunningCommand command,
         Func<TState, CancellationToken, ValueTask<CatgaResult<T>>> handler,

@@ -86,8 +86,7 @@ internal sealed class RunningCommand(
         }
     }
 
-    /// <summary>Leaves the command to the next leader.</summary>
-    /// <returns>The error that the transaction returns.</returns>
+    /// <summary>Leaves the command to the next leader, and returns the error for the transaction.</summary>
     public CatgaError Withdraw()
     {
         IsWithdrawn = true;

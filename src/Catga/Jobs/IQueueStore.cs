@@ -77,10 +77,7 @@ internal enum RunStage
     Kept = 7,
 }
 
-/// <summary>A query for the runs of one queue and one stage.</summary>
-/// <param name="Queue">The name of the queue.</param>
-/// <param name="Stage">The stage.</param>
-/// <param name="Max">The maximum number of runs.</param>
+/// <summary>A query for at most <paramref name="Max"/> runs of one queue and one stage.</summary>
 internal sealed record RunQuery(string Queue, RunStage Stage, int Max)
 {
     /// <summary>The stages that <see cref="IQueueStore.PeekAsync"/> checks.</summary>

@@ -14,11 +14,11 @@ internal interface IRunStore : IJobStore
     /// <summary>The records of handlers; null if the store cannot keep them.</summary>
     IHandlerStore? Handlers { get; }
 
-    /// <summary>Makes a call of the scheduler in the transaction that the application has begun, if any.</summary>
-    /// <param name="scope">The services of the caller; null if it has no scope.</param>
-    /// <param name="kind">What the call does.</param>
-    /// <param name="call">Uses this store.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting.</param>
+    /// <summary>
+    /// Makes a call of the scheduler in the transaction that the application has begun, if any.
+    /// <paramref name="scope"/> has the caller's services, or is null if the caller has no scope.
+    /// <paramref name="call"/> uses this store.
+    /// </summary>
     ValueTask<T> RunForCallerAsync<T>(
         IServiceProvider? scope, SchedulerCallKind kind, Func<ValueTask<T>> call,
         CancellationToken cancellationToken) =>
@@ -66,13 +66,10 @@ internal enum SchedulerCallKind
     Change,
 }
 
-/// <summary>The number of runs with the same queue, state and flags.</summary>
-/// <param name="Queue">The name of the queue; empty for the scheduler.</param>
-/// <param name="State">Their state.</param>
-/// <param name="IsRetried">Whether they wait after a failure.</param>
-/// <param name="IsBlocked">Whether they wait for their key.</param>
-/// <param name="IsDue">Whether they are due.</param>
-/// <param name="Count">How many there are.</param>
+/// <summary>
+/// The number of runs with the same queue, state and flags. The queue is empty for the scheduler. Retried runs wait
+/// after a failure, and blocked runs wait for their key.
+/// </summary>
 internal sealed record RunCount(string Queue, JobRunState State, bool IsRetried, bool IsBlocked, bool IsDue, long Count)
 {
     internal static readonly IReadOnlyList<JobRunState> States =

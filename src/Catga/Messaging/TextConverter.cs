@@ -8,9 +8,6 @@ namespace Catga.Messaging;
 /// Without a converter, System.Text.Json writes an object from which it restores nothing. Older versions of the library
 /// did that. They can still read this object, and this converter can read theirs. The result is then the default value.
 /// </remarks>
-/// <typeparam name="T">The type of the value.</typeparam>
-/// <param name="write">Writes the value as text.</param>
-/// <param name="parse">Reads the text.</param>
 internal sealed class TextConverter<T>(Func<T, string> write, Func<string, T> parse) : JsonConverter<T>
     where T : notnull
 {

@@ -1,11 +1,9 @@
 namespace Catga.Outbox;
 
-/// <summary>Fetches the messages behind a backlog, while that fills the queue of the relay.</summary>
-/// <param name="store">The store.</param>
-/// <param name="queue">Gets the messages.</param>
-/// <param name="token">The fencing token of the relay.</param>
-/// <param name="options">The options of the relay.</param>
-/// <param name="clock">Measures real time, because a test that stops the clock must get its messages too.</param>
+/// <summary>
+/// Fetches the messages behind a backlog, while that fills the queue of the relay. <paramref name="token"/> is the
+/// relay's fencing token. The clock measures real time, because a test that stops the clock must get its messages too.
+/// </summary>
 internal sealed class RelayLookAhead(
     IFairOutbox store, RelayQueue queue, FencingToken token, OutboxRelayOptions options, TimeProvider clock)
 {

@@ -5,14 +5,9 @@ namespace Catga.Outbox;
 
 /// <summary>
 /// Moves messages from a store to a queue that publishes them, and tells the store the outcomes. A slow message delays
-/// only those with the same key, and a backlog only those with the same key or the same lane.
+/// only those with the same key, and a backlog only those with the same key or the same lane. <paramref name="token"/>
+/// is the relay's fencing token. <paramref name="progress"/> is null if the relay is not monitored.
 /// </summary>
-/// <param name="store">The store.</param>
-/// <param name="queue">Publishes the messages.</param>
-/// <param name="token">The fencing token of the relay.</param>
-/// <param name="options">The options of the relay.</param>
-/// <param name="clock">Measures the delays.</param>
-/// <param name="progress">Tracks the relay's progress; null if it is not monitored.</param>
 internal sealed class RelayLoop(
     IOutboxStore store,
     RelayQueue queue,

@@ -102,8 +102,7 @@ internal sealed class DiskFiles : IFileSystem
         _lockHandle.Dispose();
     }
 
-    // The name of each new folder must be made durable in its parent. Otherwise a power failure could remove it with
-    // its content.
+    // Each new folder's name must be made durable in its parent, or a power failure could remove it with its content.
     private static void MakeFolder(string folder)
     {
         if (Directory.Exists(folder))

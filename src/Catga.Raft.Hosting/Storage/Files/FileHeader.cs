@@ -34,12 +34,10 @@ internal static class FileHeader
         return header;
     }
 
-    /// <summary>Reads and checks the header of a file.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="type">The expected type.</param>
-    /// <param name="name">The name of this type in messages, such as "backup".</param>
-    /// <param name="length">The length of the header, after which the content begins.</param>
-    /// <returns>The fields.</returns>
+    /// <summary>
+    /// Checks the header of a file, and returns its fields. <paramref name="name"/> is the expected type's name in
+    /// messages, such as "backup". The content begins after the <paramref name="length"/> bytes of the header.
+    /// </summary>
     public static ByteReader Read(IFile file, ReadOnlySpan<byte> type, string name, out int length)
     {
         byte[] header = new byte[FixedBytes];

@@ -74,11 +74,10 @@ public sealed class ClusterGate
     internal static bool IsReturned(CatgaError? error, Guid commandId) =>
         error?.Details?.GetValueOrDefault(ReturnedCommand) is [var id] && id == commandId.ToString();
 
-    /// <summary>Passes a request on if it was admitted before. Otherwise, the leader has to handle it.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="next">The rest of the chain.</param>
-    /// <param name="canForward">Whether another node can handle the request if this one does not lead.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
+    /// <summary>
+    /// Passes a request on if it was admitted before. Otherwise, the leader has to handle it.
+    /// <paramref name="canForward"/> says whether another node can handle the request if this one does not lead.
+    /// </summary>
     internal ValueTask<CatgaResult<TResponse>> HandleAsync<TRequest, TResponse, TNext>(
         TRequest request, TNext next, bool canForward, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>

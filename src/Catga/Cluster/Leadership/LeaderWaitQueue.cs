@@ -7,9 +7,7 @@ internal sealed class LeaderWaitQueue(IClusterCoordinator coordinator, int capac
 {
     private int _waiting;
 
-    /// <summary>Waits until a leader is known.</summary>
-    /// <param name="timeout">How long the request may wait.</param>
-    /// <param name="cancellationToken">Cancelled when the caller no longer waits.</param>
+    /// <summary>Waits at most <paramref name="timeout"/> until a leader is known.</summary>
     /// <returns>
     /// A status that identifies the leader; null after a timeout, or if too many requests are already waiting.
     /// </returns>
