@@ -67,8 +67,7 @@ public static class EndpointConventionExtensions
     /// <returns>A builder to customize the endpoint.</returns>
     public static RouteHandlerBuilder Accepts<TBody>(
         this IEndpointConventionBuilder builder, string contentType, params string[] additionalContentTypes)
-        where TBody : notnull =>
-        builder.Accepts(typeof(TBody), isOptional: false, contentType, additionalContentTypes);
+        where TBody : notnull => builder.Accepts(typeof(TBody), isOptional: false, contentType, additionalContentTypes);
 
     /// <inheritdoc cref="Accepts(IEndpointConventionBuilder, Type, bool, string, string[])"/>
     public static RouteHandlerBuilder Accepts<TBody>(

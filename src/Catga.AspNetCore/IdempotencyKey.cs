@@ -57,8 +57,7 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IBindAsync
         if (values is not [{ Length: <= MaxLength } key] || string.IsNullOrWhiteSpace(key)
             || !key.All(letter => letter is >= ' ' and <= '~'))
         {
-            return Refuse(
-                header, $"must appear once, have 1 to {MaxLength} ASCII characters, and not be blank");
+            return Refuse(header, $"must appear once, have 1 to {MaxLength} ASCII characters, and not be blank");
         }
 
         if (!Guid.TryParseExact(key, "D", out Guid id))

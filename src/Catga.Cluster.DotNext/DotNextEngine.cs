@@ -188,8 +188,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         {
             while (true)
             {
-                CancellationToken elected =
-                    await _raft.WaitForLeadershipAsync(cancellationToken).ConfigureAwait(false);
+                CancellationToken elected = await _raft.WaitForLeadershipAsync(cancellationToken).ConfigureAwait(false);
 
                 // Either the term belongs to this election, or the "elected" token is already canceled.
                 await HoldAsync(Volatile.Read(ref _leader).Term, elected).ConfigureAwait(false);

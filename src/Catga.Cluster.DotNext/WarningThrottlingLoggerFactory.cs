@@ -38,8 +38,7 @@ internal sealed class WarningThrottlingLoggerFactory(IServiceProvider services) 
     private sealed class Logger(ILogger inner, LogThrottle throttle) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull =>
-            inner.BeginScope(state);
+            where TState : notnull => inner.BeginScope(state);
 
         public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);
 

@@ -50,8 +50,7 @@ public sealed class MembershipClient : IDisposable
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The members, or an error that explains why the node did not respond.</returns>
     public ValueTask<CatgaResult<IReadOnlyList<ClusterMember>>> GetMembersAsync(
-        CancellationToken cancellationToken = default) =>
-        SendAsync(new ListMembers(), cancellationToken);
+        CancellationToken cancellationToken = default) => SendAsync(new ListMembers(), cancellationToken);
 
     /// <summary>Gets the node's status. The request times out after three seconds.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>

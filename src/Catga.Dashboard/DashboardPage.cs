@@ -42,8 +42,7 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
             ".svg" => "image/svg+xml",
             _ => null,
         };
-        using Stream? file =
-            type is null ? null : typeof(DashboardPage).Assembly.GetManifestResourceStream(name);
+        using Stream? file = type is null ? null : typeof(DashboardPage).Assembly.GetManifestResourceStream(name);
         if (file is null)
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;

@@ -43,8 +43,7 @@ public interface IJobScheduler
     ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
         IEnumerable<IRequest<TResponse>> commands,
         IEnumerable<Guid>? ids = null,
-        CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Sends a command at the specified time.</summary>
     /// <remarks>
@@ -82,8 +81,7 @@ public interface IJobScheduler
     /// <returns>The response; the error of the last attempt; or one of the <see cref="RunErrorCodes"/>.</returns>
     /// <exception cref="System.Text.Json.JsonException">The stored JSON cannot be read as this type.</exception>
     ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
-        Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        Guid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Waits until a run has ended, including all its retries, and then reads its result.</summary>
     /// <typeparam name="TResponse">The response type of the command.</typeparam>
@@ -92,8 +90,7 @@ public interface IJobScheduler
     /// <returns>The same as <see cref="GetResultAsync"/>, but never <see cref="RunErrorCodes.Pending"/>.</returns>
     /// <exception cref="InvalidOperationException">The caller is in a transaction.</exception>
     ValueTask<CatgaResult<TResponse>> WaitForResultAsync<TResponse>(
-        Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        Guid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Sets a named timer, which sends a command at the specified time. An existing timer is moved.</summary>
     /// <remarks>
@@ -113,8 +110,7 @@ public interface IJobScheduler
         string name,
         IRequest<TResponse> command,
         DateTimeOffset time,
-        CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Cancels a timer that <see cref="SetTimerAsync"/> has set.</summary>
     /// <param name="owner">Identifies what the timer belongs to.</param>
@@ -125,8 +121,7 @@ public interface IJobScheduler
     /// <see cref="TryCancelTimerAsync"/>.
     /// </returns>
     ValueTask<CatgaResult<Unit>> CancelTimerAsync(
-        string owner, string name, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        string owner, string name, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Cancels a timer unless it has fired, and reports whether the cancellation was in time.</summary>
     /// <remarks>
@@ -141,8 +136,7 @@ public interface IJobScheduler
     /// canceled, or does not exist.
     /// </returns>
     ValueTask<CatgaResult<bool>> TryCancelTimerAsync(
-        string owner, string name, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        string owner, string name, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Creates or updates a job at run time.</summary>
     /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
@@ -237,8 +231,7 @@ public interface IJobScheduler
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs: oldest first in a search for waiting or running runs, otherwise newest first.</returns>
     ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindRunsAsync(
-        RunSearch search, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        RunSearch search, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     /// <summary>Makes a delayed run due now. Also ends a backoff, or retries a failed run.</summary>
     /// <remarks>The run still waits for its key, and for the concurrency limit of its queue.</remarks>

@@ -46,7 +46,5 @@ public interface IStoreReader
 /// <typeparam name="T">The type of the value.</typeparam>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
-/// <param name="Version">
-/// The log index of the last change; 0 if the current transaction has written the entry.
-/// </param>
+/// <param name="Version">The log index of the last change; 0 if the current transaction has written the entry.</param>
 public sealed record StoreEntry<T>(string Key, T Value, long Version);

@@ -25,8 +25,7 @@ public abstract class ReadBehavior<TRequest, TResponse> : IPipelineBehavior<TReq
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        CatgaResult<IStoreReader> state =
-            await _store.ReadAsync(_consistency, cancellationToken).ConfigureAwait(false);
+        CatgaResult<IStoreReader> state = await _store.ReadAsync(_consistency, cancellationToken).ConfigureAwait(false);
         if (!state.TryGetValue(out IStoreReader? reader, out CatgaError? error))
             return error;
 

@@ -44,8 +44,7 @@ internal sealed class StoreGauges(StoreLogClient log, IOptions<StoreOptions> opt
     public void Dispose() => _meter?.Dispose();
 
     private Measurement<T> Measure<T>(T value)
-        where T : struct =>
-        new(value, new KeyValuePair<string, object?>(ClusterTelemetry.Node, log.Status.Node.Value));
+        where T : struct => new(value, new KeyValuePair<string, object?>(ClusterTelemetry.Node, log.Status.Node.Value));
 }
 
 /// <summary>

@@ -97,8 +97,7 @@ public static class StoreRegistrationExtensions
             static provider => provider.GetRequiredService<HandlerTransactions>());
         services.TryAddSingleton<IRecordsReplies>(
             static provider => provider.GetRequiredService<HandlerTransactions>());
-        services.TryAddSingleton<IAttemptRunner>(
-            static provider => provider.GetRequiredService<HandlerTransactions>());
+        services.TryAddSingleton<IAttemptRunner>(static provider => provider.GetRequiredService<HandlerTransactions>());
         AttemptBehavior.AddTo(RouteCatalog.Of(services));
     }
 

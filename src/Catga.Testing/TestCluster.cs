@@ -139,8 +139,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// The keys are still moving, or the store rejects their fencing tokens.
     /// </exception>
     public Task<IReadOnlyDictionary<string, TestNode>> SpreadKeysAsync<TTask>(TimeSpan? timeout = null)
-        where TTask : IKeyedTask =>
-        new KeyAssignmentWaiter(this, typeof(TTask)).RunAsync(timeout ?? DefaultTimeout);
+        where TTask : IKeyedTask => new KeyAssignmentWaiter(this, typeof(TTask)).RunAsync(timeout ?? DefaultTimeout);
 
     /// <summary>
     /// Kills the leader after it handles the next command of the given type. The changes are committed, but the

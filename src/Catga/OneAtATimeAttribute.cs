@@ -40,6 +40,5 @@ public sealed class OneAtATimeBehavior<TRequest, TResponse>(IServiceProvider ser
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse> =>
-        _locks.RunAsync(
-            _key, request!, typeof(TRequest), token => next.InvokeAsync(request, token), cancellationToken);
+        _locks.RunAsync(_key, request!, typeof(TRequest), token => next.InvokeAsync(request, token), cancellationToken);
 }

@@ -81,8 +81,7 @@ internal sealed class TextValueParser
         IsList && text.Contains(',') && IsFlags(Single) ? Ambiguity.Slight : AmbiguousText.AmbiguityOf(text, value);
 
     // Split records the positions of all commas, even with a limit. Text that keeps its commas is rejected later.
-    private static string[] Divide(string text) =>
-        text.AsSpan().Count(',') < MaxItemsInText ? text.Split(',') : [text];
+    private static string[] Divide(string text) => text.AsSpan().Count(',') < MaxItemsInText ? text.Split(',') : [text];
 
     private bool HasEmptyValue() => IsText || (Single != typeof(Uri) && _parse("", out _));
 

@@ -39,8 +39,7 @@ internal sealed class NodeLease(
     }
 
     /// <summary>Renews the lease to show that this node is running.</summary>
-    public Task RenewAsync(CancellationToken cancellationToken) =>
-        WriteAsync(_record, _record!, cancellationToken);
+    public Task RenewAsync(CancellationToken cancellationToken) => WriteAsync(_record, _record!, cancellationToken);
 
     /// <summary>Deletes the lease, so that the other nodes know that this one is stopping.</summary>
     public async Task RemoveAsync(CancellationToken cancellationToken)

@@ -79,8 +79,7 @@ public static class ClusterRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         AddConfiguration(services, configure);
         services.AddCommandExecutor();
-        services.TryAddSingleton(
-            static provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()));
+        services.TryAddSingleton(static provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()));
         services.TryAddSingleton(static provider => new HandlingNodes(provider.GetRequiredService<CommandScope>()));
         services.TryAddSingleton<ThreadPoolWatch>();
         services.TryAddSingleton<OwnLeadershipTracker>();

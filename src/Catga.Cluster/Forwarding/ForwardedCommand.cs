@@ -6,9 +6,7 @@ using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding;
 
-/// <summary>
-/// A command that one node sends to another. The body of a request is a JSON array of these.
-/// </summary>
+/// <summary>A command that one node sends to another. The body of a request is a JSON array of these.</summary>
 /// <remarks>
 /// Treat a shared instance as immutable. The properties are not init-only, because the serializer would then box each
 /// value and collect it in an array.

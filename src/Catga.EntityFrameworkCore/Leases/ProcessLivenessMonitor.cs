@@ -148,8 +148,7 @@ internal sealed class ProcessLivenessMonitor(
             // If the process only timed out, its leases have not been renewed for just as long, and have expired.
             if (hasEnded)
             {
-                (string, object?)[] held =
-                    [(nameof(FenceRow.Resource), row.Work), (nameof(FenceRow.Token), row.Token)];
+                (string, object?)[] held = [(nameof(FenceRow.Resource), row.Work), (nameof(FenceRow.Token), row.Token)];
                 await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
                     .ConfigureAwait(false);
                 leases.GetValueOrDefault(row.Work)?.RecordFreed();

@@ -91,8 +91,7 @@ internal sealed class OutboxPoller(
 
     private static async Task<FencingToken?> FindTokenAsync(DbContext context, CancellationToken cancellationToken)
     {
-        long? newest =
-            await FenceTable.FindAsync(context, FenceName.Outbox, cancellationToken).ConfigureAwait(false);
+        long? newest = await FenceTable.FindAsync(context, FenceName.Outbox, cancellationToken).ConfigureAwait(false);
         return newest is null ? null : new FencingToken(newest.Value);
     }
 

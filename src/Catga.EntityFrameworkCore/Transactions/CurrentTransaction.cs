@@ -11,8 +11,7 @@ internal sealed class CurrentTransaction(CommandScope commands)
         commands.Context.Transaction is UnitOfWork { State: not UnitOfWorkState.Ended } work ? work : null;
 
     /// <summary>Makes a transaction the current one until the caller's async method returns.</summary>
-    internal void Enter(UnitOfWork running) =>
-        commands.Context = commands.Context with { Transaction = running };
+    internal void Enter(UnitOfWork running) => commands.Context = commands.Context with { Transaction = running };
 
     /// <summary>Lets the caller work outside the transaction until its async method returns.</summary>
     internal void Leave() => commands.Context = commands.Context with { Transaction = null };

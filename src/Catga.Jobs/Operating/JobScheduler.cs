@@ -70,8 +70,7 @@ internal sealed class JobScheduler(
         IRequest<TResponse> command,
         DateTimeOffset time,
         Guid? id = null,
-        CancellationToken cancellationToken = default) =>
-        AddAsync(command, time, id, cancellationToken);
+        CancellationToken cancellationToken = default) => AddAsync(command, time, id, cancellationToken);
 
     public async ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
         Guid id, CancellationToken cancellationToken = default) =>

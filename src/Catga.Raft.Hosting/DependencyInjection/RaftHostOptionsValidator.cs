@@ -137,8 +137,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
         }
 
         if (problem is not null)
-            yield return Sentence(
-                nameof(options.PersistentStatePath), path, $"a writable folder: {problem}");
+            yield return Sentence(nameof(options.PersistentStatePath), path, $"a writable folder: {problem}");
     }
 
     private static bool IsEndpoint(Uri endpoint) =>

@@ -68,9 +68,7 @@ internal static class FoundingRecordPolicy
             ? founding.Start
             : new SnapshotPoint(LogIndex.Zero, Term.Zero, ClusterConfiguration.Empty);
 
-    /// <summary>
-    /// Starts the log at a number made from the current time, which is above all earlier entries.
-    /// </summary>
+    /// <summary>Starts the log at a number made from the current time, which is above all earlier entries.</summary>
     private static SnapshotPoint StartBehind(
         long now, (LogIndex Index, Term Term) last, ClusterConfiguration configuration)
     {

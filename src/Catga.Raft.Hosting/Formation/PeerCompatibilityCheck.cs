@@ -37,8 +37,7 @@ internal static class PeerCompatibilityCheck
             : $"{self.Self.Node} is configured with the members {List(self)}; {peer.Self.Node} with {List(peer)}.";
     }
 
-    private static string? OfLevels(PeerHello self, PeerHello peer) =>
-        TooOld(self, peer) ?? TooOld(peer, self);
+    private static string? OfLevels(PeerHello self, PeerHello peer) => TooOld(self, peer) ?? TooOld(peer, self);
 
     private static string? TooOld(PeerHello one, PeerHello other) =>
         one.SupportedFeatureLevel < other.CommittedFeatureLevel

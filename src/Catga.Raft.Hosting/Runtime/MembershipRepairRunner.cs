@@ -19,9 +19,7 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
         [.. _requests.Select(waiting => waiting.Request).OfType<RequestedMembershipChange.Add>()
             .Select(add => add.Endpoint)];
 
-    /// <summary>
-    /// Returns true if the node has become or stopped being the leader since the last update.
-    /// </summary>
+    /// <summary>Returns true if the node has become or stopped being the leader since the last update.</summary>
     public bool HasRoleChanged(ConsensusRunner consensus) => consensus.Status.Role == RaftRole.Leader != _wasLeader;
 
     /// <summary>Proposes the next change if this node is the leader; otherwise rejects pending requests.</summary>

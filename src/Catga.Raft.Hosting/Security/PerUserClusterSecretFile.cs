@@ -136,9 +136,7 @@ internal static class DefaultSecret
 {
     /// <summary>Returns the secret of the current user if the node listens on a loopback address only.</summary>
     /// <returns>Null if other machines can reach the node, or if certificates identify the nodes.</returns>
-    /// <exception cref="Storage.NodeStorageException">
-    /// The secret cannot be stored or read safely.
-    /// </exception>
+    /// <exception cref="Storage.NodeStorageException">The secret cannot be stored or read safely.</exception>
     public static string? Find(Uri? local, PeerTlsOptions tls) =>
         local is { IsAbsoluteUri: true } && Loopback.Covers(local.Host) && !IsReplacedByTls(local, tls)
             ? PerUserClusterSecretFile.ReadOrCreate(PerUserClusterSecretFile.DefaultFolder)

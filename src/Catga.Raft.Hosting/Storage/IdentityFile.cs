@@ -39,8 +39,7 @@ internal static class IdentityFile
         try
         {
             ByteReader fields = FileHeader.Read(file, Type, "node's identity", out _);
-            return new StoredIdentity(
-                fields.Member(), fields.Unsigned(), fields.Flag() ? fields.Founding() : null);
+            return new StoredIdentity(fields.Member(), fields.Unsigned(), fields.Flag() ? fields.Founding() : null);
         }
         catch (InvalidDataException exception)
         {

@@ -229,8 +229,7 @@ internal sealed class NodeStorage : IRaftStorage
         return IsFileError(exception);
     }
 
-    private static bool IsFileError(Exception exception) =>
-        exception is IOException or UnauthorizedAccessException;
+    private static bool IsFileError(Exception exception) => exception is IOException or UnauthorizedAccessException;
 
     private static NodeStorageException AccessFailed(string folder, Exception exception) => new(
         $"The node's state in {folder} cannot be read or written: {exception.Message} The node is stopping and does "

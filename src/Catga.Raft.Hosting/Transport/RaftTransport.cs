@@ -111,8 +111,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
 
     /// <summary>Accepts the connection of a node, and returns when it ends.</summary>
     internal Task ServeAsync(Stream stream, Action abort, CancellationToken cancellationToken) =>
-        OpenAndRunAsync(
-            (self, inTime) => _opening.AcceptAsync(stream, self, inTime), abort, cancellationToken);
+        OpenAndRunAsync((self, inTime) => _opening.AcceptAsync(stream, self, inTime), abort, cancellationToken);
 
     /// <summary>Logs why no connection could be opened, unless the same reason was logged recently.</summary>
     internal void LogFailure(string peer, PeerConnectionException refusal)

@@ -101,8 +101,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     }
 
     /// <summary>Returns a configuration with the same members and another feature level.</summary>
-    internal ClusterConfiguration At(int featureLevel) =>
-        new(_voters, _learners, AddressesByNode(), featureLevel);
+    internal ClusterConfiguration At(int featureLevel) => new(_voters, _learners, AddressesByNode(), featureLevel);
 
     /// <inheritdoc/>
     public override string ToString() =>

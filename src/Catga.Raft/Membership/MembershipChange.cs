@@ -44,8 +44,7 @@ public abstract record MembershipChange
     public sealed record Remove(MemberId Member) : MembershipChange
     {
         internal override ClusterConfiguration ApplyTo(ClusterConfiguration configuration) =>
-            configuration.With(
-                Without(configuration.Voters, Member), Without(configuration.Learners, Member));
+            configuration.With(Without(configuration.Voters, Member), Without(configuration.Learners, Member));
     }
 
     /// <summary>

@@ -5,8 +5,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Catga.SourceGen.Diagnostics;
 
 /// <summary>
-/// The base class of all analyzers. They run in parallel, and do nothing in a project that does not
-/// reference Catga.
+/// The base class of all analyzers. They run in parallel, and do nothing in a project that does not reference Catga.
 /// </summary>
 internal abstract class CatgaAnalyzer(DiagnosticDescriptor rule) : DiagnosticAnalyzer
 {

@@ -29,8 +29,7 @@ internal readonly struct EquatableArray<T>(ImmutableArray<T> elements) : IEquata
         return hash;
     }
 
-    public IEnumerator<T> GetEnumerator() =>
-        ((IEnumerable<T>)(_elements.IsDefault ? [] : _elements)).GetEnumerator();
+    public IEnumerator<T> GetEnumerator() => ((IEnumerable<T>)(_elements.IsDefault ? [] : _elements)).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }

@@ -45,8 +45,7 @@ internal static class GeneratedIdentifiers
         return char.IsDigit(code[0]) ? "_" + code : code.ToString();
     }
 
-    private static string OfText(string text) =>
-        new([.. text.Select(each => char.IsLetterOrDigit(each) ? each : '_')]);
+    private static string OfText(string text) => new([.. text.Select(each => char.IsLetterOrDigit(each) ? each : '_')]);
 
     // This is the FNV-1a hash. Unlike string.GetHashCode, it is the same in every process.
     private static string Hash(string text)

@@ -5,8 +5,7 @@ using Catga.Store.Recovery;
 namespace Catga.Store.Commands;
 
 /// <summary>
-/// The commands <c>backup</c>, <c>restore</c>, and <c>recover</c> from one remaining node. See
-/// docs/guides/backup.md.
+/// The commands <c>backup</c>, <c>restore</c>, and <c>recover</c> from one remaining node. See docs/guides/backup.md.
 /// </summary>
 internal static class RecoveryCommands
 {
@@ -50,8 +49,7 @@ internal static class RecoveryCommands
         }
 
         RecoveredNode node = StoreRecovery.Restore(backup, plan);
-        return CommandResult.Success(
-            $"{Describe(node)} Data written after entry {node.StateIndex} is not included.");
+        return CommandResult.Success($"{Describe(node)} Data written after entry {node.StateIndex} is not included.");
     }
 
     internal static async Task<CommandResult> RecoverAsync(string[] arguments, NodeSettings settings)
@@ -84,8 +82,7 @@ internal static class RecoveryCommands
         OldClusterNodeProbe.FindAsync(
             plan.LocalEndpoint is { } own ? formerMembers.Append(own) : formerMembers, settings.Secret);
 
-    private static string[] WithoutForce(string[] arguments) =>
-        [.. arguments.Where(argument => argument != Force)];
+    private static string[] WithoutForce(string[] arguments) => [.. arguments.Where(argument => argument != Force)];
 
     private static CatgaResult<RecoveryPlan> PlanOf(CommandOptions options, NodeSettings settings)
     {

@@ -37,8 +37,7 @@ internal sealed record CommitCommand : StoreCommand
     internal override StoreCommandKind Kind =>
         CommandReply is null ? StoreCommandKind.Commit : StoreCommandKind.RecordedCommit;
 
-    internal bool WritesNothing =>
-        Writes.Count == 0 && Messages.Count == 0 && Reply is null && CommandReply is null;
+    internal bool WritesNothing => Writes.Count == 0 && Messages.Count == 0 && Reply is null && CommandReply is null;
 
     internal override void Write(ByteWriter writer)
     {

@@ -31,8 +31,7 @@ internal sealed class EventTargetResolver(
 
     private HandlerCoupling Coupling => field ??= new(catalog.Services);
 
-    private bool HasCluster =>
-        catalog.Services.Any(static service => service.ServiceType == typeof(IEventForwarder));
+    private bool HasCluster => catalog.Services.Any(static service => service.ServiceType == typeof(IEventForwarder));
 
     private bool HasOwnPublisher => catalog.Services
         .Last(static service => service is { IsKeyedService: false }

@@ -6,6 +6,5 @@ internal sealed class DerivedRequestChain<TRequest, TResponse>(RequestChain<TRes
     where TRequest : IRequest<TResponse>
 {
     public override ValueTask<CatgaResult<TResponse>> SendAsync(
-        TRequest request, CancellationToken cancellationToken) =>
-        chain.SendUntypedAsync(request, cancellationToken);
+        TRequest request, CancellationToken cancellationToken) => chain.SendUntypedAsync(request, cancellationToken);
 }

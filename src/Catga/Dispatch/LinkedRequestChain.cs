@@ -21,8 +21,7 @@ internal sealed class LinkedRequestChain<TRequest, TResponse> : RequestChain<TRe
     }
 
     public override ValueTask<CatgaResult<TResponse>> SendAsync(
-        TRequest request, CancellationToken cancellationToken) =>
-        _first(request, cancellationToken);
+        TRequest request, CancellationToken cancellationToken) => _first(request, cancellationToken);
 
     private readonly struct Next(Func<TRequest, CancellationToken, ValueTask<CatgaResult<TResponse>>> rest)
         : INext<TRequest, TResponse>

@@ -110,8 +110,7 @@ internal sealed class Mediator : IMediator
             : BindNotificationChain<TNotification>();
     }
 
-    internal Chain FindRequestChain(Type requestType) =>
-        ChainOf(_root.FindRequest(requestType));
+    internal Chain FindRequestChain(Type requestType) => ChainOf(_root.FindRequest(requestType));
 
     internal NotificationChain FindNotificationChain(Type notificationType) =>
         (NotificationChain)ChainOf(_root.FindNotification(notificationType));
@@ -185,8 +184,7 @@ internal sealed class Mediator : IMediator
         }
 
         if (_root.Owns(_services) && _root.OpensScopes)
-            return bound.Route.CreateScopeOpeningChain(
-                bound, _services.GetRequiredService<IServiceScopeFactory>());
+            return bound.Route.CreateScopeOpeningChain(bound, _services.GetRequiredService<IServiceScopeFactory>());
 
         return bound.Lifetime == ServiceLifetime.Scoped
             ? bound.Route.CreateChain(bound, _services)

@@ -11,6 +11,5 @@ internal sealed class PlainRequestChain<TRequest, TResponse>(IRequestHandler<TRe
     private readonly IRequestHandler<TRequest, TResponse> _handler = handler;
 
     public override ValueTask<CatgaResult<TResponse>> SendAsync(
-        TRequest request, CancellationToken cancellationToken) =>
-        _handler.HandleAsync(request, cancellationToken);
+        TRequest request, CancellationToken cancellationToken) => _handler.HandleAsync(request, cancellationToken);
 }

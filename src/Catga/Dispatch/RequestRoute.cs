@@ -36,8 +36,7 @@ public class RequestRoute<TRequest, TResponse>(
 
     internal override bool IsCommand => !typeof(TRequest).IsAssignableTo(typeof(IQuery<TResponse>));
 
-    internal override void Accept(IRequestRouteVisitor visitor) =>
-        visitor.Visit<TRequest, TResponse>(MessageName);
+    internal override void Accept(IRequestRouteVisitor visitor) => visitor.Visit<TRequest, TResponse>(MessageName);
 
     /// <summary>
     /// Creates the chain that the generator wrote. Generated routes with behaviors override this method.

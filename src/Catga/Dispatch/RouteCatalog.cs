@@ -70,8 +70,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
         (Find(notification) as NotificationRoute)?.Remove(each => each.Handler?.Type == handler);
     }
 
-    internal bool IsRemoved(Type notification, Type? handler) =>
-        _removedHandlers.Contains(new(notification, handler));
+    internal bool IsRemoved(Type notification, Type? handler) => _removedHandlers.Contains(new(notification, handler));
 
     internal void Add(CatgaModule module) => Add(module, new ChainPartRegistrar(services));
 

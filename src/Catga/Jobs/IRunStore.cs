@@ -21,8 +21,7 @@ internal interface IRunStore : IJobStore
     /// </summary>
     ValueTask<T> RunForCallerAsync<T>(
         IServiceProvider? scope, SchedulerCallKind kind, Func<ValueTask<T>> call,
-        CancellationToken cancellationToken) =>
-        call();
+        CancellationToken cancellationToken) => call();
 
     /// <summary>Adds a run. Returns false if one has its id, in any table unless the run shares its id.</summary>
     ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>

@@ -23,6 +23,5 @@ public interface IRequestVisitor
     /// <param name="handler">The class of the handler.</param>
     /// <param name="behaviors">The behaviors of the request, in the order in which they run.</param>
     void Visit<TRequest, TResponse>(string name, Type handler, IReadOnlyList<Type> behaviors)
-        where TRequest : IRequest<TResponse> =>
-        Visit<TRequest, TResponse>(name, behaviors);
+        where TRequest : IRequest<TResponse> => Visit<TRequest, TResponse>(name, behaviors);
 }

@@ -21,7 +21,6 @@ internal sealed class RequestRegistry(RouteCatalog catalog) : IRequestRegistry
         : IRequestRouteVisitor
     {
         public void Visit<TRequest, TResponse>(string name)
-            where TRequest : IRequest<TResponse> =>
-            visitor.Visit<TRequest, TResponse>(name, handler, behaviors);
+            where TRequest : IRequest<TResponse> => visitor.Visit<TRequest, TResponse>(name, handler, behaviors);
     }
 }

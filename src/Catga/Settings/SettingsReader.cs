@@ -82,8 +82,7 @@ internal sealed class SettingsReader
 
     public TimeSpan Time(string name, TimeSpan value) => Parse(name, value, TimeFormat, TryParseTime);
 
-    public bool Flag(string name, bool value) =>
-        Parse(name, value, "true or false", bool.TryParse);
+    public bool Flag(string name, bool value) => Parse(name, value, "true or false", bool.TryParse);
 
     public T Number<T>(string name, T value)
         where T : struct, IParsable<T> =>

@@ -95,8 +95,7 @@ internal sealed class JournalReplay
                 Successor = record.Unsigned();
                 break;
             default:
-                throw new InvalidDataException(
-                    $"The record kind {(byte)kind} is unknown. A newer version wrote it.");
+                throw new InvalidDataException($"The record kind {(byte)kind} is unknown. A newer version wrote it.");
         }
     }
 }
