@@ -15,7 +15,7 @@ public sealed partial class CompletenessTests
         ["ForwardedCommandRunner"] = [Origin.ForwardedSend, Origin.SendToOwner, Origin.BusCommandOnTheLeader],
         ["LocalCommandReceiver"] = [Origin.BusCommand, Origin.CustomSource],
         ["EventDeliveries"] = [Origin.OutboxEvent, Origin.BusEvent],
-        ["JobAttempt"] = [.. Enum.GetValues<Origin>().Where(origin => origin.IsRun())],
+        ["RunCommandSender"] = [.. Enum.GetValues<Origin>().Where(origin => origin.IsRun())],
 
         // ExecuteIfLeaderAsync runs a delegate, which is not a command.
         ["ClusterCoordinator"] = [],
