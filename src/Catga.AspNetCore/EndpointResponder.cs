@@ -2,7 +2,7 @@ using System.Net.ServerSentEvents;
 using System.Reflection;
 using Catga.AspNetCore.Description;
 using Catga.AspNetCore.Protection;
-using Catga.Starting;
+using Catga.Startup;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
 namespace Catga.AspNetCore;
@@ -14,7 +14,7 @@ internal sealed record EndpointResponder<TRequest>(
     Func<TRequest, HttpContext, ValueTask<IResult>> SendAsync, object Description)
 {
     /// <summary>The endpoint that returns the result later; null unless the request is enqueued.</summary>
-    internal ResultEndpoint? Result { get; init; }
+    internal CommandResultEndpoint? Result { get; init; }
 }
 
 /// <summary>Creates the responders for requests and for stream requests.</summary>
@@ -42,7 +42,7 @@ internal static class EndpointResponder
     private static EndpointResponder<TRequest> OfRequest<TRequest, TResponse>(IServiceProvider services)
         where TRequest : IRequest<TResponse>
     {
-        HttpResponseMapper<TResponse> rules = new(typeof(TRequest)) { Pitfalls = services.GetService<Pitfalls>() };
+        HttpResponseMapper<TResponse> rules = new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
         rules.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
         return new(
             async (request, context) => rules.Convert(await SenderOf(context)

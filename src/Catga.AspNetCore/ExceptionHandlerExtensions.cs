@@ -71,12 +71,12 @@ internal sealed class CatgaExceptionHandler(IProblemDetailsService problems) : I
         CatgaException { Error: var error } => error,
         BadHttpRequestException { InnerException: CatgaException { Error: var error } } => error,
         BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest, InnerException: JsonException json } =>
-            BadRequest.Explain(json),
+            BindingErrorFactory.Explain(json),
 
         // The message of ASP.NET Core is understandable for a wrong parameter, but not for a missing body.
         BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest, Message: var message } =>
             CatgaError.Invalid(message.Contains("body", StringComparison.OrdinalIgnoreCase)
-                ? BadRequest.NoBody
+                ? BindingErrorFactory.NoBody
                 : message),
         _ => null,
     };

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.ResultTypes;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.AspNetCore;
 
@@ -28,7 +28,7 @@ internal sealed class HttpResponseMapper<TResponse>
     internal static HttpResponseMapper<TResponse> Default { get; } = new(request: null);
 
     /// <summary>Logs the warnings of a mapped endpoint; null for other callers.</summary>
-    internal Pitfalls? Pitfalls { get; init; }
+    internal RuntimeWarnings? RuntimeWarnings { get; init; }
 
     internal Type BodyType => _unwraps ? _kind!.ValueType : typeof(TResponse);
 
@@ -48,7 +48,7 @@ internal sealed class HttpResponseMapper<TResponse>
 
         if (HasConverter(json))
         {
-            Pitfalls?.Warn(
+            RuntimeWarnings?.Warn(
                 WarningCode.ResultConverterIgnored,
                 $"The endpoint of {TypeNames.Of(_request!)} does not use the JSON converter of its result type for "
                 + $"{(_unwraps ? "successes or failures" : "failures")}. To use the converter, add "
@@ -57,7 +57,7 @@ internal sealed class HttpResponseMapper<TResponse>
         }
         else if (!_unwraps)
         {
-            Pitfalls?.Warn(
+            RuntimeWarnings?.Warn(
                 WarningCode.ResultNotUnwrapped,
                 $"Mapped endpoints respond to a failure of {typeof(TResponse).Namespace} with problem details, and to "
                 + "a success with 200 and the whole object. To return only the value, add [assembly: "
@@ -92,7 +92,7 @@ internal sealed class HttpResponseMapper<TResponse>
     private static IResult Answer<T>(T value) => value is Unit ? TypedResults.NoContent() : TypedResults.Ok(value);
 
     private static bool HasConverter(JsonSerializerOptions json) =>
-        Attributes.Find<JsonConverterAttribute>(typeof(TResponse)) is not null
+        AttributeReader.Find<JsonConverterAttribute>(typeof(TResponse)) is not null
         || json.Converters.Any(converter => converter.CanConvert(typeof(TResponse)));
 
     private IResult RespondToFailure(TResponse response, CatgaError failure) =>
@@ -108,7 +108,7 @@ internal sealed class HttpResponseMapper<TResponse>
 
         if (!IsDetailed)
         {
-            Pitfalls?.Warn(
+            RuntimeWarnings?.Warn(
                 WarningCode.ResultStatusIgnored,
                 $"{TypeNames.Of(_request!)} returned the Ardalis.Result status {status}, which its endpoint ignores. "
                 + "To use the status, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, "

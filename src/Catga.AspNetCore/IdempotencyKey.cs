@@ -44,7 +44,7 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IBindAsync
         ArgumentNullException.ThrowIfNull(request);
         CatgaResult<IdempotencyKey> key = Parse(request);
         if (key is { IsSuccess: true, Value.IsGiven: true })
-            RequestKeyOwner.Enter(request.HttpContext).Take(key.Value.Id, request.HttpContext);
+            HttpIdempotencyKeyOwner.Enter(request.HttpContext).Take(key.Value.Id, request.HttpContext);
         return key;
     }
 

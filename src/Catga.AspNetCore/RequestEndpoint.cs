@@ -1,7 +1,7 @@
 using Catga.AspNetCore.Binding;
 using Catga.AspNetCore.Description;
 using Catga.AspNetCore.Protection;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Routing.Patterns;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
@@ -21,7 +21,7 @@ internal sealed class RequestEndpoint<TRequest>
     // ASP.NET Core and its filters read the parameters of the endpoint from this function. It must belong to a
     // compiler-generated class, because the OpenAPI document groups endpoints by the class of their functions.
     private readonly Func<TRequest, HttpContext, Task<IResult>> _send;
-    private CommandIdentity? _identity;
+    private IdempotencyKeyBinder? _identity;
 
     internal RequestEndpoint(
         IEndpointRouteBuilder endpoints, string method, RoutePattern pattern,
@@ -39,7 +39,7 @@ internal sealed class RequestEndpoint<TRequest>
     internal required EndpointResponder<TRequest> Answer { get; init; }
 
     /// <summary>The attributes of the request and of its handler.</summary>
-    internal required AttributeSelection Attributes { get; init; }
+    internal required EndpointAttributeSelector Attributes { get; init; }
 
     /// <summary>Whether the request is a command that gets its id from the idempotency key.</summary>
     internal required bool TakesKey { get; init; }
@@ -65,14 +65,14 @@ internal sealed class RequestEndpoint<TRequest>
         WarnOfLostMembers(binder);
         plan.RefuseUnreadClaims(binder);
         if (Answer.Result is not null)
-            new UnstorableMemberCheck(typeof(TRequest), services).Check(binder, isCompletedLater: _prepare is not null);
+            new RequestScopedMemberCheck(typeof(TRequest), services).Check(binder, isCompletedLater: _prepare is not null);
         Answer.Result?.Protect(Attributes, binder, services);
         if (TakesKey)
             _identity = new(typeof(TRequest), plan.Shape, services);
 
         IEndpointConventionBuilder builder = _endpoints.MapMethods(
             _pattern.RawText ?? "", [_method], static context =>
-                context.GetEndpoint()!.Metadata.GetRequiredMetadata<RequestPipeline>().InvokeAsync(context));
+                context.GetEndpoint()!.Metadata.GetRequiredMetadata<EndpointRequestPipeline>().InvokeAsync(context));
         return new RouteHandlerBuilder([new DeferredConventions(builder, _send.Method, (endpoint, own, filters) =>
             Complete(endpoint, own, plan, filters))]);
     }
@@ -103,7 +103,7 @@ internal sealed class RequestEndpoint<TRequest>
         CatgaHttpOptions http = OptionsOf<CatgaHttpOptions>();
         return
         [
-            new RequestPipeline(
+            new EndpointRequestPipeline(
                 binder,
                 (request, received) =>
                     send(EndpointFilterInvocationContext.Create(received, (TRequest)request, received)),
@@ -127,7 +127,7 @@ internal sealed class RequestEndpoint<TRequest>
             return;
 
         foreach (string lost in UnserializedMemberDetector.DescribeLost(typeof(TRequest), IsSet))
-            _endpoints.ServiceProvider.GetService<Pitfalls>()?.Warn(WarningCode.IgnoredMember, lost);
+            _endpoints.ServiceProvider.GetService<RuntimeWarnings>()?.Warn(WarningCode.IgnoredMember, lost);
 
         // The identity of a forwarded command travels beside its JSON.
         bool IsSet(string member) => (isEnqueued || !RequestMember.IsOfIdentity(typeof(TRequest), member))
@@ -162,7 +162,7 @@ internal sealed class RequestEndpoint<TRequest>
         }
 
         if (MissingMemberTracker.Find(context, prepared) is { } error)
-            throw BadRequest.Of(error);
+            throw BindingErrorFactory.Of(error);
         if (!await RequestAsResource.StillAcceptsAsync(context, prepared).ConfigureAwait(false))
             return TypedResults.StatusCode(StatusCodes.Status403Forbidden);
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore;
@@ -107,11 +107,11 @@ public static class RequestEndpointExtensions
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
-        Pitfalls? pitfalls = endpoints.ServiceProvider.GetService<Pitfalls>();
+        RuntimeWarnings? runtimeWarnings = endpoints.ServiceProvider.GetService<RuntimeWarnings>();
         if (method == HttpMethods.Get && catalog.Has(route, typeof(TransactionalBehavior<,>))
             && catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is null)
         {
-            pitfalls?.Warn(
+            runtimeWarnings?.Warn(
                 WarningCode.TransactionalGet,
                 $"GET {pattern} runs in a transaction, so Catga saves every change to a loaded entity, even one made "
                 + $"only for display. Make {TypeNames.Of(typeof(TRequest))} an IQuery<T>. [Transactional] on its "

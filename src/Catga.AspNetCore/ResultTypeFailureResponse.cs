@@ -1,6 +1,6 @@
 using Catga.Dispatch;
 using Catga.ResultTypes;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.AspNetCore;
 
@@ -50,11 +50,11 @@ internal sealed class ResultTypeFailureResponse<TResponse>(TResponse response, C
         return error.ToHttpResult().ExecuteAsync(httpContext);
     }
 
-    private static void Warn(HttpContext context, string text) => context.RequestServices.GetService<Pitfalls>()?.Warn(
+    private static void Warn(HttpContext context, string text) => context.RequestServices.GetService<RuntimeWarnings>()?.Warn(
         WarningCode.ResultWithoutRequest, $"{context.GetEndpoint()?.DisplayName ?? "An endpoint"} {text}");
 
     private static bool HasOptOutOfAssembly(Type request) => IsOptOut(ResultType.FindAttribute(request))
-        && IsOptOut(Attributes.Find<RecognizeResultTypeAttribute>(request.Assembly));
+        && IsOptOut(AttributeReader.Find<RecognizeResultTypeAttribute>(request.Assembly));
 
     private static bool IsOptOut(RecognizeResultTypeAttribute? choice) =>
         HttpResponseMapper<TResponse>.WantsWholeObject(choice);

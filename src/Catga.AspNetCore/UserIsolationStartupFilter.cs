@@ -1,7 +1,7 @@
 using System.Reflection;
 using Catga.AspNetCore.Binding;
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc.Controllers;
 
@@ -25,17 +25,17 @@ internal sealed class UserIsolationStartupFilter(IOptions<CatgaHttpOptions> opti
 
     private static void WarnAboutUnchecked(RouteCatalog catalog, IServiceProvider services)
     {
-        string names = StartReport.List(
+        string names = StartupReport.List(
             from route in catalog.Routes.OfType<HandlerRoute>()
             where route.MessageType.IsDefined(typeof(AuthorizeAttribute))
                 || route.Handler.Type.IsDefined(typeof(AuthorizeAttribute))
             where !catalog.BehaviorsOf(route).Any(part => part.Type.Name.Contains("Auth", StringComparison.Ordinal))
             where services.GetService<EndpointDataSource>()?.Endpoints
-                .Any(each => each.Metadata.GetMetadata<RequestPipeline>()?.Request == route.MessageType) != true
+                .Any(each => each.Metadata.GetMetadata<EndpointRequestPipeline>()?.Request == route.MessageType) != true
             select TypeNames.Of(route.MessageType));
         if (names.Length > 0)
         {
-            services.GetService<Pitfalls>()?.Warn(
+            services.GetService<RuntimeWarnings>()?.Warn(
                 WarningCode.AuthorizeNotEnforced,
                 $"[Authorize] is not enforced for these requests, because it protects only a mapped endpoint: {names}. "
                 + "Map them with MapPost<T>() or a similar method, or protect the endpoints that send them.");
@@ -44,14 +44,14 @@ internal sealed class UserIsolationStartupFilter(IOptions<CatgaHttpOptions> opti
 
     private static async Task EnterAsync(HttpContext context, RequestDelegate following)
     {
-        RequestKeyOwner.Enter(context);
+        HttpIdempotencyKeyOwner.Enter(context);
         await following(context).ConfigureAwait(false);
     }
 
     // ASP.NET Core does not know the attribute, and would take the value from the client.
     private static void RefuseOpenClaims(IEnumerable<Endpoint> endpoints)
     {
-        foreach (Endpoint endpoint in endpoints.Where(each => each.Metadata.GetMetadata<RequestPipeline>() is null))
+        foreach (Endpoint endpoint in endpoints.Where(each => each.Metadata.GetMetadata<EndpointRequestPipeline>() is null))
         {
             MethodInfo? method = endpoint.Metadata.GetMetadata<ControllerActionDescriptor>()?.MethodInfo
                 ?? endpoint.Metadata.GetMetadata<MethodInfo>();

@@ -23,7 +23,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
     private readonly ILogger _logger;
     private readonly DotNextClusterSetup? _own;
     private readonly TimeSpan _leaseTime;
-    private readonly Subscribers<DotNextEngine> _subscribers;
+    private readonly SubscriberNotifier<DotNextEngine> _subscribers;
     private Leader _leader = new(null, 0);
     private Lease? _lease;
     private long _tokens;
@@ -36,7 +36,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         DotNextClusterSetup? own = null)
     {
         (_raft, _lifetime, _logger, _own) = (raft, lifetime, logger, own);
-        _subscribers = new Subscribers<DotNextEngine>(keepsAll: false, logger);
+        _subscribers = new SubscriberNotifier<DotNextEngine>(keepsAll: false, logger);
 
         // A node that has received a heartbeat votes for no other node during its election timeout. The factor allows
         // for clocks that run at different speeds.

@@ -7,7 +7,7 @@ namespace Catga.Cluster.DotNext;
 
 /// <summary>Rejects unsigned requests to DotNext's endpoint, before any other middleware runs.</summary>
 internal sealed class PeerGuard(
-    PeerSignature signature, IRaftHttpCluster raft, IOptions<HttpClusterMemberConfiguration> node,
+    PeerSignatureService signature, IRaftHttpCluster raft, IOptions<HttpClusterMemberConfiguration> node,
     IHttpMessageHandlerFactory handlers, NetworkGuard networks, AuthenticationFailureTracker failedCallers,
     CampaignGate port, ILogger<PeerGuard> logger)
     : IStartupFilter
@@ -61,13 +61,13 @@ internal sealed class PeerGuard(
             request.PathBase.Add(request.Path).ToUriComponent(),
             request.Headers.Select(header => (header.Key, header.Value.ToString())),
             bodyHash);
-        if (signature.Accepts(asked, request.Headers[PeerSignature.Header].ToString()))
+        if (signature.Accepts(asked, request.Headers[PeerSignatureService.Header].ToString()))
         {
             await following(context).ConfigureAwait(false);
             return;
         }
 
         if (failedCallers.Refuse(context) is { } caller)
-            DotNextLog.Refused(logger, caller, PeerSignature.Tolerance);
+            DotNextLog.Refused(logger, caller, PeerSignatureService.Tolerance);
     }
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Catga.Cluster.DotNext;
 
 /// <summary>Signs the requests that this node sends to the others.</summary>
-internal sealed class PeerSigner(PeerSignature signature) : DelegatingHandler
+internal sealed class PeerSigner(PeerSignatureService signature) : DelegatingHandler
 {
     /// <summary>The default name of DotNext's HTTP client.</summary>
     public const string ClientName = "raftClient";
@@ -19,7 +19,7 @@ internal sealed class PeerSigner(PeerSignature signature) : DelegatingHandler
             body = await content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        request.Headers.Add(PeerSignature.Header, signature.Sign(new PeerRequest(
+        request.Headers.Add(PeerSignatureService.Header, signature.Sign(new PeerRequest(
             request.Method.Method,
             request.RequestUri!.AbsolutePath,
             request.Headers.Concat(request.Content?.Headers.AsEnumerable() ?? [])

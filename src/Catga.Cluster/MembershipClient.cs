@@ -106,7 +106,7 @@ public sealed class MembershipClient : IDisposable
             Timeout = timeout,
             IsForThisNode = true,
         };
-        ForwardedAnswer answer =
+        ForwardedCommandResponse answer =
             await _transport.SendAsync(_node, command, timeout, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return answer is { Outcome: ForwardedOutcome.Succeeded, Value: { } value }

@@ -1,7 +1,7 @@
 using Catga.Cluster;
-using Catga.Dashboard.Asking;
 using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
+using Catga.Dashboard.Queries;
 using Catga.Jobs;
 using Catga.Messaging;
 
@@ -49,9 +49,9 @@ internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStati
     public void MapDeadLetters(OutboxActionExecutor outbox)
     {
         Map("dead-letters/{id:guid}/replay", (context, token) =>
-            outbox.ChangeAsync(Act.Retry, IdIn(context), isDead: true, token));
+            outbox.ChangeAsync(OperatorAction.Retry, IdIn(context), isDead: true, token));
         Map("dead-letters/{id:guid}/discard", (context, token) =>
-            outbox.ChangeAsync(Act.Discard, IdIn(context), isDead: true, token));
+            outbox.ChangeAsync(OperatorAction.Discard, IdIn(context), isDead: true, token));
         Map("dead-letters/replay", (_, token) => outbox.ReplayAllAsync(token));
     }
 

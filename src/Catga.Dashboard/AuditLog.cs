@@ -11,7 +11,7 @@ internal sealed class AuditLog(ILogger<AuditLog> logger)
     {
         RequestDelegate next = endpoint.RequestDelegate!;
         endpoint.RequestDelegate =
-            context => ChangePolicy.IsReading(context.Request.Method) ? next(context) : RecordAsync(context, next);
+            context => WriteAuthorizationPolicy.IsReading(context.Request.Method) ? next(context) : RecordAsync(context, next);
     }
 
     private static string Describe(ClaimsPrincipal user) =>

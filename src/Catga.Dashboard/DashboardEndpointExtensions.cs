@@ -1,12 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster;
-using Catga.Dashboard.Asking;
 using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
+using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 using Catga.Jobs;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Telemetry;
@@ -68,7 +68,7 @@ public static class DashboardEndpointExtensions
     {
         ArgumentNullException.ThrowIfNull(dashboard);
         ArgumentException.ThrowIfNullOrWhiteSpace(policyName);
-        ((IEndpointConventionBuilder)dashboard).Add(new ChangePolicy(policyName).Apply);
+        ((IEndpointConventionBuilder)dashboard).Add(new WriteAuthorizationPolicy(policyName).Apply);
         return dashboard;
     }
 
@@ -78,7 +78,7 @@ public static class DashboardEndpointExtensions
         TimeProvider clock = services.GetRequiredService<TimeProvider>();
         ActionEndpoints buttons = new(page, figures);
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
-            .Register(() => _ = ChangePolicy.CheckAsync(services, buttons));
+            .Register(() => _ = WriteAuthorizationPolicy.CheckAsync(services, buttons));
         if (services.GetService<Cluster.IClusterControl>() is { } control)
             buttons.MapCluster(control);
         if (services.GetService<IJobScheduler>() is { } scheduler)

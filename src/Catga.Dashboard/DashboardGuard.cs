@@ -42,7 +42,7 @@ internal sealed class DashboardGuard(
     // Browsers report the origin of a request, and scripts cannot change these headers. Other clients send neither.
     private bool IsForged(HttpRequest request)
     {
-        if (ChangePolicy.IsReading(request.Method))
+        if (WriteAuthorizationPolicy.IsReading(request.Method))
             return false;
 
         string? origin = request.Headers.Origin;

@@ -23,7 +23,7 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
         context.Response.ContentType = "text/html; charset=utf-8";
 
         string path = FindPath(context);
-        bool mayChange = await ChangePolicy.AllowsAsync(context).ConfigureAwait(false);
+        bool mayChange = await WriteAuthorizationPolicy.AllowsAsync(context).ConfigureAwait(false);
         await context.Response.WriteAsync(
             _page.Replace("{{access}}", mayChange ? "change" : "read", StringComparison.Ordinal)
                 .Replace("{{path}}", WebUtility.HtmlEncode(path), StringComparison.Ordinal)

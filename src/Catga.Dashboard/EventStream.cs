@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Catga.Dashboard.Asking;
+using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 
 namespace Catga.Dashboard;

@@ -1,6 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.KeyedTasks;
-using Catga.Dashboard.Asking;
+using Catga.Dashboard.Queries;
 
 namespace Catga.Dashboard;
 
@@ -10,7 +10,7 @@ internal static class KeyedTaskReader
     /// <summary>Asks the leader for the holders, and the nodes that have such tasks for their problems.</summary>
     /// <returns>Null if no node has such a task, or if that is not known.</returns>
     public static async Task<KeyedTasks?> ReadAsync(
-        IKeyLocks? locks,
+        IBatchedLockClient? locks,
         NodeQueryRunner queries,
         ClusterStatus? status,
         IReadOnlyList<ClusterMember> members,

@@ -1,6 +1,6 @@
-using Catga.Dashboard.Asking;
 using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Messages;
+using Catga.Dashboard.Queries;
 using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -41,7 +41,7 @@ internal sealed class RunAndMessageStatistics
 
     public CachedStatistic<OutboxFigures>? Outbox { get; }
 
-    public CachedStatistic<ReceivedState>? Received { get; }
+    public CachedStatistic<FailedDeliverySummary>? Received { get; }
 
     /// <summary>Invalidates all statistics, so that an operator immediately sees the effect of an action.</summary>
     public void Forget()

@@ -26,13 +26,13 @@ internal sealed record Snapshot
     public required IReadOnlyList<LeaderChange> Changes { get; init; }
 
     /// <summary>The requests of all nodes since the last snapshot.</summary>
-    public required Traffic Requests { get; init; }
+    public required RequestRateAndLatency Requests { get; init; }
 
     /// <summary>Those of them that were forwarded to the leader.</summary>
-    public required Traffic Forwarded { get; init; }
+    public required RequestRateAndLatency Forwarded { get; init; }
 
     /// <summary>The requests of the last hour by their names; null if they are the same as before.</summary>
-    public required IReadOnlyList<NamedRequests>? RequestsByName { get; init; }
+    public required IReadOnlyList<RequestStatisticsByName>? RequestsByName { get; init; }
 
     public required JobsState? Jobs { get; init; }
 
@@ -70,7 +70,7 @@ internal sealed record Snapshot
     public required IReadOnlyList<DeadLetter>? DeadLetters { get; init; }
 
     /// <summary>The received messages that could not be handled; null if the application receives none.</summary>
-    public required ReceivedState? Received { get; init; }
+    public required FailedDeliverySummary? Received { get; init; }
 
     public required IReadOnlyList<HeldLock>? Locks { get; init; }
 

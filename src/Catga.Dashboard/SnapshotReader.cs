@@ -3,9 +3,9 @@ using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Owners;
 using Catga.Cluster.SingletonTasks;
-using Catga.Dashboard.Asking;
 using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Messages;
+using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 
 namespace Catga.Dashboard;
@@ -19,7 +19,7 @@ internal sealed class SnapshotReader(
     TimeProvider clock,
     IClusterCoordinator? coordinator = null,
     IClusterOperations? operations = null,
-    IKeyLocks? keys = null,
+    IBatchedLockClient? keys = null,
     ClaimDefinition? claim = null)
 {
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(3);
@@ -34,8 +34,8 @@ internal sealed class SnapshotReader(
         Task<KeyedTasks?> keyedTasks = KeyedTaskReader.ReadAsync(keys, queries, status, members, cancellationToken);
         Task<IReadOnlyList<ClaimsOfNode>?> claims = ReadClaimsAsync(status, cancellationToken);
         Task<string[]> endedTasks = ReadEndedTasksAsync(status, members, cancellationToken);
-        Task<(Traffic All, Traffic Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
-        Task<IReadOnlyList<NamedRequests>?> byName = requests.ReadNamesAsync(members, cancellationToken);
+        Task<(RequestRateAndLatency All, RequestRateAndLatency Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
+        Task<IReadOnlyList<RequestStatisticsByName>?> byName = requests.ReadNamesAsync(members, cancellationToken);
         var readings = (
             Jobs: GetAsync(work.Jobs, cancellationToken),
             Runs: GetAsync(work.Queues, cancellationToken),
@@ -46,13 +46,13 @@ internal sealed class SnapshotReader(
         CachedStatisticResult<JobsState> jobs = await readings.Jobs.ConfigureAwait(false);
         CachedStatisticResult<QueuesState> runs = await readings.Runs.ConfigureAwait(false);
         CachedStatisticResult<OutboxFigures> outbox = await readings.Outbox.ConfigureAwait(false);
-        CachedStatisticResult<ReceivedState> received = await readings.Received.ConfigureAwait(false);
+        CachedStatisticResult<FailedDeliverySummary> received = await readings.Received.ConfigureAwait(false);
         (string Name, bool IsKnown)[] parts =
         [
             ("jobs", jobs.IsKnown), ("runs", runs.IsKnown), ("outbox", outbox.IsKnown), ("received", received.IsKnown),
         ];
 
-        (Traffic all, Traffic forwarded) = await traffic.ConfigureAwait(false);
+        (RequestRateAndLatency all, RequestRateAndLatency forwarded) = await traffic.ConfigureAwait(false);
         return new Snapshot
         {
             Node = status?.NodeId ?? Environment.MachineName,

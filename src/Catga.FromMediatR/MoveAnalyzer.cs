@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Catga.FromMediatR.Converting;
+using Catga.FromMediatR.Conversion;
 using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Catga.FromMediatR;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Composition;
-using Catga.FromMediatR.Converting;
+using Catga.FromMediatR.Conversion;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
 

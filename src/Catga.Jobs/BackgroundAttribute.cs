@@ -1,4 +1,4 @@
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Dispatch;
 
 namespace Catga.Jobs;

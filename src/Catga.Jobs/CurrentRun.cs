@@ -1,7 +1,7 @@
 using Catga.Cluster;
 using Catga.Dispatch;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 
 namespace Catga.Jobs;
 

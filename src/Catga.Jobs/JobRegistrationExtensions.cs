@@ -1,17 +1,17 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 using Catga.Cluster;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Jobs.Compatibility;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -44,7 +44,7 @@ public static class JobRegistrationExtensions
             return services;
 
         services.AddCommandExecutor();
-        WorkMonitor.AddTo(services);
+        StalledWorkMonitor.AddTo(services);
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
         services.TryAddSingleton<IJobStore, InMemoryJobStore>();
@@ -57,10 +57,10 @@ public static class JobRegistrationExtensions
         JobDefaultsByVersion.AddTo(services);
         services.AddSingleton(CreateHost);
         services.AddHostedService<QueueHost>();
-        services.AddHostedService<HandlerRegistration>();
-        services.AddHostedService(static provider => provider.GetRequiredService<EarlyJobs>());
-        services.AddSingleton<IStartCheck, QueueConfigurationCheck>()
-            .AddSingleton<IStartCheck, RunFailedHandlerCheck>();
+        services.AddHostedService<HandlerRegistrationService>();
+        services.AddHostedService(static provider => provider.GetRequiredService<PreStartupJobBuffer>());
+        services.AddSingleton<IStartupCheck, QueueConfigurationCheck>()
+            .AddSingleton<IStartupCheck, RunFailedHandlerCheck>();
         ProcessRole.AddTo(services, ProcessRoleKind.Jobs, Describe);
         AddOptions(services);
         return services
@@ -119,14 +119,14 @@ public static class JobRegistrationExtensions
         .AddSingleton<BackgroundHandlerRegistry>()
         .AddSingleton<DeclaredJobs>()
         .AddSingleton<ActiveRuns>()
-        .AddSingleton<StoredCommands>()
+        .AddSingleton<StoredCommandReader>()
         .AddSingleton<JobAttempt>()
         .AddSingleton<RunCommandSender>()
         .AddSingleton<JobHistoryTrimmer>()
         .AddSingleton<JobWriter>()
         .AddSingleton<RunCompleter>()
         .AddSingleton<JobOverlapGuard>()
-        .AddTransient<DueRuns>()
+        .AddTransient<DueJobPlanner>()
         .AddSingleton<Scheduler>()
         .AddSingleton<StoreAccessRouter>()
         .AddSingleton<ConcurrencyKeyScheduler>()
@@ -144,8 +144,8 @@ public static class JobRegistrationExtensions
         .AddSingleton<DuplicateRunIdPolicy>()
         .AddSingleton<IDeliveryQueue, DeliveryEnqueuer>()
         .AddSingleton<IRunFailedDeliveryFactory, RunFailedDeliveryFactory>()
-        .AddSingleton<NewRuns>()
-        .AddSingleton<EarlyJobs>()
+        .AddSingleton<RunFactory>()
+        .AddSingleton<PreStartupJobBuffer>()
         .AddSingleton<JobChangeHandler>()
         .AddSingleton<RunChangeHandler>()
         .AddSingleton<BulkEnqueueHandler>()
@@ -155,7 +155,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<QueueRateLimiters>()
         .AddSingleton<NextRunClaimPolicy>()
         .AddSingleton<TimerHandler>()
-        .AddSingleton<StoredResults>()
+        .AddSingleton<RunResultSerializer>()
         .AddSingleton<RunCompletionPoller>()
         .AddSingleton<RunResultWaiter>()
         .AddSingleton<ClockSkewRepair>()
@@ -216,21 +216,21 @@ public static class JobRegistrationExtensions
         JobOptions options = provider.GetRequiredService<IOptions<JobOptions>>().Value;
         IEnumerable<string> queues = rules.Queues.Select(queue =>
             options.QueueLimits.TryGetValue(queue, out int limit) && limit == 0 ? $"{queue} (only enqueues)" : queue);
-        return $"planned {place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartReport.List(jobs)}")
-            + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartReport.List(queues)}" : "");
+        return $"planned {place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartupReport.List(jobs)}")
+            + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartupReport.List(queues)}" : "");
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)
     {
         if (provider.GetService<IClusterCoordinator>() is not { } coordinator)
-            return ActivatorUtilities.CreateInstance<JobService>(provider);
+            return ActivatorUtilities.CreateInstance<StandaloneSchedulerService>(provider);
 
         if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore)
         {
             JobLog.OnlyInMemory(new WarningFilter(provider)
-                .For(WarningCode.JobsInMemory, provider.GetRequiredService<ILogger<JobTask>>()));
+                .For(WarningCode.JobsInMemory, provider.GetRequiredService<ILogger<Running.JobTask>>()));
         }
 
-        return ActivatorUtilities.CreateInstance<JobTask>(provider, coordinator);
+        return ActivatorUtilities.CreateInstance<LeaderSchedulerTask>(provider, coordinator);
     }
 }

@@ -1,11 +1,11 @@
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Receiving;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.RabbitMQ;
 
 /// <summary>Reports whether the service can send and receive messages.</summary>
-internal sealed class BrokerHealthCheck(BrokerConnection connection, MessageMoves moves) : IHealthCheck
+internal sealed class BrokerHealthCheck(BrokerConnection connection, FailedMessageMover moves) : IHealthCheck
 {
     internal const string Name = "rabbitmq";
 

@@ -13,7 +13,7 @@ internal sealed class RabbitMqOptionsValidator : IValidateOptions<RabbitMqOption
         ValidateOptionsResultBuilder result = new();
         if (options.Broker.Scheme is not ("amqp" or "amqps"))
             result.AddError("RabbitMqOptions.Broker must be an address such as amqp://user:password@host.");
-        if (options.Hosts.Any(host => Connecting.BrokerConnectionFactory.ReadHost(host) is null))
+        if (options.Hosts.Any(host => Connections.BrokerConnectionFactory.ReadHost(host) is null))
             result.AddError("Each value in RabbitMqOptions.Hosts must be one host, such as rabbit-1 or rabbit-1:5672.");
         if (!IsExchangeType(options.ExchangeType))
             result.AddError("RabbitMqOptions.ExchangeType must be topic, direct or fanout.");

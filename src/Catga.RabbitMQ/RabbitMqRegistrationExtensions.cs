@@ -1,12 +1,12 @@
 using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Formats;
 using Catga.RabbitMQ.Receiving;
 using Catga.RabbitMQ.Sending;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -61,17 +61,17 @@ public static class RabbitMqRegistrationExtensions
                 ? ActivatorUtilities.CreateInstance<MassTransitFormat>(provider)
                 : ActivatorUtilities.CreateInstance<PlainFormat>(provider));
         services.AddSingleton<QueueTopology>();
-        services.AddSingleton<Lanes>();
+        services.AddSingleton<ConsumedQueueRegistry>();
         services.AddSingleton<SiblingApplicationBindings>().AddSingleton<IBusQueueIdentity, BusQueueComparer>();
-        services.AddSingleton<ServiceNaming>();
-        services.AddSingleton<IStartCheck, UnusedQueueOptionsCheck>();
-        services.AddSingleton<IStartCheck, ExchangeNameCheck>();
+        services.AddSingleton<SharedServiceNameResolver>();
+        services.AddSingleton<IStartupCheck, UnusedQueueOptionsCheck>();
+        services.AddSingleton<IStartupCheck, MassTransitExchangeNameCheck>();
         services.AddSingleton<HandlerInvoker>();
         services.AddSingleton<PendingRetryTracker>();
-        services.AddSingleton<MessageHandling>();
+        services.AddSingleton<RetryingMessageProcessor>();
         services.AddSingleton<PoisonMessageDetector>();
-        services.AddSingleton<MessageMoves>();
-        services.AddSingleton<ISessionPart, MessageConsumer>();
+        services.AddSingleton<FailedMessageMover>();
+        services.AddSingleton<IBrokerSessionParticipant, MessageConsumer>();
         services.AddSingleton<FailedMessageDescriber>();
         services.AddSingleton<FailedQueue>();
         services.AddSingleton<IFailedDeliveries, FailedMessageOperations>();
@@ -97,8 +97,8 @@ public static class RabbitMqRegistrationExtensions
     {
         QueueTopology topology = services.GetRequiredService<QueueTopology>();
         string[] queues = [.. services.GetRequiredService<IMessageReceiver>().Messages.Select(topology.QueueOf)];
-        string read = StartReport.List(queues)
-            + (services.GetRequiredService<ServiceNaming>().MayShareQueue ? ", unless its tables name a queue" : "");
+        string read = StartupReport.List(queues)
+            + (services.GetRequiredService<SharedServiceNameResolver>().MayShareQueue ? ", unless its tables name a queue" : "");
         return $"RabbitMQ at {services.GetRequiredService<IOptions<RabbitMqOptions>>().Value.Broker.Authority}; "
             + (queues.Length == 0 ? "this process only sends" : $"this process reads {read}");
     }

@@ -6,7 +6,7 @@ using Catga.Cluster.Health;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore;
 using Catga.Service.Health;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.EntityFrameworkCore;
 
@@ -64,7 +64,7 @@ public static class DatabaseServiceExtensions
     public static IServiceCollection UseLeader(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
-        if (CommonSetup.Find(services) is not { } setup)
+        if (CommonServiceRegistrar.Find(services) is not { } setup)
             throw new InvalidOperationException(
                 "Call WithDatabase<TContext>() or UseDatabase<TContext>() before UseLeader().");
 
@@ -87,7 +87,7 @@ public static class DatabaseServiceExtensions
             services.AddDatabaseEngine().AddSingleton(new SharedDatabaseMarker(ElectsLeader: true));
         }
 
-        CommonSetup.AddClusterHealth(services);
+        CommonServiceRegistrar.AddClusterHealth(services);
         return services.IdleDuringBuild();
     }
 
@@ -95,7 +95,7 @@ public static class DatabaseServiceExtensions
         IServiceCollection services, string call, Action<EntityFrameworkOptions>? configure)
         where TDbContext : DbContext
     {
-        CommonSetup.Begin(services, call);
+        CommonServiceRegistrar.Begin(services, call);
         services.AddCatgaEntityFramework<TDbContext>(options =>
         {
             options.SharesTransaction = true;
@@ -103,7 +103,7 @@ public static class DatabaseServiceExtensions
             configure?.Invoke(options);
         });
         services.AddOutboxRelay();
-        CommonSetup.Complete(services);
+        CommonServiceRegistrar.Complete(services);
         services.AddHealthChecks()
             .AddCheck<DatabaseHealthCheck>("catga-database", tags: [HealthStartupFilter.ReadyTag]);
 

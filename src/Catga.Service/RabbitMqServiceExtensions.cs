@@ -25,7 +25,7 @@ public static class RabbitMqServiceExtensions
         services.AddRabbitMq(configure);
         services.AddOptions<RabbitMqOptions>().Configure<IConfiguration>((options, configuration) =>
             options.Broker = FindBroker(configuration, connectionName) ?? options.Broker);
-        CommonSetup.AddHealthCheckOnce(services, "rabbitmq", static health => health.AddRabbitMqHealthCheck());
+        CommonServiceRegistrar.AddHealthCheckOnce(services, "rabbitmq", static health => health.AddRabbitMqHealthCheck());
         return services.IdleDuringBuild();
     }
 

@@ -1,7 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service.Defaults;
-using Catga.Starting;
+using Catga.Startup;
 using Catga.Store;
 
 namespace Catga.Service;
@@ -34,13 +34,13 @@ public static class StoreServiceExtensions
 
     private static IServiceCollection SetUp(IServiceCollection services, string call)
     {
-        CommonSetup.Begin(services, call);
+        CommonServiceRegistrar.Begin(services, call);
         services.AddCatgaCluster().AddReplicatedStore().AddOutboxProcessor();
         services.AddOptions<RaftClusterConfiguration>().PostConfigure<IHostEnvironment>(static (node, environment) =>
             node.PersistentStatePath ??= Path.Combine(environment.ContentRootPath, DefaultFolder));
-        CommonSetup.Complete(services);
-        CommonSetup.AddClusterHealth(services);
+        CommonServiceRegistrar.Complete(services);
+        CommonServiceRegistrar.AddClusterHealth(services);
         DefaultBehaviors.AddForReplicatedStore(services);
-        return services.AddSingleton<IStartCheck, UnsavedDbContextCheck>().IdleDuringBuild();
+        return services.AddSingleton<IStartupCheck, UnsavedDbContextCheck>().IdleDuringBuild();
     }
 }

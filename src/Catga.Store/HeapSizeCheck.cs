@@ -1,16 +1,16 @@
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Store;
 
 /// <summary>Warns if the heap is too small for a full store.</summary>
-internal sealed class HeapSizeCheck(IOptions<StoreOptions> options) : IStartCheck
+internal sealed class HeapSizeCheck(IOptions<StoreOptions> options) : IStartupCheck
 {
     private const double Mebibyte = 1024 * 1024;
 
     // .NET limits the heap to this share of a container's memory.
     private const double HeapShare = 0.75;
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         double heap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / Mebibyte;
         double store = options.Value.MaxStoreBytes / Mebibyte;

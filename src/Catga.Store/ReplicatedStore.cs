@@ -12,7 +12,7 @@ namespace Catga.Store;
 /// <summary>The replicated store on the log of this node.</summary>
 internal sealed class ReplicatedStore(
     StoreLogClient log,
-    StoreTransactions runner,
+    StoreTransactionRunner runner,
     AmbientStoreTransaction current,
     IStoreSerializer serializer,
     IOptions<StoreOptions> options,

@@ -51,7 +51,7 @@ internal sealed class StoreGauges(StoreLogClient log, IOptions<StoreOptions> opt
 /// Reports <see cref="HealthStatus.Degraded"/> when the store is almost full, or when nothing sends the messages of the
 /// outbox. The node can still serve requests, so it is never unhealthy.
 /// </summary>
-internal sealed class StoreHealthCheck(StoreLogClient log, SenderCheck outbox, IOptions<StoreOptions> options)
+internal sealed class StoreHealthCheck(StoreLogClient log, MissingOutboxRelayDetector outbox, IOptions<StoreOptions> options)
     : IHealthCheck
 {
     private const double WarningShare = 0.8;
@@ -64,7 +64,7 @@ internal sealed class StoreHealthCheck(StoreLogClient log, SenderCheck outbox, I
         double share = (double)used / limit;
         Dictionary<string, object> facts = new(StringComparer.Ordinal) { ["UsedBytes"] = used, ["MaxBytes"] = limit };
         return Task.FromResult(share >= WarningShare ? HealthCheckResult.Degraded(Describe(share), data: facts)
-            : outbox.HasNoSender ? HealthCheckResult.Degraded(SenderCheck.Advice, data: facts)
+            : outbox.HasNoSender ? HealthCheckResult.Degraded(MissingOutboxRelayDetector.Advice, data: facts)
             : HealthCheckResult.Healthy("The store has enough space", facts));
     }
 

@@ -7,7 +7,7 @@ using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Raft.Hosting;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Catga.Store.Adapters;
 using Catga.Store.Machine;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -55,7 +55,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<IStoreSerializer, JsonStoreSerializer>();
         services.TryAddSingleton<StoreCapacity>();
         services.TryAddSingleton<AmbientStoreTransaction>();
-        services.TryAddSingleton<StoreTransactions>();
+        services.TryAddSingleton<StoreTransactionRunner>();
         services.AddCommandExecutor();
         services.TryAddSingleton<OnlyLeaderWrites>();
         services.TryAddSingleton<IStoreTransaction>(
@@ -66,7 +66,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<IReplicatedStore>(static provider => provider.GetRequiredService<ReplicatedStore>());
         AddTransactions(services);
         AddKeyFences(services);
-        services.TryAddSingleton<SenderCheck>();
+        services.TryAddSingleton<MissingOutboxRelayDetector>();
         services.TryAddSingleton<StoreOutbox>();
         services.TryAddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<StoreOutbox>());
         services.TryAddSingleton<IOutboxOperations>(static provider => provider.GetRequiredService<StoreOutbox>());
@@ -79,9 +79,9 @@ public static class StoreRegistrationExtensions
         SettingsSection.AddTo<StoreOptions>(services, "Store", isAlsoAtTop: true);
         ProcessRole.AddTo(services, ProcessRoleKind.Store, Describe);
         services.AddOptions<StoreOptions>().ValidateOnStart();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, HeapSizeCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeapSizeCheck>());
         services.AddHostedService<StoreGauges>();
-        services.AddHostedService(static provider => provider.GetRequiredService<SenderCheck>());
+        services.AddHostedService(static provider => provider.GetRequiredService<MissingOutboxRelayDetector>());
         services.Configure<HealthCheckServiceOptions>(static health => health.Registrations.Add(new(
             "store",
             ActivatorUtilities.GetServiceOrCreateInstance<StoreHealthCheck>,
@@ -92,12 +92,12 @@ public static class StoreRegistrationExtensions
 
     private static void AddTransactions(IServiceCollection services)
     {
-        services.TryAddSingleton<HandlerTransactions>();
+        services.TryAddSingleton<TransactionalHandlerRunner>();
         services.TryAddSingleton<ITransactionRunner>(
-            static provider => provider.GetRequiredService<HandlerTransactions>());
+            static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
         services.TryAddSingleton<IRecordsReplies>(
-            static provider => provider.GetRequiredService<HandlerTransactions>());
-        services.TryAddSingleton<IAttemptRunner>(static provider => provider.GetRequiredService<HandlerTransactions>());
+            static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
+        services.TryAddSingleton<IAttemptRunner>(static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
         AttemptBehavior.AddTo(RouteCatalog.Of(services));
     }
 

@@ -3,7 +3,7 @@ using System.Text;
 using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.Starting;
+using Catga.Startup;
 using Catga.Testing.Clusters;
 
 namespace Catga.Testing;

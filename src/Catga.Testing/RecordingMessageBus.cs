@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Outbox;

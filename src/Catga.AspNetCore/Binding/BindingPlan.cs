@@ -123,7 +123,7 @@ internal sealed class BindingPlan
         bool isWhole = HasBody && !HasOwnParameters;
         foreach (MemberInfo member in _shape.Ignored.Where(member => !isWhole || !IsPopulated(member)))
             Problems.CannotBeSet(member.Name, request.Name);
-        foreach (UnreadableSource source in (binder as MemberBinder)?.Sources.OfType<UnreadableSource>() ?? [])
+        foreach (UnsupportedTypeSource source in (binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>() ?? [])
             Problems.CannotBeRead(source.Member.Name, request.Name, source.Member.Type.Name);
     }
 
@@ -213,7 +213,7 @@ internal sealed class BindingPlan
         {
             return member.IsJsonIgnored || IsCompletedLater
                 ? new DelegateSource(member, ValueLocation.Server, member.JsonName, static _ => null)
-                : new UnreadableSource(member);
+                : new UnsupportedTypeSource(member);
         }
 
         if (member.IsNeverBound)

@@ -1,4 +1,4 @@
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.AspNetCore.Binding;
 

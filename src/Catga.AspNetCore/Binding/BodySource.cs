@@ -59,11 +59,11 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
         {
             return MemberValue.Of(JsonSerializer.Deserialize(value.Span, _type.Value));
         }
-        catch (Exception failure) when (BadRequest.IsOfJson(failure))
+        catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
         {
-            CatgaError error = BadRequest.Explain(failure, input.Unnamed?.Member == Member ? "" : Name);
+            CatgaError error = BindingErrorFactory.Explain(failure, input.Unnamed?.Member == Member ? "" : Name);
             if (error.Details is null)
-                return input.Refuse(Name, BadRequest.WrongValue(Name));
+                return input.Refuse(Name, BindingErrorFactory.WrongValue(Name));
             foreach ((string field, IReadOnlyList<string> sentences) in error.Details)
                 input.Refuse(field, string.Join(' ', sentences));
             return MemberValue.Of(null);

@@ -13,5 +13,5 @@ internal readonly record struct BoundRequest(object Request, IReadOnlyList<Missi
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct MissingMember(RequestMember Member, string Name)
 {
-    internal (string Field, string Sentence) Problem => (Name, BadRequest.Missing(Name));
+    internal (string Field, string Sentence) Problem => (Name, BindingErrorFactory.Missing(Name));
 }

@@ -82,7 +82,7 @@ internal sealed class ImplicitBodyMember(
             JsonSerializer.Deserialize(value.Span, type);
             return true;
         }
-        catch (Exception failure) when (BadRequest.IsOfJson(failure))
+        catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
         {
             return false;
         }

@@ -41,7 +41,7 @@ internal sealed class JsonBody
         }
         catch (JsonException failure)
         {
-            throw BadRequest.Of(BadRequest.NotJson(failure));
+            throw BindingErrorFactory.Of(BindingErrorFactory.NotJson(failure));
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class JsonBody
             reader.Skip();
             if (known.Contains(name))
                 Add(name, Text[start..(int)reader.BytesConsumed], json);
-            else if (_unknown.Count <= BadRequest.MaxErrors)
+            else if (_unknown.Count <= BindingErrorFactory.MaxErrors)
                 _unknown.Add(name);
         }
 
@@ -100,7 +100,7 @@ internal sealed class JsonBody
     private void Add(string name, ReadOnlyMemory<byte> value, JsonContract json)
     {
         if (!json.Options.AllowDuplicateProperties && _known.ContainsKey(name))
-            throw BadRequest.Of(BadRequest.Of([(name, $"{name} is specified more than once.")]));
+            throw BindingErrorFactory.Of(BindingErrorFactory.Of([(name, $"{name} is specified more than once.")]));
         _known[name] = value;
     }
 
@@ -112,7 +112,7 @@ internal sealed class JsonBody
         }
         catch (InvalidOperationException)
         {
-            throw BadRequest.Of(CatgaError.Invalid(
+            throw BindingErrorFactory.Of(CatgaError.Invalid(
                 $"The request body is not valid JSON: the name at byte {reader.TokenStartIndex + 1} is not valid "
                 + "UTF-8."));
         }

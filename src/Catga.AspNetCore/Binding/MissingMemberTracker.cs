@@ -29,6 +29,6 @@ internal sealed class MissingMemberTracker
                 .Where(each => Equals(each.Value, each.Member.Member.ReadFrom(request)))
                 .Select(each => each.Member.Problem),
         ];
-        return problems.Length == 0 ? null : BadRequest.Of(problems);
+        return problems.Length == 0 ? null : BindingErrorFactory.Of(problems);
     }
 }

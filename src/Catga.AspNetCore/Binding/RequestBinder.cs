@@ -41,12 +41,12 @@ internal sealed class BodyBinder(Type request, RequestActivator shape, JsonContr
     private object CreateEmpty(HttpContext context)
     {
         if (!IsEmpty)
-            throw BadRequest.Of(CatgaError.Invalid(BadRequest.NoBody));
+            throw BindingErrorFactory.Of(CatgaError.Invalid(BindingErrorFactory.NoBody));
 
         // A cross-origin page can send an empty POST with the user's cookies. Only JSON triggers a preflight.
         HttpRequest sent = context.Request;
         return sent.Headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] && !sent.HasJsonContentType()
-            ? throw BadRequest.Of(CatgaError.Invalid("A cross-origin request must have a JSON body, such as {}."))
+            ? throw BindingErrorFactory.Of(CatgaError.Invalid("A cross-origin request must have a JSON body, such as {}."))
             : shape.Create(new MemberValue[shape.Members.Count]);
     }
 }
@@ -56,7 +56,7 @@ internal sealed class BindAsyncBinder(MethodInfo bind, ParameterInfo parameter) 
 {
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context) => new(
         await BindAsyncSource.ReadAsync(bind, context, parameter).ConfigureAwait(false)
-            ?? throw BadRequest.Of(CatgaError.Invalid("The request cannot be read.")),
+            ?? throw BindingErrorFactory.Of(CatgaError.Invalid("The request cannot be read.")),
         Missing: []);
 }
 
@@ -65,7 +65,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
 {
     internal required JsonContract Json { get; init; }
 
-    internal required AmbiguousValues Ambiguous { get; init; }
+    internal required AmbiguousValuePolicy Ambiguous { get; init; }
 
     internal required bool ReadsForm { get; init; }
 
@@ -113,7 +113,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         catch (ArgumentException) when (missing.Count > 0)
         {
             // The constructor does not accept the null that stands for a missing value.
-            throw BadRequest.Of(BadRequest.Of(missing.Select(each => each.Problem)));
+            throw BindingErrorFactory.Of(BindingErrorFactory.Of(missing.Select(each => each.Problem)));
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         if (IsUnnamed(body))
             input.Unnamed = Unnamed;
         else if (body.FirstToken != JsonTokenType.StartObject)
-            throw BadRequest.Of(CatgaError.Invalid("The request body must be a JSON object."));
+            throw BindingErrorFactory.Of(CatgaError.Invalid("The request body must be a JSON object."));
         else if (RefusesUnknownMembers)
             RefuseUnknownMembers(body, input);
     }
@@ -142,7 +142,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         foreach (string name in body.Names)
         {
             if (!sources.Any(source => Json.Names.Equals(source.Member.JsonName, name)))
-                input.Refuse(name, $"{BadRequest.Shorten(name)} is not a member of the request.");
+                input.Refuse(name, $"{BindingErrorFactory.Shorten(name)} is not a member of the request.");
         }
     }
 }

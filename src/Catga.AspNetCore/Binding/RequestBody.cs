@@ -63,11 +63,11 @@ internal static class RequestBody
             try
             {
                 return await JsonSerializer.DeserializeAsync(json, type, context.RequestAborted).ConfigureAwait(false)
-                    ?? throw BadRequest.Of(CatgaError.Invalid("The request body must be a JSON object."));
+                    ?? throw BindingErrorFactory.Of(CatgaError.Invalid("The request body must be a JSON object."));
             }
-            catch (Exception failure) when (BadRequest.IsOfJson(failure))
+            catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
             {
-                throw BadRequest.Of(BadRequest.Explain(failure));
+                throw BindingErrorFactory.Of(BindingErrorFactory.Explain(failure));
             }
         }
     }
@@ -79,7 +79,7 @@ internal static class RequestBody
 
         // Without a valid token, even HasFormContentType throws an exception.
         if (context.Features.Get<IAntiforgeryValidationFeature>() is { IsValid: false })
-            throw BadRequest.Of(CatgaError.Invalid("The form has no valid antiforgery token."));
+            throw BindingErrorFactory.Of(CatgaError.Invalid("The form has no valid antiforgery token."));
         if (!context.Request.HasFormContentType)
             throw WrongType(context, "a form");
         try
@@ -89,12 +89,12 @@ internal static class RequestBody
         catch (Exception failure) when (failure is InvalidDataException or NotSupportedException)
         {
             // The second exception is for an encoding that .NET has disabled, such as UTF-7.
-            throw BadRequest.Of(CatgaError.Invalid($"The form cannot be read: {BadRequest.Shorten(failure.Message)}"));
+            throw BindingErrorFactory.Of(CatgaError.Invalid($"The form cannot be read: {BindingErrorFactory.Shorten(failure.Message)}"));
         }
         catch (IOException failure) when (failure is not BadHttpRequestException)
         {
             // The exception message can reveal a temporary file path on the server.
-            throw BadRequest.Of(CatgaError.Invalid("The form cannot be read completely."));
+            throw BindingErrorFactory.Of(CatgaError.Invalid("The form cannot be read completely."));
         }
     }
 
@@ -114,9 +114,9 @@ internal static class RequestBody
     }
 
     // A small body cannot contain a name that is too long.
-    private static Stream JsonOf(HttpContext context) => context.Request.ContentLength <= NameLimitStream.MaxBytes
+    private static Stream JsonOf(HttpContext context) => context.Request.ContentLength <= JsonNameLengthLimitStream.MaxBytes
         ? Utf8Of(context)
-        : new NameLimitStream(Utf8Of(context));
+        : new JsonNameLengthLimitStream(Utf8Of(context));
 
     private static Stream Utf8Of(HttpContext context)
     {

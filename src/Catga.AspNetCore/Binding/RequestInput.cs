@@ -1,13 +1,13 @@
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>The content of one HTTP request, and its binding errors.</summary>
-internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources, AmbiguousValues ambiguous)
+internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources, AmbiguousValuePolicy ambiguous)
 {
     private readonly List<(string Field, string Sentence)> _problems = [];
 
     internal HttpContext Context { get; } = context;
 
-    internal AmbiguousValues Ambiguous => ambiguous;
+    internal AmbiguousValuePolicy Ambiguous => ambiguous;
 
     /// <summary>The sources of all members.</summary>
     internal IReadOnlyList<MemberSource> Sources => sources;
@@ -39,7 +39,7 @@ internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSour
     /// <summary>Records a binding error. All errors are reported together.</summary>
     internal MemberValue Refuse(string field, string sentence)
     {
-        if (_problems.Count <= BadRequest.MaxErrors && !_problems.Contains((field, sentence)))
+        if (_problems.Count <= BindingErrorFactory.MaxErrors && !_problems.Contains((field, sentence)))
             _problems.Add((field, sentence));
         return MemberValue.Of(null);
     }
@@ -47,6 +47,6 @@ internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSour
     internal void ThrowIfRefused()
     {
         if (IsRefused)
-            throw BadRequest.Of(BadRequest.Of(_problems));
+            throw BindingErrorFactory.Of(BindingErrorFactory.Of(_problems));
     }
 }

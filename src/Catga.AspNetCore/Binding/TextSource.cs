@@ -36,7 +36,7 @@ internal sealed class TextSource(RequestMember member, ValueLocation place, stri
 
         return format.TryRead(text, Member, input, out object? value)
             ? MemberValue.Of(value)
-            : input.Refuse(Name, BadRequest.WrongValue(Name));
+            : input.Refuse(Name, BindingErrorFactory.WrongValue(Name));
     }
 
     private StringValues TextOf(RequestInput input)

@@ -61,10 +61,10 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
         if (texts.Length == 0 && Member.AcceptsNull)
             return new(MemberValue.Of(null));
         if (!user.Identities.Any(identity => identity.IsAuthenticated))
-            throw BadRequest.Of(CatgaError.Unauthorized("The request requires an authenticated user."));
+            throw BindingErrorFactory.Of(CatgaError.Unauthorized("The request requires an authenticated user."));
         return (_format.IsList || texts.Length == 1) && _format.TryRead(texts, Member, input, out object? value)
             ? new(MemberValue.Of(value))
-            : throw BadRequest.Of(CatgaError.Forbidden($"The user must have one valid claim for {Name}."));
+            : throw BindingErrorFactory.Of(CatgaError.Forbidden($"The user must have one valid claim for {Name}."));
     }
 
     private static IEnumerable<Type> PartsOf(Type type) => type.IsArray

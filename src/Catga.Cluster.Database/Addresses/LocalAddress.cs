@@ -7,12 +7,12 @@ internal sealed class LocalAddress(IConfiguration settings)
     public void PostConfigure(string? name, RaftClusterConfiguration options)
     {
         if (options.LocalNodeEndpoint.Length == 0)
-            options.LocalNodeEndpoint = NodeAddress.Find(settings, NodeAddress.FindOwn()).Address ?? "";
+            options.LocalNodeEndpoint = NodeAddressDetector.Find(settings, NodeAddressDetector.FindOwn()).Address ?? "";
     }
 
     public ValidateOptionsResult Validate(string? name, RaftClusterConfiguration options) =>
         options.LocalNodeEndpoint.Length > 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(
             $"{RaftClusterConfiguration.SectionName}:{nameof(options.LocalNodeEndpoint)} is missing, and "
-            + $"{NodeAddress.Find(settings, NodeAddress.FindOwn()).Problem}. Set it to the address at which the other "
+            + $"{NodeAddressDetector.Find(settings, NodeAddressDetector.FindOwn()).Problem}. Set it to the address at which the other "
             + "nodes reach this one, such as http://10.0.0.7:8080.");
 }

@@ -22,7 +22,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
     private readonly Dialect _dialect;
     private readonly string _lock;
     private readonly ProcessHeartbeat? _heartbeat;
-    private readonly ThreadPoolWatch? _pool;
+    private readonly ThreadPoolStarvationMonitor? _pool;
     private LeaseConnection? _connection;
     private Task _running = Task.CompletedTask;
     private LeaseRecord? _unchanged;
@@ -34,7 +34,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         ApplicationDatabase database,
         ProcessHeartbeat? heartbeat = null,
         DatabaseEngineOptions? options = null,
-        ThreadPoolWatch? pool = null)
+        ThreadPoolStarvationMonitor? pool = null)
     {
         (_database, _heartbeat, _pool) = (database, heartbeat, pool);
         _statementTimeout = LeaseAcquisitionPolicy.RenewalOf((options ?? new()).Lease);

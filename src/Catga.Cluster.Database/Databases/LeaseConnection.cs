@@ -18,9 +18,9 @@ internal sealed class LeaseConnection : IDisposable
     private readonly TableStatements _leases;
     private readonly TableStatements _fences;
     private readonly DedicatedStatementRunner _statements;
-    private readonly ThreadPoolWatch? _pool;
+    private readonly ThreadPoolStarvationMonitor? _pool;
 
-    public LeaseConnection(ApplicationDatabase database, TimeSpan statementTimeout, ThreadPoolWatch? pool)
+    public LeaseConnection(ApplicationDatabase database, TimeSpan statementTimeout, ThreadPoolStarvationMonitor? pool)
     {
         _pool = pool;
         _scope = database.Open(out _context);

@@ -5,12 +5,12 @@ using Catga.Cluster.Database.Leases;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
-using Catga.Cluster.Listening;
+using Catga.Cluster.Listeners;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Raft.Hosting.Transport;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.Database;
@@ -44,7 +44,7 @@ public static class DatabaseEngineRegistrationExtensions
                 + "services."),
             provider.GetService<ProcessHeartbeat>(),
             provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value,
-            provider.GetService<ThreadPoolWatch>()));
+            provider.GetService<ThreadPoolStarvationMonitor>()));
         services.TryAddSingleton<ITransactionFence, LeaderFence>();
         return services;
     }
@@ -71,7 +71,7 @@ public static class DatabaseEngineRegistrationExtensions
         if (Array.Find(members, member => !member.Scheme.StartsWith("http", StringComparison.Ordinal)) is { } wrong)
             throw new ArgumentException($"The address {wrong} must begin with http:// or https://.", nameof(address));
 
-        if (services.Any(service => service.ServiceType == typeof(ServiceSetup))
+        if (services.Any(service => service.ServiceType == typeof(OneCallServiceRegistration))
             && services.Any(service => service.ServiceType == typeof(ITransactionFence)))
         {
             throw new InvalidOperationException(
@@ -110,7 +110,7 @@ public static class DatabaseEngineRegistrationExtensions
         }
 
         services.AddSingleton(choice);
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, IgnoredElectionSettingsCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IgnoredElectionSettingsCheck>());
         services.AddClusterEngine<LeaseEngine>();
         services.AddHostedService<EngineLifetime>();
         services.TryAddSingleton(CreateRules);

@@ -1,4 +1,4 @@
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.Database;
 
@@ -9,9 +9,9 @@ internal sealed record LeaseStoreChoice(string Call, bool IsStrict = false);
 
 /// <summary>Warns about leader election calls and options that have no effect.</summary>
 internal sealed class IgnoredElectionSettingsCheck(
-    IEnumerable<LeaseStoreChoice> choices, IOptions<DatabaseEngineOptions> options) : IStartCheck
+    IEnumerable<LeaseStoreChoice> choices, IOptions<DatabaseEngineOptions> options) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         string[] calls = [.. choices.Select(choice => choice.Call).Distinct(StringComparer.Ordinal)];
         if (calls is [var first, var second, ..])

@@ -45,7 +45,7 @@ internal sealed class JsonProtocol : IEtcdProtocol
     {
         try
         {
-            if (JsonSerializer.Deserialize(text, EtcdJson.Default.Refusal) is { Message: { } message } refusal)
+            if (JsonSerializer.Deserialize(text, EtcdJson.Default.EtcdErrorReply) is { Message: { } message } refusal)
                 return new(refusal.Code, message);
         }
         catch (JsonException)
@@ -64,7 +64,7 @@ internal sealed record Login(string Name, string Password);
 
 internal sealed record LoginReply(string Token);
 
-internal sealed record Refusal(int Code, string? Message);
+internal sealed record EtcdErrorReply(int Code, string? Message);
 
 internal sealed record Comparison(byte[] Key, long ModRevision, string Target = "MOD", string Result = "EQUAL");
 
@@ -90,7 +90,7 @@ internal sealed record TransactionRequest(Comparison[] Compare, Operation[] Succ
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(Login))]
 [JsonSerializable(typeof(LoginReply))]
-[JsonSerializable(typeof(Refusal))]
+[JsonSerializable(typeof(EtcdErrorReply))]
 [JsonSerializable(typeof(RangeRequest))]
 [JsonSerializable(typeof(RangeReply))]
 [JsonSerializable(typeof(TransactionRequest))]

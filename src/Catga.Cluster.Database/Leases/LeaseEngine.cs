@@ -12,17 +12,17 @@ namespace Catga.Cluster.Database.Leases;
 /// database, a renewal thus never waits for the thread pool. Callers of the engine return to the pool.
 /// </remarks>
 internal sealed class LeaseEngine
-    : IClusterEngine, IStartsEarly, IWatchesLeader, IAvoidsLeadership, IHostedLifecycleService, IDisposable
+    : IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership, IHostedLifecycleService, IDisposable
 {
     private readonly ILeaseStore _store;
-    private readonly LeaseNode _node;
+    private readonly LeaseLeaderElector _node;
     private readonly LeaseAcquisitionPolicy _rules;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
-    private readonly Subscribers<LeaseEngine> _subscribers;
+    private readonly SubscriberNotifier<LeaseEngine> _subscribers;
     private readonly CancellationTokenSource _stopped = new();
-    private readonly ThreadPoolWatch? _pool;
+    private readonly ThreadPoolStarvationMonitor? _pool;
     private readonly Lazy<Task> _running;
     private volatile NodeDescription? _duplicateNode;
     private volatile bool _isFailing;
@@ -30,13 +30,13 @@ internal sealed class LeaseEngine
 
     public LeaseEngine(
         ILeaseStore store, LeaseAcquisitionPolicy rules, IHostApplicationLifetime lifetime, ILogger<LeaseEngine> logger,
-        LeaseClock? clock = null, ThreadPoolWatch? pool = null)
+        LeaseClock? clock = null, ThreadPoolStarvationMonitor? pool = null)
     {
         (_store, _rules, _lifetime, _logger, _pool) = (store, rules, lifetime, logger, pool);
         _clock = clock?.Value ?? new DedicatedTimers(BootClock.Best);
         _running = new Lazy<Task>(BeginAsync);
-        _subscribers = new Subscribers<LeaseEngine>(keepsAll: false, logger);
-        _node = new LeaseNode(store, rules, _clock, () => _subscribers.Publish(this));
+        _subscribers = new SubscriberNotifier<LeaseEngine>(keepsAll: false, logger);
+        _node = new LeaseLeaderElector(store, rules, _clock, () => _subscribers.Publish(this));
     }
 
     public string? FencingRefusal => null;

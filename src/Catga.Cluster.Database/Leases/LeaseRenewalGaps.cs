@@ -2,7 +2,7 @@ using Catga.Cluster.Engines;
 
 namespace Catga.Cluster.Database.Leases;
 
-/// <summary>Measures the gaps between the writes of a leader, for <see cref="IWatchesLeader"/>. Thread-safe.</summary>
+/// <summary>Measures the gaps between the writes of a leader, for <see cref="IExtendsLocksDuringElection"/>. Thread-safe.</summary>
 /// <remarks>Nodes of different releases rely on each other's constants, so they must not change.</remarks>
 internal sealed class LeaseRenewalGaps(TimeSpan lease, TimeProvider clock)
 {
@@ -36,7 +36,7 @@ internal sealed class LeaseRenewalGaps(TimeSpan lease, TimeProvider clock)
     /// <param name="leader">The lease.</param>
     /// <param name="unchangedFor">How long it had been unchanged when the read began.</param>
     /// <param name="knownFor">How long the follower has known the holder, which may not know older locks.</param>
-    /// <returns>The result of <see cref="IWatchesLeader.ConfirmSilenceAsync"/>.</returns>
+    /// <returns>The result of <see cref="IExtendsLocksDuringElection.ConfirmSilenceAsync"/>.</returns>
     public static TimeSpan? Confirm(LeaseRecord leader, TimeSpan unchangedFor, TimeSpan knownFor)
     {
         if (leader is not { IsHeld: true, Node.ExtendsLocks: true } || unchangedFor < MaxGap * ClockDrift)

@@ -1,6 +1,6 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
-using Catga.Cluster.Listening;
+using Catga.Cluster.Listeners;
 using Catga.Cluster.Telemetry;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
@@ -70,7 +70,7 @@ public static class DotNextRegistrationExtensions
         services.AddClusterEngine<DotNextEngine>();
         services.AddHostedService<EngineLifetime>();
         services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton<PeerSignature>();
+        services.AddSingleton<PeerSignatureService>();
         services.AddCampaignGate();
 
         // The first filter runs first, so no request reaches the endpoint of DotNext without a signature.
@@ -80,7 +80,7 @@ public static class DotNextRegistrationExtensions
                 provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value.LowerElectionTimeout))
             .UseSocketsHttpHandler(
                 static (handler, _) => handler.ConnectCallback ??= FailFastTcpConnector.Default.OpenStreamAsync)
-            .AddHttpMessageHandler(static provider => new PeerSigner(provider.GetRequiredService<PeerSignature>()))
+            .AddHttpMessageHandler(static provider => new PeerSigner(provider.GetRequiredService<PeerSignatureService>()))
             .AddHttpMessageHandler(static provider => new PreVoteDelayHandler(
                 provider.GetRequiredService<CampaignGate>(),
                 provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value))

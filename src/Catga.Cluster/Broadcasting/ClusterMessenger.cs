@@ -33,7 +33,7 @@ internal sealed class ClusterMessenger(
         if (Write(request, out ForwardedCommand? command) is { } refusal)
             return Refuse<TResponse>(nodeId: null, refusal);
 
-        ForwardedAnswer answer =
+        ForwardedCommandResponse answer =
             await leader.SendAsync(command!, leader: null, cancellationToken).ConfigureAwait(false);
         return Read<TResponse>(answer.Node, command!, answer);
     }
@@ -82,12 +82,12 @@ internal sealed class ClusterMessenger(
     private async ValueTask<NodeAnswer<TResponse>> SendAsync<TResponse>(
         ClusterMember receiver, ForwardedCommand command, CancellationToken cancellationToken)
     {
-        ForwardedAnswer answer = await nodes.SendAsync(receiver, command, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer = await nodes.SendAsync(receiver, command, cancellationToken).ConfigureAwait(false);
         return Read<TResponse>(NameOf(receiver), command, answer);
     }
 
     private NodeAnswer<TResponse> Read<TResponse>(
-        string? nodeId, ForwardedCommand command, ForwardedAnswer answer) => new(
+        string? nodeId, ForwardedCommand command, ForwardedCommandResponse answer) => new(
         nodeId,
         answer.Outcome switch
         {

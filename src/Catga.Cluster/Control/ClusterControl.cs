@@ -5,7 +5,7 @@ namespace Catga.Cluster.Control;
 
 /// <summary>Sends each change to the node that makes it, and waits until the leader's locks show it.</summary>
 internal sealed class ClusterControl(
-    IClusterMessenger messenger, IKeyLocks locks, IOptions<LockOptions> options, TimeProvider clock)
+    IClusterMessenger messenger, IBatchedLockClient locks, IOptions<LockOptions> options, TimeProvider clock)
     : IClusterControl
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -61,7 +61,7 @@ internal sealed class ClusterControl(
         if (!before.TryGetValue(out KeyHolders? holders, out CatgaError? error))
             return error;
         if (!holders.NodeOfKey.TryGetValue(key, out string? holder))
-            return CatgaError.NotFound($"node that has the {KeyChanges.Describe(task, key)}");
+            return CatgaError.NotFound($"node that has the {KeyMoveAndPauseHandler.Describe(task, key)}");
         PauseKey change = new(task, key, isPaused);
         if ((await SendAsync(holder, change, cancellationToken).ConfigureAwait(false)).Error is { } refusal)
             return refusal;

@@ -12,7 +12,7 @@ internal sealed class NodeDrain(
     IClusterEngine engine,
     IClusterCoordinator coordinator,
     IClusterMessenger messenger,
-    IKeyLocks locks,
+    IBatchedLockClient locks,
     DrainedNodes drained,
     IHostApplicationLifetime lifetime,
     IOptions<RaftClusterConfiguration> cluster,
@@ -117,7 +117,7 @@ internal sealed class NodeDrain(
     private async Task<CatgaError?> DrainAsync(CancellationToken cancellationToken)
     {
         await SetAsync(isDrained: true, cancellationToken).ConfigureAwait(false);
-        _watching ??= new WorkRunner(
+        _watching ??= new RestartingTaskRunner(
             DrainedNodes.ReportInterval, (failure, _) => ControlLog.ReportFailed(logger, failure), clock)
             .RunAsync(WatchAsync, cancellationToken);
         if (keys is not null)

@@ -1,5 +1,5 @@
 using Catga.Cluster.Broadcasting;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Messaging;
 using Catga.Settings;
 using Microsoft.Extensions.DependencyInjection.Extensions;

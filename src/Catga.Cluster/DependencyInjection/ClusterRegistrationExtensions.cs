@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Leadership;
-using Catga.Cluster.Listening;
+using Catga.Cluster.Listeners;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Owners;
 using Catga.Cluster.Settings;
@@ -11,7 +11,7 @@ using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
@@ -81,7 +81,7 @@ public static class ClusterRegistrationExtensions
         services.AddCommandExecutor();
         services.TryAddSingleton(static provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()));
         services.TryAddSingleton(static provider => new HandlingNodes(provider.GetRequiredService<CommandScope>()));
-        services.TryAddSingleton<ThreadPoolWatch>();
+        services.TryAddSingleton<ThreadPoolStarvationMonitor>();
         services.TryAddSingleton<OwnLeadershipTracker>();
         services.TryAddSingleton<LeaderChanges>();
         services.TryAddSingleton<DrainedNodes>();
@@ -99,8 +99,8 @@ public static class ClusterRegistrationExtensions
         services.AddControl();
         services.AddEmbeddedRaft();
         services.AddNetworkGuard();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, RelativeStatePathCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, RelativeStatePathCheck>());
         ProcessRole.AddTo(services, ProcessRoleKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();
@@ -165,7 +165,7 @@ public static class ClusterRegistrationExtensions
         return OutboxTaskRegistration.TryAdd<TTask>(services)
             ? services
             : services.AddHostedService<TTask>()
-                .AddSingleton<IStartCheck>(
+                .AddSingleton<IStartupCheck>(
                     new InjectableLeaderServiceCheck(typeof(TTask), nameof(AddSingletonTask), services));
     }
 
@@ -184,7 +184,7 @@ public static class ClusterRegistrationExtensions
 
     internal static IClusterCoordinator MissingCluster(IServiceProvider all) => throw new InvalidOperationException(
         "AddSingletonTask(), AddHostedServiceOnLeader() and AddOutboxProcessor() need a leader. Call "
-        + (all.GetService<ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
+        + (all.GetService<OneCallServiceRegistration>() is null ? "AddCatgaCluster()" : "UseLeader()")
         + " when you register services.");
 
     private static void AddConfiguration(IServiceCollection services, Action<RaftClusterConfiguration>? configure)
@@ -208,7 +208,7 @@ public static class ClusterRegistrationExtensions
             return;
 
         // With a one-call setup such as WithDatabase, IsolatedReplicaAndIgnoredSettingsCheck fails startup instead.
-        if (settings.UnknownSettings.Count > 0 && provider.GetService<ServiceSetup>() is null)
+        if (settings.UnknownSettings.Count > 0 && provider.GetService<OneCallServiceRegistration>() is null)
         {
             SettingsLog.Unknown(
                 new WarningFilter(provider).For(WarningCode.UnknownClusterSetting, logger),
@@ -225,10 +225,10 @@ public static class ClusterRegistrationExtensions
     private static void AddLocks(this IServiceCollection services)
     {
         services.TryAddSingleton<IClusterLocks, LockClient>();
-        services.TryAddSingleton<LockKeeper>();
+        services.TryAddSingleton<FallbackLockRenewer>();
         services.TryAddSingleton<BlockingSender>();
-        services.TryAddSingleton<EarlyStart>();
-        services.AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<EarlyStart>());
+        services.TryAddSingleton<EarlyClusterStarter>();
+        services.AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<EarlyClusterStarter>());
         services.AddRequestHandler<LockRequest, LockReply, LockService>()
             .AddRequestHandler<RenewLocks, Renewals, LockService>()
             .AddRequestHandler<CollectRenewals, RenewLocks, NodeLocks>()
@@ -252,7 +252,7 @@ public static class ClusterRegistrationExtensions
     {
         RaftClusterConfiguration settings = provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;
         HashSet<Type> forOwners =
-            [.. OwnerRules.FindRoutes(provider.GetRequiredService<RouteCatalog>()).Select(route => route.MessageType)];
+            [.. ForwardToOwnerAttributeReader.FindRoutes(provider.GetRequiredService<RouteCatalog>()).Select(route => route.MessageType)];
         return new ClusterGate(
             provider.GetRequiredService<IClusterCoordinator>(),
             provider.GetRequiredService<IClusterForwarder>(),

@@ -1,14 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
-using Catga.Cluster.Listening;
+using Catga.Cluster.Listeners;
 using Catga.Cluster.Replication;
 using Catga.Cluster.Telemetry;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Identity;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;

@@ -43,7 +43,7 @@ internal static class ForwardingRegistration
             Tls(provider),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<PeerCertificates>>()));
-        services.TryAddSingleton<RefusedCertificates>();
+        services.TryAddSingleton<CertificateRejectionLogger>();
         services.TryAddSingleton(CreateQueue);
         services.TryAddSingleton<HttpCommandTransport>();
         services.TryAddSingleton<ICommandTransport>(
@@ -52,8 +52,8 @@ internal static class ForwardingRegistration
 
         // Member names in serialization warnings can come from other nodes, or from converters that generate them.
         services.TryAddSingleton(static _ => new WarningDeduplicator(capacity: 1000));
-        services.TryAddSingleton<ReleaseCheck>();
-        services.TryAddSingleton<ValueCheck>();
+        services.TryAddSingleton<VersionMismatchReporter>();
+        services.TryAddSingleton<SerializationLossCheck>();
         services.TryAddSingleton<CommandSerializer>();
         services.TryAddSingleton<CommandSender>();
         if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
@@ -63,7 +63,7 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<NodeSender>();
         services.TryAddSingleton<IClusterForwarder, HttpClusterForwarder>();
         services.TryAddSingleton<HttpClusterForwarder>();
-        services.TryAddSingleton<IForwardingProtocol, ForwardingProtocol>();
+        services.TryAddSingleton<IForwardingProtocol, CustomForwarderAdapter>();
         services.TryAddSingleton<IncomingCommandDispatcher>();
 
         // Services stop in reverse order, so this one waits after the hand-over.

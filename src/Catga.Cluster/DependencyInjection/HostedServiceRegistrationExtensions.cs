@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.SingletonTasks;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
@@ -25,7 +25,7 @@ public static class HostedServiceRegistrationExtensions
         this IServiceCollection services)
         where TService : class, IHostedService => services
         .AddHostedServiceOnLeader(static provider => ActivatorUtilities.CreateInstance<TService>(provider))
-        .AddSingleton<IStartCheck>(static provider => new LeaderServiceDependencyCheck(typeof(TService), provider));
+        .AddSingleton<IStartupCheck>(static provider => new LeaderServiceDependencyCheck(typeof(TService), provider));
 
     /// <summary>Runs a hosted service that a factory creates only while this node is the leader.</summary>
     /// <typeparam name="TService">The service type.</typeparam>
@@ -39,7 +39,7 @@ public static class HostedServiceRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(factory);
         services.TryAddSingleton<IClusterCoordinator>(ClusterRegistrationExtensions.MissingCluster);
-        services.AddSingleton<IStartCheck>(
+        services.AddSingleton<IStartupCheck>(
             new InjectableLeaderServiceCheck(typeof(TService), nameof(AddHostedServiceOnLeader), services));
         return services.AddHostedService(provider => services.Any(RunsOnEveryNode<TService>)
             ? throw new InvalidOperationException(

@@ -1,13 +1,13 @@
 using Catga.Cluster.Engines;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.DependencyInjection;
 
 /// <summary>Reports at startup if replicas would not find each other, or cluster settings are ignored.</summary>
 internal sealed class IsolatedReplicaAndIgnoredSettingsCheck(
     IOptions<RaftClusterConfiguration> cluster, IClusterEngine engine, SharedDatabaseMarker? database = null)
-    : IStartCheck
+    : IStartupCheck
 {
     /// <summary>Says what elects the leader.</summary>
     public static string Describe(IServiceProvider services)
@@ -22,7 +22,7 @@ internal sealed class IsolatedReplicaAndIgnoredSettingsCheck(
             + (settings.Standby || settings.Observer ? " and never leads" : "");
     }
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         // Without strict checks, a warning is logged when the settings are read.
         if (report.IsStrict && cluster.Value.UnknownSettings.Count > 0)

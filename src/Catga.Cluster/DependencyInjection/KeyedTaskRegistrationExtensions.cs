@@ -71,8 +71,8 @@ public static class KeyedTaskRegistrationExtensions
     /// <summary>Registers the key services that every node needs, because any dashboard can show keys.</summary>
     internal static void AddKeyLocks(this IServiceCollection services)
     {
-        services.AddRequestHandler<KeysReleased, Unit, KeyLocks>();
-        services.TryAddSingleton<IKeyLocks>(static provider => provider.GetRequiredService<KeyLocks>());
+        services.AddRequestHandler<KeysReleased, Unit, BatchedLockClient>();
+        services.TryAddSingleton<IBatchedLockClient>(static provider => provider.GetRequiredService<BatchedLockClient>());
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, KeyedTaskJson.Default));
     }
@@ -90,10 +90,10 @@ public static class KeyedTaskRegistrationExtensions
 
     // Called by factories, so that a missing cluster gets this message, and not one about an internal service.
     internal static KeyedTaskServices CreateParts(IServiceProvider provider, string call) =>
-        provider.GetService<IKeyLocks>() is null
+        provider.GetService<IBatchedLockClient>() is null
             ? throw new InvalidOperationException(
                 $"{call} needs a cluster. Call "
-                + (provider.GetService<Starting.ServiceSetup>() is null ? "AddCatgaCluster()" : "UseLeader()")
+                + (provider.GetService<Startup.OneCallServiceRegistration>() is null ? "AddCatgaCluster()" : "UseLeader()")
                 + " when you register services.")
             : ActivatorUtilities.CreateInstance<KeyedTaskServices>(provider);
 

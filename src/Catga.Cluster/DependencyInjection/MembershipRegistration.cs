@@ -48,8 +48,8 @@ internal static class MembershipRegistration
         services.AddRequestHandler<ChangeNode, Unit, NodeDrain>()
             .AddRequestHandler<ReportDrain, Unit, NodeDrain>()
             .AddRequestHandler<ConfirmService, Unit, NodeDrain>()
-            .AddRequestHandler<ClaimKey, Unit, KeyChanges>()
-            .AddRequestHandler<PauseKey, Unit, KeyChanges>();
+            .AddRequestHandler<ClaimKey, Unit, KeyMoveAndPauseHandler>()
+            .AddRequestHandler<PauseKey, Unit, KeyMoveAndPauseHandler>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, ControlJson.Default));
     }

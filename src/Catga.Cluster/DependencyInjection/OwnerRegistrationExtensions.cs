@@ -3,7 +3,7 @@ using Catga.Cluster.Leadership;
 using Catga.Cluster.Owners;
 using Catga.Dispatch;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
@@ -51,12 +51,12 @@ public static class OwnerRegistrationExtensions
     internal static void AddOwners(this IServiceCollection services)
     {
         RouteCatalog catalog = RouteCatalog.Of(services);
-        services.TryAddSingleton(_ => new OwnedKeys { HaveHandlers = OwnerRules.FindRoutes(catalog).Any() });
-        services.TryAddSingleton<OwnerRules>();
+        services.TryAddSingleton(_ => new OwnedKeys { HaveHandlers = ForwardToOwnerAttributeReader.FindRoutes(catalog).Any() });
+        services.TryAddSingleton<ForwardToOwnerAttributeReader>();
         services.TryAddSingleton<OwnerDirectory>();
-        services.TryAddSingleton<IOwnerGate, OwnerGate>();
+        services.TryAddSingleton<IKeyOwnerRouter, KeyOwnerRouter>();
         services.TryAddSingleton(typeof(IOwnedKey<>), typeof(OwnedKeyAccessor<>));
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, OwnerForwardingSetupCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, OwnerForwardingSetupCheck>());
     }
 
     private static void AddHost(IServiceCollection services)
@@ -67,7 +67,7 @@ public static class OwnerRegistrationExtensions
         services.AddRequestHandler<YieldKey, bool, ClaimHost>();
         services.AddSingleton<IShutdownHandOverParticipant>(
             static provider => provider.GetRequiredService<ClaimHost>());
-        services.AddSingleton<IStartCheck>(static provider => provider.GetRequiredService<ClaimHost>());
+        services.AddSingleton<IStartupCheck>(static provider => provider.GetRequiredService<ClaimHost>());
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, ClaimJson.Default));
     }

@@ -1,13 +1,13 @@
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.DependencyInjection;
 
 /// <summary>Warns at startup if the node's state is in a folder that depends on where the process started.</summary>
 /// <remarks>A Windows service starts in the system folder, and would begin with an empty state there.</remarks>
 internal sealed class RelativeStatePathCheck(
-    IOptions<RaftClusterConfiguration> cluster, IHostEnvironment? environment = null) : IStartCheck
+    IOptions<RaftClusterConfiguration> cluster, IHostEnvironment? environment = null) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (cluster.Value.PersistentStatePath is { Length: > 0 } path
             && environment?.ContentRootPath is { Length: > 0 } root

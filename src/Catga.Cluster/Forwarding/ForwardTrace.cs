@@ -23,7 +23,7 @@ internal static class ForwardTrace
     /// <summary>Adds the outcome to the activity.</summary>
     /// <param name="activity">The activity; null when nobody listens.</param>
     /// <param name="answer">The response; null if the sender has stopped waiting for it.</param>
-    public static void Complete(Activity? activity, ForwardedAnswer? answer)
+    public static void Complete(Activity? activity, ForwardedCommandResponse? answer)
     {
         if (activity is null)
             return;

@@ -227,5 +227,5 @@ internal sealed class RawJsonConverter : JsonConverter<ReadOnlyMemory<byte>>
     UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ForwardedCommand[]))]
 [JsonSerializable(typeof(ForwardedCommand))]
-[JsonSerializable(typeof(ForwardedAnswer))]
+[JsonSerializable(typeof(ForwardedCommandResponse))]
 internal sealed partial class ForwardingJson : JsonSerializerContext;

@@ -1,6 +1,6 @@
 namespace Catga.Cluster.KeyedTasks;
 
-/// <summary>Divides the keys of one task among the nodes, for a <see cref="KeyPlan"/>.</summary>
+/// <summary>Divides the keys of one task among the nodes, for a <see cref="KeyAssignmentPlan"/>.</summary>
 /// <remarks>For a single task without placement hints, the result must match earlier releases.</remarks>
 internal sealed class KeyBalancer
 {
@@ -32,7 +32,7 @@ internal sealed class KeyBalancer
         string[] unheld =
         [
             .. listed.Where(key => !holders.NodeOfKey.ContainsKey(key))
-                .OrderBy(KeyPlan.Hash).ThenBy(key => key, StringComparer.Ordinal),
+                .OrderBy(KeyAssignmentPlan.Hash).ThenBy(key => key, StringComparer.Ordinal),
         ];
         int room = int.Clamp(maxKeys - holders.NodeOfKey.Count, 0, unheld.Length);
         (_free, _refused) = (unheld[..room], unheld[room..]);
@@ -64,7 +64,7 @@ internal sealed class KeyBalancer
         Dictionary<string, int> quotas = _working
             .OrderBy(node => _targets[node] <= share)
             .ThenBy(node => _totals[node] - _targets[node])
-            .ThenBy(node => KeyPlan.Hash($"{Name}/{node}"))
+            .ThenBy(node => KeyAssignmentPlan.Hash($"{Name}/{node}"))
             .Select((node, index) => (node, index < remaining ? share + 1 : share))
             .ToDictionary(StringComparer.Ordinal);
         int assigned = 0;
@@ -100,7 +100,7 @@ internal sealed class KeyBalancer
         return false;
     }
 
-    public KeyPlan PlanOf(string node) => new(
+    public KeyAssignmentPlan PlanOf(string node) => new(
         _free,
         Own: [.. _assigned.Where(each => each.Node == node).Select(each => each.Key)],
         _refused,

@@ -113,7 +113,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     /// </summary>
     /// <returns>Whether the keys were read, so that the plan is out of date.</returns>
     public async Task<bool> ConfirmKeysAsync(
-        CatgaResult<KeyHoldersSnapshot> view, KeyPlan plan, CancellationToken cancellationToken)
+        CatgaResult<KeyHoldersSnapshot> view, KeyAssignmentPlan plan, CancellationToken cancellationToken)
     {
         if (!_takes || _isFresh || Choose(plan, HoldersIn(view)).Length == 0)
             return false;
@@ -123,7 +123,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
     /// <summary>Takes and releases keys to bring this node closer to its share in the plan.</summary>
     public async Task FollowAsync(
-        CatgaResult<KeyHoldersSnapshot> view, KeyPlan plan, bool skipsDelays, CancellationToken cancellationToken)
+        CatgaResult<KeyHoldersSnapshot> view, KeyAssignmentPlan plan, bool skipsDelays, CancellationToken cancellationToken)
     {
         KeyHolders holders = HoldersIn(view);
         IEnumerable<KeyedTaskRunner> removed = _current.Where(run => _list.Keys?.Contains(run.Key) == false);
@@ -211,7 +211,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     }
 
     // Also takes keys that stay free, because their assigned node does not list them or cannot start them.
-    private string[] Choose(KeyPlan plan, KeyHolders holders)
+    private string[] Choose(KeyAssignmentPlan plan, KeyHolders holders)
     {
         TimeSpan longest = parts.TimeToLive * 1.5;
         IEnumerable<string> left = parts.Clock.GetElapsedTime(_steadySince) > longest
@@ -249,7 +249,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     }
 
     // The locks can still show keys that this node has released, so it counts its own tasks.
-    private KeyedTaskRunner[] FindSurplus(KeyPlan plan, KeyHolders holders)
+    private KeyedTaskRunner[] FindSurplus(KeyAssignmentPlan plan, KeyHolders holders)
     {
         if (plan.MaxOwnKeys is not { } most)
             return [];
@@ -260,7 +260,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         [
             .. running.Where(run => !_givenUp.Contains(run.Key) && holders.FindMoveTarget(run.Key) is null
                     && Array.Exists(plan.Receivers, node => !holders.Has(PlacementHint.Failed, run.Key, node)))
-                .OrderBy(run => KeyPlan.Hash(run.Key))
+                .OrderBy(run => KeyAssignmentPlan.Hash(run.Key))
                 .Take(running.Length - most),
         ];
     }

@@ -69,7 +69,7 @@ internal sealed class KeyedTaskHost(
             "Keys that no node runs, or whose task keeps failing.");
 
         // The code that starts the host must not pass on its context, such as its transaction.
-        WorkRunner runner =
+        RestartingTaskRunner runner =
             new(parts.Round, (failure, _) => KeyedTaskLog.RoundFailed(parts.Logger, failure), parts.Clock);
         CancellationToken stopped = _stopped.Token;
         using (ExecutionContext.SuppressFlow())
@@ -200,7 +200,7 @@ internal sealed class KeyedTaskHost(
 
         await Task.WhenAll(_tasks.Select(task => task.PrepareAsync(view, skipsDelays, cancellationToken)))
             .ConfigureAwait(false);
-        Dictionary<string, KeyPlan> plans = Plan(view);
+        Dictionary<string, KeyAssignmentPlan> plans = Plan(view);
         bool[] areRead = await Task.WhenAll(_tasks.Select(
             task => task.ConfirmKeysAsync(view, plans[task.Definition.Name], cancellationToken))).ConfigureAwait(false);
         if (areRead.Contains(true))
@@ -210,7 +210,7 @@ internal sealed class KeyedTaskHost(
             .ConfigureAwait(false);
     }
 
-    private Dictionary<string, KeyPlan> Plan(CatgaResult<KeyHoldersSnapshot> view) => KeyPlan.Create(
+    private Dictionary<string, KeyAssignmentPlan> Plan(CatgaResult<KeyHoldersSnapshot> view) => KeyAssignmentPlan.Create(
         parts.Node,
         _tasks.ToDictionary(
             task => task.Definition.Name, task => task.Keys ?? Enumerable.Empty<string>(), StringComparer.Ordinal),

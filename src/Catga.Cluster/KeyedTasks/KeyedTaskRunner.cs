@@ -124,7 +124,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     {
         using (Held.Lost.UnsafeRegister(_ => End(), state: null))
         {
-            await new WorkRunner(_parts.Options.RetryDelay, OnFailure, _parts.Clock)
+            await new RestartingTaskRunner(_parts.Options.RetryDelay, OnFailure, _parts.Clock)
                 .RunAsync<IExclusiveWorkPermit>(_pause.TakeAsync, (_, token) => AttemptAsync(token), _end.Token)
                 .ConfigureAwait(false);
         }
@@ -180,7 +180,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     // Running commands finish before the task is canceled, and end before its scope and its lock do.
     private async Task RunAsOwnerAsync(IKeyedTask task, OwnedKeys owned, CancellationToken cancellationToken)
     {
-        Ownership owner = new(Held, _fence, task, _parts.Clock, LogCallbacks) { IsFenced = _isFenced };
+        KeyOwnershipSession owner = new(Held, _fence, task, _parts.Clock, LogCallbacks) { IsFenced = _isFenced };
         try
         {
             using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_parts.TimeToFinish), state: null))

@@ -8,7 +8,7 @@ namespace Catga.Cluster.KeyedTasks;
 
 /// <summary>The services and timings that the keyed tasks or the claims of a node share.</summary>
 internal sealed class KeyedTaskServices(
-    IKeyLocks locks,
+    IBatchedLockClient locks,
     IClusterEngine engine,
     IServiceScopeFactory scopes,
     CommandScope commands,
@@ -23,7 +23,7 @@ internal sealed class KeyedTaskServices(
     // Limits concurrent fence writes: hundreds of keys can arrive at once, and the application also needs connections.
     private const int MaxConcurrentFenceChanges = 8;
 
-    public IKeyLocks Locks => locks;
+    public IBatchedLockClient Locks => locks;
 
     /// <summary>The name of this node.</summary>
     public string Node => engine.Status.NodeId;

@@ -9,7 +9,7 @@ namespace Catga.Cluster.Leadership;
 internal sealed class LeadershipEvents(ILogger logger)
 {
     private readonly Lock _lock = new();
-    private readonly Subscribers<bool> _subscribers = new(keepsAll: true, logger);
+    private readonly SubscriberNotifier<bool> _subscribers = new(keepsAll: true, logger);
     private readonly List<(Action<bool> Called, IDisposable Subscription)> _subscriptions = [];
     private EngineLeadership? _told;
 

@@ -10,7 +10,7 @@ namespace Catga.Cluster.Leadership;
 /// moment before it is renewed. No other node has led if the term is still the same, so the work of the leader goes on.
 /// </remarks>
 internal sealed class OwnLeadershipTracker(
-    IClusterEngine engine, TimeProvider clock, LeadershipScope? scope = null, ThreadPoolWatch? pool = null)
+    IClusterEngine engine, TimeProvider clock, LeadershipScope? scope = null, ThreadPoolStarvationMonitor? pool = null)
 {
     // In less time, no other node can be elected and begin to lead: its votes and its first entry need two round trips.
     private static readonly TimeSpan MaxLeaseLapse = TimeSpan.FromMilliseconds(10);

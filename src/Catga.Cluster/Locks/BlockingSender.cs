@@ -7,7 +7,7 @@ namespace Catga.Cluster.Locks;
 
 /// <summary>Sends a request to one node on the calling thread, without the thread pool.</summary>
 /// <remarks>Most processes never need it, so it resolves its services at the first request.</remarks>
-internal sealed class BlockingSender(IServiceProvider services, ThreadPoolWatch pool) : IHttpClientFactory, IDisposable
+internal sealed class BlockingSender(IServiceProvider services, ThreadPoolStarvationMonitor pool) : IHttpClientFactory, IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
@@ -25,7 +25,7 @@ internal sealed class BlockingSender(IServiceProvider services, ThreadPoolWatch 
         // The handler blocks, so a response is ready when the call returns. Only failures arrive through the pool.
         HttpCommandTransport transport = LazyInitializer.EnsureInitialized(
             ref _transport, () => ActivatorUtilities.CreateInstance<HttpCommandTransport>(services, this));
-        Task<ForwardedAnswer> answer =
+        Task<ForwardedCommandResponse> answer =
             transport.SendAsync(endpoint, command! with { IsForThisNode = true }, Limit, CancellationToken.None);
         return answer.IsCompletedSuccessfully
             && serializer.Read<TResponse>(command, answer.GetAwaiter().GetResult()) is { IsSuccess: true } result

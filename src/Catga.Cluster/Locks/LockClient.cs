@@ -10,9 +10,9 @@ internal sealed class LockClient(
     IMediator mediator,
     IClusterEngine engine,
     OwnLeadershipTracker tracker,
-    LockKeeper keeper,
-    EarlyStart earlyStart,
-    ThreadPoolWatch pool,
+    FallbackLockRenewer keeper,
+    EarlyClusterStarter earlyStart,
+    ThreadPoolStarvationMonitor pool,
     IOptions<LockOptions> options,
     TimeProvider clock,
     ILogger<LockClient> logger)

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Locks;
 /// <remarks>
 /// An entry expires unless it is renewed within the time to live. The lock service synchronizes the calls.
 /// </remarks>
-internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock, IWatchesLeader? engine)
+internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock, IExtendsLocksDuringElection? engine)
 {
     private readonly List<Entry> _entries = [];
 

@@ -190,7 +190,7 @@ internal sealed class LockService(
             return null;
 
         // A term continues after a failed hand-over. Holders that watch it rely on the leader to remember their locks.
-        IWatchesLeader? watcher = engine as IWatchesLeader;
+        IExtendsLocksDuringElection? watcher = engine as IExtendsLocksDuringElection;
         if (watcher is null ? _leadershipTerm != leadershipTerm : _leadershipTerm?.Term != leadershipTerm.Term)
             _table = new LockTable(options.Value.TimeToLive, leadershipTerm.BeganAt, clock, watcher);
         _leadershipTerm = leadershipTerm;

@@ -5,7 +5,7 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Locks;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.Owners;
 
@@ -13,7 +13,7 @@ namespace Catga.Cluster.Owners;
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class ClaimHost(
     KeyedTaskServices parts, IClusterMessenger messenger, IClusterEngine engine, ILogger<KeyClaim> logger)
-    : IRequestHandler<YieldKey, bool>, IShutdownHandOverParticipant, IStartCheck, IDisposable
+    : IRequestHandler<YieldKey, bool>, IShutdownHandOverParticipant, IStartupCheck, IDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<KeyClaimRunner>> _runs = new(StringComparer.Ordinal);
@@ -22,7 +22,7 @@ internal sealed class ClaimHost(
     private bool _isRenewing;
     private bool _isStopping;
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (engine.FencingRefusal is { } reason)
             report.Refuse($"AddKeyClaims() needs locks, but this cluster cannot grant them. {reason}");
@@ -113,7 +113,7 @@ internal sealed class ClaimHost(
     }
 
     private Task RenewAsync() =>
-        new WorkRunner(parts.Round, (failure, _) => ClaimLog.RenewalFailed(logger, failure), parts.Clock)
+        new RestartingTaskRunner(parts.Round, (failure, _) => ClaimLog.RenewalFailed(logger, failure), parts.Clock)
             .RunAsync(token => parts.RenewAsync(ClaimsOfNode.Prefix, token), _disposed.Token);
 }
 

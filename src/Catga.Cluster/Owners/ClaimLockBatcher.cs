@@ -7,7 +7,7 @@ namespace Catga.Cluster.Owners;
 /// The leader stores a fencing token for each request. When a thousand devices connect at once, single requests would
 /// wait for each other until they time out, and so would their retries.
 /// </remarks>
-internal sealed class ClaimLockBatcher(IKeyLocks locks)
+internal sealed class ClaimLockBatcher(IBatchedLockClient locks)
 {
     private readonly Lock _lock = new();
     private readonly List<(string Resource, TaskCompletionSource<DistributedLock?> Granted)> _waiting = [];

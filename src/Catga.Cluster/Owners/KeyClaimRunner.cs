@@ -25,7 +25,7 @@ internal sealed class KeyClaimRunner(
     private readonly TaskCompletionSource<TimeSpan> _ending = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile Ownership? _owner;
+    private volatile KeyOwnershipSession? _owner;
     private bool _isInGracePeriod;
     private string _obstacle = "The leader has not granted its lock.";
 
@@ -82,7 +82,7 @@ internal sealed class KeyClaimRunner(
 
     private async Task OwnAsync(DistributedLock held)
     {
-        Ownership owner = _owner =
+        KeyOwnershipSession owner = _owner =
             new(held, FenceOf(held), state, parts.Clock, LogCallbacks) { IsFenced = parts.Fences is not null };
         using (held.Lost.UnsafeRegister(_ => _ending.TrySetResult(TimeSpan.Zero), state: null))
         {

@@ -11,14 +11,14 @@ namespace Catga.Cluster.Owners;
 /// <summary>Finds the node that holds the lock of a key, and remembers it.</summary>
 /// <remarks>An outdated entry is harmless, because a node rejects commands for keys that it does not own.</remarks>
 internal sealed class OwnerDirectory(
-    IKeyLocks locks, OwnedKeys owned, IClusterCoordinator coordinator, TimeProvider clock)
+    IBatchedLockClient locks, OwnedKeys owned, IClusterCoordinator coordinator, TimeProvider clock)
 {
     private const int MaxCached = 100_000;
 
     private readonly ConcurrentDictionary<string, string> _nodeOfResource = new(StringComparer.Ordinal);
     private int _added;
 
-    public IOwnerRoute RouteTo(OwnerRule rule, string key) => new Route(this, rule, key);
+    public IOwnerRoute RouteTo(OwnerRoutingRule rule, string key) => new Route(this, rule, key);
 
     private ValueTask<FoundOwner> FindAsync(Route route, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -72,14 +72,14 @@ internal sealed class OwnerDirectory(
     };
 
     private static FoundOwner Refuse(CatgaError error, bool mayRetry) =>
-        new(Endpoint: null, ForwardedAnswer.NotExecuted(error, mayRetry));
+        new(Endpoint: null, ForwardedCommandResponse.NotExecuted(error, mayRetry));
 
     private ClusterMember? FindMember(string node) =>
         coordinator.Members.FirstOrDefault(member => member.NodeId == node);
 
-    private sealed class Route(OwnerDirectory directory, OwnerRule rule, string key) : IOwnerRoute
+    private sealed class Route(OwnerDirectory directory, OwnerRoutingRule rule, string key) : IOwnerRoute
     {
-        public OwnerRule Rule => rule;
+        public OwnerRoutingRule Rule => rule;
 
         public string Key => key;
 

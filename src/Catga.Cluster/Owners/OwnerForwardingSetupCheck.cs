@@ -2,22 +2,22 @@ using Catga.Cluster.Engines;
 using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Inbox;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.Owners;
 
 /// <summary>Fails startup if commands could not reach their owners, or could not run there.</summary>
 internal sealed class OwnerForwardingSetupCheck(
     RouteCatalog catalog,
-    OwnerRules rules,
+    ForwardToOwnerAttributeReader rules,
     IClusterEngine engine,
     IOptions<RaftClusterConfiguration> cluster,
     OnlyLeaderWrites? onlyLeaderWrites = null)
-    : IStartCheck
+    : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        HandlerRoute[] routes = [.. OwnerRules.FindRoutes(catalog)];
+        HandlerRoute[] routes = [.. ForwardToOwnerAttributeReader.FindRoutes(catalog)];
         if (routes.Length > 0 && engine.FencingRefusal is { } reason)
             report.Refuse($"[ForwardToOwner] needs locks, but this cluster cannot grant them. {reason}");
 
@@ -49,7 +49,7 @@ internal sealed class OwnerForwardingSetupCheck(
     private static bool AsksForOwner(HandlerRoute route) =>
         !route.IsStream && route.Handler.Find<ForwardToOwnerAttribute>() is not null;
 
-    private IEnumerable<string> FindMistakes(HandlerRoute route, OwnerRule rule, bool hasDefaults)
+    private IEnumerable<string> FindMistakes(HandlerRoute route, OwnerRoutingRule rule, bool hasDefaults)
     {
         ChainPart handler = route.Handler;
         if (handler.Find<ForwardToLeaderAttribute>() is not null || handler.Find<LeaderOnlyAttribute>() is not null)

@@ -1,4 +1,4 @@
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.SingletonTasks;
 
@@ -6,9 +6,9 @@ namespace Catga.Cluster.SingletonTasks;
 /// <param name="service">The class of the service.</param>
 /// <param name="call">The method that has registered it.</param>
 /// <param name="services">All registrations of the application.</param>
-internal sealed class InjectableLeaderServiceCheck(Type service, string call, IServiceCollection services) : IStartCheck
+internal sealed class InjectableLeaderServiceCheck(Type service, string call, IServiceCollection services) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (services.Any(IsShared))
         {

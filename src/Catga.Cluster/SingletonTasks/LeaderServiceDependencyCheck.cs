@@ -1,17 +1,17 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.SingletonTasks;
 
 /// <summary>Stops startup if a service that only the leader creates lacks a dependency.</summary>
 internal sealed class LeaderServiceDependencyCheck(
     [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type service,
-    IServiceProvider services) : IStartCheck
+    IServiceProvider services) : IStartupCheck
 {
     private readonly ConstructorInfo[] _constructors = service.GetConstructors();
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (services.GetService<IServiceProviderIsService>() is not { } container)
             return default;

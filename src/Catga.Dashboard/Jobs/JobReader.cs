@@ -25,10 +25,10 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
             ? []
             : await services.GetRequiredService<IJobStore>().FindRunsAsync(lastRuns, cancellationToken)
                 .ConfigureAwait(false);
-        List<JobState> states = [];
+        List<JobSummary> states = [];
         foreach (JobRecord job in jobs.Value.Take(MaxJobs))
         {
-            RunState? last = runs.Where(run => run.Id == job.LastRunId).Select(RunState.Of).FirstOrDefault();
+            RunSummary? last = runs.Where(run => run.Id == job.LastRunId).Select(RunSummary.Of).FirstOrDefault();
             CatgaResult<IReadOnlyList<JobRun>> unended = last?.State == JobRunState.Skipped
                 ? await FindUnendedAsync(job, cancellationToken).ConfigureAwait(false)
                 : CatgaResult.Success<IReadOnlyList<JobRun>>([]);
@@ -36,11 +36,11 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
                 return unended.Error;
             states.Add(new(job.Name, job.Message, job.Schedule, job.TimeZone, job.IsPaused, job.NextRun, last)
             {
-                SkippedFor = unended.Value.Where(run => run.Job == job.Name).Select(RunState.Of).FirstOrDefault(),
+                SkippedFor = unended.Value.Where(run => run.Job == job.Name).Select(RunSummary.Of).FirstOrDefault(),
             });
         }
 
-        return new JobsState(states, [.. failed.Value.Select(RunState.Of)]) { HasMore = jobs.Value.Count > MaxJobs };
+        return new JobsState(states, [.. failed.Value.Select(RunSummary.Of)]) { HasMore = jobs.Value.Count > MaxJobs };
     }
 
     public async ValueTask<CatgaResult<QueuesState>> ReadQueuesAsync(CancellationToken cancellationToken)
@@ -57,7 +57,7 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
             .ConfigureAwait(false);
         return new QueuesState(
             queues.Value,
-            retried is { IsSuccess: true, Value: [var run] } ? new(run.Message, ContentText.Shorten(run.Error)) : null);
+            retried is { IsSuccess: true, Value: [var run] } ? new(run.Message, MessageContentFormatter.Shorten(run.Error)) : null);
     }
 
     private async Task<CatgaResult<IReadOnlyList<JobRun>>> FindUnendedAsync(

@@ -6,14 +6,14 @@ namespace Catga.Dashboard.Jobs;
 /// <summary>What the page shows about jobs and delayed commands.</summary>
 /// <param name="Jobs">The first jobs, in the order of their names.</param>
 /// <param name="FailedRuns">The runs that have failed, oldest first.</param>
-internal sealed record JobsState(IReadOnlyList<JobState> Jobs, IReadOnlyList<RunState> FailedRuns)
+internal sealed record JobsState(IReadOnlyList<JobSummary> Jobs, IReadOnlyList<RunSummary> FailedRuns)
 {
     /// <summary>Whether there are further jobs, which the page does not show.</summary>
     public bool HasMore { get; init; }
 }
 
 /// <summary>How many runs each queue has.</summary>
-internal sealed record QueuesState(IReadOnlyList<QueueStatus> Queues, Example? RetriedExample);
+internal sealed record QueuesState(IReadOnlyList<QueueStatus> Queues, RetriedItemExample? RetriedExample);
 
 /// <summary>A job.</summary>
 /// <param name="Name">The name of the job.</param>
@@ -23,12 +23,12 @@ internal sealed record QueuesState(IReadOnlyList<QueueStatus> Queues, Example? R
 /// <param name="IsPaused">Whether an operator has paused the job.</param>
 /// <param name="NextRun">When the next run is due; null if there is none.</param>
 /// <param name="LastRun">The newest run; null if there was none.</param>
-internal sealed record JobState(
+internal sealed record JobSummary(
     string Name, string Command, string Schedule, string TimeZone, bool IsPaused, DateTimeOffset? NextRun,
-    RunState? LastRun)
+    RunSummary? LastRun)
 {
     /// <summary>The run that has not ended, if the last one was skipped because of it.</summary>
-    public RunState? SkippedFor { get; init; }
+    public RunSummary? SkippedFor { get; init; }
 }
 
 /// <summary>
@@ -36,9 +36,9 @@ internal sealed record JobState(
 /// when the run ended, began or was due, whichever is the last known. <paramref name="Error"/> is null unless the
 /// run has failed.
 /// </summary>
-internal sealed record RunState(
+internal sealed record RunSummary(
     Guid Id, string Job, string Command, JobRunState State, DateTimeOffset At, int Attempts, string? Error)
 {
-    public static RunState Of(JobRun run) => new(
+    public static RunSummary Of(JobRun run) => new(
         run.Id, run.Job, run.Message, run.State, run.EndedAt ?? run.BeganAt ?? run.DueAt, run.Starts, run.Error);
 }

@@ -1,8 +1,8 @@
 using System.Text;
 using Catga.Dashboard.Lists;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Jobs;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 
 namespace Catga.Dashboard.Jobs;
 
@@ -13,15 +13,15 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
     /// <summary>The limit of <see cref="RunSearch.Skip"/>.</summary>
     private const int MaxSkipped = 10_000;
 
-    public IReadOnlyList<Act> FindActs(ItemState state) => state switch
+    public IReadOnlyList<OperatorAction> FindActs(ItemState state) => state switch
     {
-        ItemState.Failed => [Act.Retry, Act.Discard],
-        ItemState.Retried => [Act.Retry, Act.Stop],
-        ItemState.Waiting or ItemState.Running => [Act.Stop],
+        ItemState.Failed => [OperatorAction.Retry, OperatorAction.Discard],
+        ItemState.Retried => [OperatorAction.Retry, OperatorAction.Stop],
+        ItemState.Waiting or ItemState.Running => [OperatorAction.Stop],
         _ => [],
     };
 
-    public async ValueTask<CatgaResult<ListPart>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken)
     {
         RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
         CatgaResult<IReadOnlyList<JobRun>> found =
@@ -31,18 +31,18 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
 
         ListItem[] items = [.. found.Value.Take(IRunOrMessageList.PartSize).Select(Describe)];
         long? next = found.Value.Count > IRunOrMessageList.PartSize ? runs.Skip + IRunOrMessageList.PartSize : null;
-        return new ListPart(items, next > MaxSkipped ? null : next)
+        return new SearchResultPage(items, next > MaxSkipped ? null : next)
         {
             Limit = next > MaxSkipped ? "There are more runs. Use the search box to find them." : null,
         };
     }
 
-    public async ValueTask<CatgaResult<OpenedItem>> OpenAsync(Guid id, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<ListItemDetails>> OpenAsync(Guid id, CancellationToken cancellationToken)
     {
         CatgaResult<JobRun> found = await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false);
         if (!found.TryGetValue(out JobRun? run, out CatgaError? error))
             return error;
-        return new OpenedItem(
+        return new ListItemDetails(
             Describe(run),
             [
                 new("Handler", HandlerOf(run)),
@@ -59,20 +59,20 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
                 new("ID", $"{run.Id}"),
                 new("Trace ID", run.TraceId),
             ],
-            ContentText.ForOpened(Encoding.UTF8.GetBytes(run.Content)),
+            MessageContentFormatter.ForOpened(Encoding.UTF8.GetBytes(run.Content)),
             run.Error,
             run.StackTrace,
             run.Headers);
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        Act act, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction act, ListSearch search, CancellationToken cancellationToken)
     {
         RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
         return act switch
         {
-            Act.Retry => await scheduler.RetryRunsAsync(runs, cancellationToken).ConfigureAwait(false),
-            Act.Stop => await scheduler.StopRunsAsync(runs, cancellationToken).ConfigureAwait(false),
+            OperatorAction.Retry => await scheduler.RetryRunsAsync(runs, cancellationToken).ConfigureAwait(false),
+            OperatorAction.Stop => await scheduler.StopRunsAsync(runs, cancellationToken).ConfigureAwait(false),
             _ => await scheduler.DiscardRunsAsync(runs, cancellationToken).ConfigureAwait(false),
         };
     }
@@ -141,23 +141,23 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
                 _ => new("ended", At: run.EndedAt ?? run.DueAt),
             },
             Attempts = run.Starts,
-            Content = ContentText.ForList(Encoding.UTF8.GetBytes(run.Content)),
-            Error = ContentText.Shorten(run.Error),
+            Content = MessageContentFormatter.ForList(Encoding.UTF8.GetBytes(run.Content)),
+            Error = MessageContentFormatter.Shorten(run.Error),
             Activity = (state, run) switch
             {
                 (ItemState.Running, { IsStopping: true }) => "A stop was requested, but its handler is still running.",
                 _ when lacksHandler => "It is waiting for a process that has its handler. This process does not.",
                 _ when isFinal => "It cannot be retried, because the application got its failure event.",
                 (ItemState.Waiting, { IsBlocked: true }) => "It is waiting for an earlier run with the same key.",
-                _ => ContentText.Shorten(progress?.Text),
+                _ => MessageContentFormatter.Shorten(progress?.Text),
             },
             Percent = progress?.Percent,
             Acts = state switch
             {
                 ItemState.Running when run.IsStopping => [],
-                _ when isFinal => [Act.Discard],
-                _ when lacksHandler => [.. FindActs(state), Act.Retire],
-                ItemState.Waiting when run.StartAt > clock.GetUtcNow() => [Act.Start, .. FindActs(state)],
+                _ when isFinal => [OperatorAction.Discard],
+                _ when lacksHandler => [.. FindActs(state), OperatorAction.Retire],
+                ItemState.Waiting when run.StartAt > clock.GetUtcNow() => [OperatorAction.Start, .. FindActs(state)],
                 _ => FindActs(state),
             },
         };

@@ -7,20 +7,20 @@ internal interface IRunOrMessageList
     const int PartSize = 50;
 
     /// <summary>Reads one page of the items that a search finds.</summary>
-    ValueTask<CatgaResult<ListPart>> FindAsync(ListSearch search, CancellationToken cancellationToken);
+    ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken);
 
     /// <summary>Reads the details of one item, or returns a not-found error.</summary>
-    ValueTask<CatgaResult<OpenedItem>> OpenAsync(Guid id, CancellationToken cancellationToken);
+    ValueTask<CatgaResult<ListItemDetails>> OpenAsync(Guid id, CancellationToken cancellationToken);
 
     /// <summary>Changes all items that a search finds, and returns their number.</summary>
-    ValueTask<CatgaResult<int>> ChangeAsync(Act act, ListSearch search, CancellationToken cancellationToken);
+    ValueTask<CatgaResult<int>> ChangeAsync(OperatorAction act, ListSearch search, CancellationToken cancellationToken);
 
     /// <summary>Returns the actions that are available for items in a state.</summary>
-    IReadOnlyList<Act> FindActs(ItemState state);
+    IReadOnlyList<OperatorAction> FindActs(ItemState state);
 }
 
 /// <summary>What an operator can do with a run or a message.</summary>
-internal enum Act
+internal enum OperatorAction
 {
     Retry,
     Stop,

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
-using Catga.Dashboard.Asking;
+using Catga.Dashboard.Queries;
 
 namespace Catga.Dashboard.Lists;
 
@@ -20,19 +20,19 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
 
     private Task FindAsync(HttpContext context) => AnswerAsync(
         context,
-        ListJson.Default.ListPart,
+        ListJson.Default.SearchResultPage,
         ReadTimeout,
         async token =>
         {
             if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
                 return error;
-            CatgaResult<ListPart> part = await list.FindAsync(search, token).ConfigureAwait(false);
+            CatgaResult<SearchResultPage> part = await list.FindAsync(search, token).ConfigureAwait(false);
             return part.IsSuccess && search.State is { } state ? part.Value with { Acts = list.FindActs(state) } : part;
         });
 
     private Task OpenAsync(HttpContext context) => AnswerAsync(
         context,
-        ListJson.Default.OpenedItem,
+        ListJson.Default.ListItemDetails,
         ReadTimeout,
         token => list.OpenAsync(Guid.Parse((string)context.GetRouteValue("id")!), token));
 
@@ -44,7 +44,7 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
         {
             if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
                 return error;
-            if (ListSearch.ParseName<Act>((string?)context.GetRouteValue("act")) is not { } act
+            if (ListSearch.ParseName<OperatorAction>((string?)context.GetRouteValue("act")) is not { } act
                 || search.State is not { } state
                 || !list.FindActs(state).Contains(act))
             {
@@ -81,7 +81,7 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
             await response.WriteAsJsonAsync(result.Value, type, contentType: null, context.RequestAborted)
                 .ConfigureAwait(false);
         }
-        else if (result.Error.Code == CatgaErrorCodes.NotFound && type.Type == typeof(OpenedItem))
+        else if (result.Error.Code == CatgaErrorCodes.NotFound && type.Type == typeof(ListItemDetails))
         {
             // Expected whenever an opened message has been delivered. 404 means that the node has no lists.
             response.StatusCode = StatusCodes.Status204NoContent;

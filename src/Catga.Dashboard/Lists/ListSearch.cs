@@ -22,7 +22,7 @@ internal sealed record ListSearch
 
     public Guid? Id { get; init; }
 
-    /// <summary>The value of <see cref="ListPart.Next"/>; 0 for the first page.</summary>
+    /// <summary>The value of <see cref="SearchResultPage.Next"/>; 0 for the first page.</summary>
     public long From { get; init; }
 
     /// <summary>Parses a search. Any error rejects it, because a bulk action would otherwise change too much.</summary>

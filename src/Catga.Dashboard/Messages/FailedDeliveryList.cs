@@ -1,5 +1,5 @@
-using Catga.Dashboard.Asking;
 using Catga.Dashboard.Lists;
+using Catga.Dashboard.Queries;
 using Catga.Messaging;
 
 namespace Catga.Dashboard.Messages;
@@ -12,9 +12,9 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    private IReadOnlyList<RetriedDelivery> Retried => (deliveries as IDeliveryOperations)?.ListRetried() ?? [];
+    private IReadOnlyList<RetriedDelivery> Retried => (deliveries as IDeliveryAdministration)?.ListRetried() ?? [];
 
-    public IReadOnlyList<Act> FindActs(ItemState state) => state == ItemState.Failed ? [Act.Retry, Act.Discard] : [];
+    public IReadOnlyList<OperatorAction> FindActs(ItemState state) => state == ItemState.Failed ? [OperatorAction.Retry, OperatorAction.Discard] : [];
 
     /// <summary>Counts the failed messages. Without a broker connection, it fails fast with the reason.</summary>
     public Task<CatgaResult<int>> CountAsync(CancellationToken cancellationToken) => queries.TryAsync(
@@ -22,12 +22,12 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         ConnectTimeout,
         cancellationToken);
 
-    public async ValueTask<CatgaResult<ListPart>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
         if (search.State == ItemState.Waiting
-            || (search.State == ItemState.Retried && deliveries is not IDeliveryOperations))
+            || (search.State == ItemState.Retried && deliveries is not IDeliveryAdministration))
         {
             return CatgaError.Invalid("The broker cannot show waiting messages.");
         }
@@ -56,7 +56,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         };
     }
 
-    public async ValueTask<CatgaResult<OpenedItem>> OpenAsync(Guid id, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<ListItemDetails>> OpenAsync(Guid id, CancellationToken cancellationToken)
     {
         ListSearch search = new() { Id = id };
         if (Retried.FirstOrDefault(each => Matches(each.Message, search)) is { } retried)
@@ -77,7 +77,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        Act act, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction act, ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -85,7 +85,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
             return error;
         if (search is { Text: null, Id: null })
         {
-            return act == Act.Discard
+            return act == OperatorAction.Discard
                 ? await deliveries.DiscardAllAsync(cancellationToken).ConfigureAwait(false)
                 : await deliveries.SendAgainAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         }
@@ -93,13 +93,13 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         HashSet<Guid> ids = search.Id is { } one
             ? [one]
             : [.. (await ReadAsync(search, MaxSearched, cancellationToken).ConfigureAwait(false)).Select(IdOf)];
-        if (deliveries is IDeliveryOperations listed && ids.Count > 1)
-            return await listed.DecideAsync(ids, act == Act.Discard, cancellationToken).ConfigureAwait(false);
+        if (deliveries is IDeliveryAdministration listed && ids.Count > 1)
+            return await listed.DecideAsync(ids, act == OperatorAction.Discard, cancellationToken).ConfigureAwait(false);
 
         int changed = 0;
         foreach (Guid id in ids)
         {
-            CatgaResult<Unit> result = act == Act.Discard
+            CatgaResult<Unit> result = act == OperatorAction.Discard
                 ? await deliveries.DiscardAsync(id, cancellationToken).ConfigureAwait(false)
                 : await deliveries.SendAgainAsync(id, cancellationToken).ConfigureAwait(false);
             if (result.IsSuccess)
@@ -117,14 +117,14 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         (search.Id is null || search.Id == message.FailureId)
         && MessageItems.Matches(message, message.LastError, search.Text);
 
-    private static ListPart Cut(ListItem[] found, ListSearch search)
+    private static SearchResultPage Cut(ListItem[] found, ListSearch search)
     {
         int from = (int)long.Min(search.From, found.Length);
         int end = int.Min(from + IRunOrMessageList.PartSize, found.Length);
         return new(found[from..end], end < found.Length ? end : null);
     }
 
-    private static OpenedItem Open(ListItem item, FailedDelivery message, DateTimeOffset? nextAttempt) =>
+    private static ListItemDetails Open(ListItem item, FailedDelivery message, DateTimeOffset? nextAttempt) =>
         MessageItems.Open(
             item,
             message,
@@ -163,8 +163,8 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         },
         Time = message.FailedAt is { } at ? new("failed", At: at) : null,
         Attempts = message.Attempts,
-        Content = ContentText.ForList(message.Payload),
-        Error = ContentText.Shorten(message.LastError),
+        Content = MessageContentFormatter.ForList(message.Payload),
+        Error = MessageContentFormatter.Shorten(message.LastError),
         Handlers = message.Details?.Handlers,
         Acts = FindActs(ItemState.Failed),
     };

@@ -8,10 +8,10 @@ internal sealed class FailedDeliveryReader(IFailedDeliveries deliveries)
 {
     private const int MaxMessages = 50;
 
-    public async ValueTask<CatgaResult<ReceivedState>> ReadAsync(CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<FailedDeliverySummary>> ReadAsync(CancellationToken cancellationToken)
     {
-        ReceivedState state = await ReadFailedAsync(cancellationToken).ConfigureAwait(false);
-        if (deliveries is not IDeliveryOperations listed)
+        FailedDeliverySummary state = await ReadFailedAsync(cancellationToken).ConfigureAwait(false);
+        if (deliveries is not IDeliveryAdministration listed)
             return state;
 
         (int waiting, int retried) = await listed.CountWaitingAsync(cancellationToken).ConfigureAwait(false);
@@ -20,7 +20,7 @@ internal sealed class FailedDeliveryReader(IFailedDeliveries deliveries)
             Waiting = waiting,
             Retried = retried,
             RetriedExample = listed.ListRetried() is [{ Message: var one }, ..]
-                ? new(one.Name, ContentText.Shorten(one.LastError))
+                ? new(one.Name, MessageContentFormatter.Shorten(one.LastError))
                 : null,
         };
     }
@@ -30,7 +30,7 @@ internal sealed class FailedDeliveryReader(IFailedDeliveries deliveries)
         (await deliveries.GetFailedAsync(MaxMessages, cancellationToken).ConfigureAwait(false))
         .FirstOrDefault(message => message.FailureId == id || message.Id == id);
 
-    private async Task<ReceivedState> ReadFailedAsync(CancellationToken cancellationToken)
+    private async Task<FailedDeliverySummary> ReadFailedAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<FailedDelivery> oldest =
             await deliveries.GetFailedAsync(MaxMessages, cancellationToken).ConfigureAwait(false);

@@ -17,10 +17,10 @@ internal static class MessageItems
         text is null
         || Has(message.Name, text) || Has(error, text) || Has(message.Key, text)
         || (Guid.TryParse(text, out Guid id) && id == message.Id)
-        || ContentText.Contains(message.Payload, text);
+        || MessageContentFormatter.Contains(message.Payload, text);
 
-    public static OpenedItem Open(
-        ListItem item, MessageEnvelope message, string? error, FailureDetails? details, params Fact[] facts) => new(
+    public static ListItemDetails Open(
+        ListItem item, MessageEnvelope message, string? error, FailureDetails? details, params LabeledValue[] facts) => new(
         item,
         [
             new("Handler", details?.Handlers),
@@ -30,7 +30,7 @@ internal static class MessageItems
             new("ID", $"{message.Id}"),
             new("Trace ID", FindTraceId(message)),
         ],
-        ContentText.ForOpened(message.Payload),
+        MessageContentFormatter.ForOpened(message.Payload),
         error,
         details?.StackTrace,
         message.Headers);

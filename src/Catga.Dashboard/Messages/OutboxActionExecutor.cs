@@ -10,13 +10,13 @@ internal sealed class OutboxActionExecutor(
     IOutboxOperations? operations = null, IOutboxDeadLetters? deadLetters = null, IClusterMessenger? messenger = null)
 {
     public ValueTask<CatgaResult<Unit>> ChangeAsync(
-        Act act, Guid id, bool isDead, CancellationToken cancellationToken) => act switch
+        OperatorAction act, Guid id, bool isDead, CancellationToken cancellationToken) => act switch
         {
-            Act.Discard => SendAsync(new DiscardDeadLetter(id), new DeadLettersHandler(operations), cancellationToken),
-            Act.Retry when isDead => SendAsync(
+            OperatorAction.Discard => SendAsync(new DiscardDeadLetter(id), new DeadLettersHandler(operations), cancellationToken),
+            OperatorAction.Retry when isDead => SendAsync(
                 new ReplayDeadLetter(id), new ReplayDeadLetterHandler(deadLetters ?? operations), cancellationToken),
             _ => SendAsync(
-                new ChangeWaitingMessage(id, Stops: act == Act.Stop),
+                new ChangeWaitingMessage(id, Stops: act == OperatorAction.Stop),
                 new ChangeWaitingMessageHandler(operations),
                 cancellationToken),
         };

@@ -16,15 +16,15 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
 
     private static readonly TimeSpan SearchTimeLimit = TimeSpan.FromSeconds(1);
 
-    public IReadOnlyList<Act> FindActs(ItemState state) => state switch
+    public IReadOnlyList<OperatorAction> FindActs(ItemState state) => state switch
     {
-        ItemState.Failed => [Act.Retry, Act.Discard],
-        ItemState.Retried => [Act.Retry, Act.Stop],
-        ItemState.Waiting => [Act.Stop],
+        ItemState.Failed => [OperatorAction.Retry, OperatorAction.Discard],
+        ItemState.Retried => [OperatorAction.Retry, OperatorAction.Stop],
+        ItemState.Waiting => [OperatorAction.Stop],
         _ => [],
     };
 
-    public async ValueTask<CatgaResult<ListPart>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -37,16 +37,16 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
             if (MessageItems.Matches(each.Message, each.Message.LastError, search.Text))
             {
                 if (items.Count == IRunOrMessageList.PartSize)
-                    return new ListPart(items, last);
+                    return new SearchResultPage(items, last);
                 items.Add(Describe(each));
             }
 
             last = each.Position;
             if (++searched % BatchSize == 0 && clock.GetElapsedTime(began) > SearchTimeLimit)
-                return new ListPart(items, last) { Searched = searched };
+                return new SearchResultPage(items, last) { Searched = searched };
         }
 
-        return new ListPart(items, Next: null)
+        return new SearchResultPage(items, Next: null)
         {
             Limit = store is DeadLetterList && last == DeadLetterList.MaxCount
                 ? $"This outbox shows only its first {DeadLetterList.MaxCount} dead letters."
@@ -54,7 +54,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
         };
     }
 
-    public async ValueTask<CatgaResult<OpenedItem>> OpenAsync(Guid id, CancellationToken cancellationToken) =>
+    public async ValueTask<CatgaResult<ListItemDetails>> OpenAsync(Guid id, CancellationToken cancellationToken) =>
         await store.FindAsync(id, cancellationToken).ConfigureAwait(false) is { Message: var message } found
             ? MessageItems.Open(
                 Describe(found),
@@ -66,7 +66,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
             : CatgaError.NotFound($"message {id}");
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        Act act, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction act, ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -140,7 +140,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
             Id = message.Id,
             Name = message.Name,
             State = state,
-            Place = message.Key is null ? null : $"key {ContentText.Shorten(message.Key)}",
+            Place = message.Key is null ? null : $"key {MessageContentFormatter.Shorten(message.Key)}",
             Time = (state, message.DueAt) switch
             {
                 (ItemState.Retried, { } due) => new("next attempt", At: due),
@@ -148,8 +148,8 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
                 _ => new("stored", At: message.CreatedAt),
             },
             Attempts = message.Attempts,
-            Content = ContentText.ForList(message.Payload),
-            Error = ContentText.Shorten(message.LastError),
+            Content = MessageContentFormatter.ForList(message.Payload),
+            Error = MessageContentFormatter.Shorten(message.LastError),
             Handlers = FailureDetails.Read(message.StoredError)?.Handlers,
             Acts = FindActs(state),
         };

@@ -14,7 +14,7 @@ internal sealed record OutboxState(
     /// <summary>How many of the waiting messages have failed before; null if the store cannot report it.</summary>
     public int? Retried { get; init; }
 
-    public Example? RetriedExample { get; init; }
+    public RetriedItemExample? RetriedExample { get; init; }
 }
 
 /// <summary>A message that could not be delivered, with the number of failed attempts and the last error.</summary>

@@ -1,7 +1,7 @@
 // Receives the snapshots that one node sends every second. If that node fails, it goes on with any other one.
 import { byId, setText } from "./elements.js";
 
-const patience = 4000;
+const silenceTimeout = 4000;
 const longestSearch = 2500;
 const usualTimeout = 15000;
 const longestRead = 35000; // The node gives up before that, and says why.
@@ -29,7 +29,7 @@ export function connect(onSnapshot, onLoss) {
 function search() {
   sources.forEach(close);
   origins.forEach(open);
-  searchAfter(patience);
+  searchAfter(silenceTimeout);
 }
 
 function open(address) {
@@ -55,7 +55,7 @@ function close(source) {
 }
 
 function receive(snapshot) {
-  searchAfter(patience); // A paused node keeps the connection open and sends nothing.
+  searchAfter(silenceTimeout); // A paused node keeps the connection open and sends nothing.
   clearTimeout(alarm);
   alarm = null;
   origins = [...new Set([location.origin, ...snapshot.members.map(member => member.address)])];

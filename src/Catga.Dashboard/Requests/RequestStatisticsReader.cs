@@ -1,5 +1,5 @@
 using Catga.Cluster;
-using Catga.Dashboard.Asking;
+using Catga.Dashboard.Queries;
 
 namespace Catga.Dashboard.Requests;
 
@@ -19,7 +19,7 @@ internal sealed class RequestStatisticsReader(NodeQueryRunner queries, TimeProvi
 
     /// <summary>Reads the requests of all nodes since the last call.</summary>
     /// <returns>All requests, and those that were forwarded to the leader.</returns>
-    public async Task<(Traffic All, Traffic Forwarded)> ReadTrafficAsync(
+    public async Task<(RequestRateAndLatency All, RequestRateAndLatency Forwarded)> ReadTrafficAsync(
         IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
     {
         IReadOnlyDictionary<string, TrafficReport> reports = await queries.ReadReportsAsync(
@@ -41,12 +41,12 @@ internal sealed class RequestStatisticsReader(NodeQueryRunner queries, TimeProvi
             _before[node] = now;
         }
 
-        return (Traffic.Of(all, seconds), Traffic.Of(forwarded, seconds));
+        return (RequestRateAndLatency.Of(all, seconds), RequestRateAndLatency.Of(forwarded, seconds));
     }
 
     /// <summary>Reads the requests of the last hour by their names. They change slowly.</summary>
     /// <returns>The requests in the order of their names; null if they were read a short time ago.</returns>
-    public async Task<IReadOnlyList<NamedRequests>?> ReadNamesAsync(
+    public async Task<IReadOnlyList<RequestStatisticsByName>?> ReadNamesAsync(
         IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
     {
         if (_namesAt is { } last && clock.GetElapsedTime(last) < Interval)
@@ -67,12 +67,12 @@ internal sealed class RequestStatisticsReader(NodeQueryRunner queries, TimeProvi
         ];
     }
 
-    private static NamedRequests Combine(IGrouping<string, (string Node, RequestFigures Figures)> nodes)
+    private static RequestStatisticsByName Combine(IGrouping<string, (string Node, RequestFigures Figures)> nodes)
     {
         Durations durations = new();
         foreach ((_, RequestFigures figures) in nodes)
             durations.Add(figures.Durations);
-        return new NamedRequests(
+        return new RequestStatisticsByName(
             nodes.Key,
             durations.Count,
             nodes.Sum(node => node.Figures.Failed),

@@ -5,7 +5,7 @@ namespace Catga.EntityFrameworkCore.Compatibility;
 /// <summary>Maps the defaults version that an application uses to its transaction rules.</summary>
 internal static class DatabaseDefaultsByVersion
 {
-    internal static DatabaseDefaults ForDatabase(this ChosenDefaults chosen) => new(
+    internal static DatabaseDefaults ForDatabase(this SelectedDefaultsVersion chosen) => new(
         NestsWithSavepoints: chosen.AreNew,
         DiscardsAtSavepoint: chosen.AreNew,
         BeginsLate: chosen.AreNew,

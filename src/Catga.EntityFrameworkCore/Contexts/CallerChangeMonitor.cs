@@ -5,7 +5,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Warns when a save writes a change that the caller made before a rolled-back command.</summary>
 /// <remarks>Earlier releases discarded such changes, and an application's loop may rely on that.</remarks>
-internal sealed class CallerChangeMonitor(ContextRules rules)
+internal sealed class CallerChangeMonitor(LostChangesPolicy rules)
 {
     private readonly Dictionary<DbContext, (EntityEntry[] Unsaved, Type Request)> _kept = [];
 

@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <param name="scope">The contexts of the scope.</param>
 /// <param name="rules">The application's settings.</param>
 internal sealed class CallerEntitySnapshot(
-    bool isKept, Type requestType, ScopeContexts scope, ContextRules rules) : IDisposable
+    bool isKept, Type requestType, ScopeContexts scope, LostChangesPolicy rules) : IDisposable
 {
     private readonly List<ContextSnapshot> _contexts = [];
     private readonly int _earlierConflicts = scope.ConflictCount;

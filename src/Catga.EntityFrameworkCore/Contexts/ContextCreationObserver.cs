@@ -5,7 +5,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Replaces a context's registration, and reports each context that it creates to the scope.</summary>
 internal sealed class ContextCreationObserver(Type type, Func<IServiceProvider, object> create)
-    : Messaging.ITrackedServiceFactory
+    : Messaging.IChangeTrackedServiceFactory
 {
     public bool HasOtherState => type.GetFields().Any(each => !each.IsInitOnly && !each.IsStatic)
         || type.GetProperties().Any(each => each.CanWrite && !each.PropertyType.IsAssignableTo(typeof(IQueryable)));

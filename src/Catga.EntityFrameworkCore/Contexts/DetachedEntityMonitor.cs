@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Reports at each save if the application has changed an entity that a rollback has detached.</summary>
-internal sealed class DetachedEntityMonitor(ContextRules rules)
+internal sealed class DetachedEntityMonitor(LostChangesPolicy rules)
 {
     // The references are weak, because an entity that the application has released needs no monitoring.
     private readonly ConditionalWeakTable<object, DetachedEntry> _dropped = [];

@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Warns if a handler copied the key of a new entity before the save generated it.</summary>
 /// <remarks>A value's origin cannot be traced, so an empty ID next to a generated key counts as its copy.</remarks>
-internal sealed partial class PrematureKeyCopyDetector(ContextRules rules)
+internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy rules)
 {
     private readonly Dictionary<Type, Type> _entityByKey = [];
     private readonly List<(Type Request, Type Key)> _empty = [];

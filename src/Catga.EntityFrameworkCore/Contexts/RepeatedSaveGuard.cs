@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Prevents Catga from repeating a handler's save that left its changes pending in the context.</summary>
-internal sealed class RepeatedSaveGuard(ContextRules rules, Type request) : IDisposable
+internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) : IDisposable
 {
     private readonly List<(DbContext, ChangeTracker)> _watched = [];
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _left = [];

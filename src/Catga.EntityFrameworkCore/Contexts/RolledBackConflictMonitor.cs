@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// An application can resolve such an entry and save it, as it would without Catga. That save writes nothing, because
 /// the context has forgotten the entry. If the handler runs again, it repeats the change instead.
 /// </remarks>
-internal sealed class RolledBackConflictMonitor(ContextRules rules, DetachedEntityMonitor dropped)
+internal sealed class RolledBackConflictMonitor(LostChangesPolicy rules, DetachedEntityMonitor dropped)
 {
     private readonly List<RolledBackConflict> _open = [];
 

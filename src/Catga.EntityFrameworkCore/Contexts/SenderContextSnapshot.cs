@@ -17,7 +17,7 @@ internal sealed class SenderContextSnapshot : IDisposable
     internal void Read(IReadOnlyList<DbContext> contexts, Func<DbContext, bool> hasEvents)
     {
         DbContext[] alive = [.. contexts.Where(ScopeContexts.IsAlive)];
-        HasUnsavedChanges = UnsavedChanges.Find(alive) is not null || alive.Any(hasEvents);
+        HasUnsavedChanges = UnsavedChangesReporter.Find(alive) is not null || alive.Any(hasEvents);
         _trackers = Array.ConvertAll(alive, context => context.ChangeTracker);
         _tracked = new(
             alive.SelectMany(context => new TrackedEntries(context).Entities), ReferenceEqualityComparer.Instance);

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Decides whether a handler that succeeds after cancellation may have left its work incomplete.</summary>
 /// <remarks>Released behavior depends on this scan, so do not extend it. Attributes override it.</remarks>
 internal sealed class SuccessAfterCancellationPolicy(
-    RouteCatalog catalog, HandlerDatabaseAccessInspector dependencies, ContextRules rules)
+    RouteCatalog catalog, HandlerDatabaseAccessInspector dependencies, LostChangesPolicy rules)
 {
     internal bool MayHaveNoticed(Type message, CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested && ReadersOf(message).Any();

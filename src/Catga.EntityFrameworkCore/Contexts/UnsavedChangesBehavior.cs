@@ -4,7 +4,7 @@ using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Inbox;
 using Catga.Outbox;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Detects a command that succeeds without a transaction and leaves its changes unsaved.</summary>
 /// <remarks>
 /// If a message or a stored reply would announce these changes, the command fails or logs a warning. Otherwise, its
-/// sender can still save them, and <see cref="UnsavedChanges"/> reports them if it does not.
+/// sender can still save them, and <see cref="UnsavedChangesReporter"/> reports them if it does not.
 /// </remarks>
 internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
     ScopeContexts scope, CommandScope commands, UnsavedChangesPolicy rules, IServiceProvider services)
@@ -28,19 +28,19 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
         UnsavedChangesAction rule = rules.For(typeof(TRequest));
-        bool isOwner = rule != UnsavedChangesAction.Report && UnsavedChanges.Find(scope.All) is null;
+        bool isOwner = rule != UnsavedChangesAction.Report && UnsavedChangesReporter.Find(scope.All) is null;
         CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
         if (scope.All.Count == 0)
             return result;
 
-        UnsavedChanges watch = services.GetRequiredService<UnsavedChanges>();
+        UnsavedChangesReporter watch = services.GetRequiredService<UnsavedChangesReporter>();
         (watch.Command, watch.Published) = (null, null);
         if (result.FindError(typeof(TRequest)) is not null)
             return result;
 
         if (isOwner && Tells(rule, request)
-            && UnsavedChanges.Find(scope.All) is { Database.CurrentTransaction: null } context
-            && !services.GetRequiredService<ContextRules>().ToleratesUnsaved(typeof(TRequest), context))
+            && UnsavedChangesReporter.Find(scope.All) is { Database.CurrentTransaction: null } context
+            && !services.GetRequiredService<LostChangesPolicy>().ToleratesUnsaved(typeof(TRequest), context))
         {
             // Another context may be unable to join a transaction.
             string remedy = !services.GetRequiredService<ApplicationDatabase>().ContextType.IsInstanceOfType(context)
@@ -95,14 +95,14 @@ internal sealed class UnsavedChangesPolicy(
     internal static void AddTo(IServiceCollection services)
     {
         services.AddSingleton<UnsavedChangesPolicy>();
-        services.AddScoped<UnsavedChanges>();
+        services.AddScoped<UnsavedChangesReporter>();
         services.AddScoped<IPublicationObserver, UnsavedChangesPublishMonitor>();
-        services.AddScoped<Messaging.IUnsavedChanges>(static provider => provider.GetRequiredService<UnsavedChanges>());
+        services.AddScoped<Messaging.IUnsavedChanges>(static provider => provider.GetRequiredService<UnsavedChangesReporter>());
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
         // With the one-call setup, a request has no transaction if it is classified as a query.
-        bool watchesQueries = services.Any(service => service.ServiceType == typeof(ServiceSetup));
+        bool watchesQueries = services.Any(service => service.ServiceType == typeof(OneCallServiceRegistration));
         RouteCatalog.Of(services).Add(new OpenBehavior(typeof(UnsavedChangesBehavior<,>), ServiceLifetime.Scoped, Order)
         {
             Applies = route => (route.IsCommand || watchesQueries)

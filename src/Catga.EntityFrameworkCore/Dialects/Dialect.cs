@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Linq.Expressions;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.EntityFrameworkCore.Dialects;
 
@@ -129,7 +129,7 @@ internal class Dialect
 
     /// <summary>Reports the settings of an open connection and its database that interfere with Catga.</summary>
     internal virtual Task CheckSettingsAsync(
-        DbConnection connection, StartReport report, CancellationToken cancellationToken) => Task.CompletedTask;
+        DbConnection connection, StartupReport report, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Reads how long the server lets a transaction be idle; null if it has no limit.</summary>
     internal virtual Task<TimeSpan?> ReadIdleLimitAsync(DbConnection connection, CancellationToken cancellationToken) =>

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Linq.Expressions;
 using System.Text.RegularExpressions;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Dialects;
@@ -63,7 +63,7 @@ internal sealed partial class SqlServerDialect : Dialect
     }
 
     internal override async Task CheckSettingsAsync(
-        DbConnection connection, StartReport report, CancellationToken cancellationToken)
+        DbConnection connection, StartupReport report, CancellationToken cancellationToken)
     {
         using DbCommand query = connection.CreateCommand();
         query.CommandText = FindLockingReads;

@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 internal sealed class ReplyCleaner(
     ApplicationDatabase database,
     ReplyStatements replies,
-    WorkMonitor monitor,
+    StalledWorkMonitor monitor,
     TimeProvider clock,
     ILogger<ReplyCleaner> logger)
     : BackgroundService
@@ -30,7 +30,7 @@ internal sealed class ReplyCleaner(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await _begin.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await new WorkRunner(
+        await new RestartingTaskRunner(
             Soon, (failure, pause) => DatabaseInboxLog.CleaningFailed(logger, failure, pause), clock, _progress)
             .RunAsync(CleanAsync, stoppingToken).ConfigureAwait(false);
     }

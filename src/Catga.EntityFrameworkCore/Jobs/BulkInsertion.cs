@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Adds many runs to their queues, all or none, in the transaction of the caller if that has one.</summary>
 internal sealed class BulkInsertion(
-    ApplicationDatabase database, CurrentTransaction current, ServedDatabase served, RunClaimer claims)
+    ApplicationDatabase database, CurrentTransaction current, PrimaryDatabaseCheck served, RunClaimer claims)
 {
     // The database ends a Catga transaction that stays idle for a whole lease while its process computes.
     private const int MaxRunsPerSave = 1_000;

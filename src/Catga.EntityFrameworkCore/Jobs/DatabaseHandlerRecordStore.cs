@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Jobs;
 /// An entry is split into rows with the names <c>handler/{key}/{part}</c>, and the number of the part in place of a
 /// token. Its key is its digest, so an incomplete entry can be detected.
 /// </remarks>
-internal sealed class DatabaseHandlerRecordStore(ApplicationDatabase database) : IHandlerStore
+internal sealed class DatabaseHandlerRecordStore(ApplicationDatabase database) : IHandlerDescriptorStore
 {
     private const string Prefix = FenceName.Handler;
     private const int MaxPartLength = 220;
@@ -34,7 +34,7 @@ internal sealed class DatabaseHandlerRecordStore(ApplicationDatabase database) :
             cancellationToken);
 
     private static IEnumerable<FenceRow> RowsOf(string entry) => entry.Chunk(MaxPartLength).Select((part, number) =>
-        new FenceRow { Resource = $"{Prefix}{IHandlerStore.KeyOf(entry)}/{new string(part)}", Token = number });
+        new FenceRow { Resource = $"{Prefix}{IHandlerDescriptorStore.KeyOf(entry)}/{new string(part)}", Token = number });
 
     private static async Task<IReadOnlyList<string>> ReadAsync(DbContext context, CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed class DatabaseHandlerRecordStore(ApplicationDatabase database) :
             .. from row in rows
                group row[^1] by row[1] into parts
                let entry = string.Concat(parts)
-               where IHandlerStore.KeyOf(entry) == parts.Key
+               where IHandlerDescriptorStore.KeyOf(entry) == parts.Key
                select entry,
         ];
     }

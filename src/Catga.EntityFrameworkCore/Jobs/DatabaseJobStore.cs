@@ -20,11 +20,11 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 {
     private readonly ApplicationDatabase _database;
     private readonly CurrentTransaction _current;
-    private readonly ServedDatabase _served;
+    private readonly PrimaryDatabaseCheck _served;
     private readonly WorkLease _lease;
     private readonly RunInsertion _insertion;
     private readonly RunClaimer _claims;
-    private readonly RelayNotifications _notifications;
+    private readonly CrossProcessWakeUpNotifier _notifications;
     private readonly SchedulerCallEnlistment _calls;
     private readonly DatabaseDefaults _defaults;
     private readonly System.Data.IsolationLevel? _isolation;
@@ -34,8 +34,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public DatabaseJobStore(
         ApplicationDatabase database,
         CurrentTransaction current,
-        ServedDatabase served,
-        RelayNotifications notifications,
+        PrimaryDatabaseCheck served,
+        CrossProcessWakeUpNotifier notifications,
         ProcessHeartbeat heartbeat,
         SchedulerCallEnlistment calls,
         DatabaseDefaults defaults,
@@ -71,7 +71,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
     public string? WhyNoQueues { get; }
 
-    public IHandlerStore Handlers => new DatabaseHandlerRecordStore(_database);
+    public IHandlerDescriptorStore Handlers => new DatabaseHandlerRecordStore(_database);
 
     public IQueueStore Queues { get; }
 

@@ -85,7 +85,7 @@ internal sealed class RunClaimer(
         cursor.Advance(line, runs);
         return runs.Count == line.Max || (runs.Count == 0 && from > DateTimeOffset.MinValue && cursor.MayPoll)
             ? runs
-            : new FinalClaimBatch(runs, next is { } time ? new DateTimeOffset(time) : null);
+            : new QueueDrainedClaimBatch(runs, next is { } time ? new DateTimeOffset(time) : null);
 
         // The batch can belong to other callers too, so this one cannot cancel it.
         async Task ReadAsync(DbDataReader rows)

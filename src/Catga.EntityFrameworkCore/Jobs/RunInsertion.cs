@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Jobs;
 internal sealed class RunInsertion(
     ApplicationDatabase database,
     CurrentTransaction current,
-    ServedDatabase served,
+    PrimaryDatabaseCheck served,
     EnqueueAndClaimBatcher? group,
     RunClaimer claims)
 {

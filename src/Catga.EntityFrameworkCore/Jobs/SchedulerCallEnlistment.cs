@@ -6,7 +6,7 @@ using Catga.Jobs;
 namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Decides which calls of the scheduler belong to a transaction that the application has begun.</summary>
-internal sealed class SchedulerCallEnlistment(CallerTransactions callers, ContextRules rules)
+internal sealed class SchedulerCallEnlistment(CallerTransactionTracker callers, LostChangesPolicy rules)
 {
     internal ValueTask<T> RunAsync<T>(
         IServiceProvider scope,

@@ -23,7 +23,7 @@ internal sealed class ConnectionPoolerMonitor
     private bool _isWaiting;
 
     public ConnectionPoolerMonitor(
-        WorkMonitor monitor, ILogger<ProcessHeartbeat> logger, BackgroundConnections? connections = null)
+        StalledWorkMonitor monitor, ILogger<ProcessHeartbeat> logger, BackgroundConnections? connections = null)
     {
         (_logger, _connections) = (logger, connections);
         monitor.ProblemSources.Enqueue(() => _waits.Find(failures: 1, TimeSpan.Zero).Select(_ => Problem));

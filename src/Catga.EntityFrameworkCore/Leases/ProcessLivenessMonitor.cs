@@ -21,7 +21,7 @@ namespace Catga.EntityFrameworkCore.Leases;
 /// </remarks>
 internal sealed class ProcessLivenessMonitor(
     SessionTag sessionTag,
-    WorkMonitor monitor,
+    StalledWorkMonitor monitor,
     IOptions<EntityFrameworkOptions> options,
     TimeProvider clock,
     ILogger<ProcessHeartbeat> logger)

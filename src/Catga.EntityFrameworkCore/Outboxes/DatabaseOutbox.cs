@@ -15,7 +15,7 @@ internal sealed class DatabaseOutbox(
     ApplicationDatabase database,
     RelayStatements relay,
     OutboxPoller poller,
-    ServedDatabase served,
+    PrimaryDatabaseCheck served,
     TimeProvider clock)
     : IOutboxStore, IOutboxOperations, IRelayedOutbox, IFairOutbox, IListedOutbox
 {
@@ -117,7 +117,7 @@ internal sealed class DatabaseOutbox(
                     .FirstOrDefaultAsync(token).ConfigureAwait(false);
                 int deleted = await message.DeleteAsync(context, token).ConfigureAwait(false);
                 if (key is not null)
-                    await HeldMessages.ReleaseAsync(context, key, Now, token).ConfigureAwait(false);
+                    await BlockedMessageStatements.ReleaseAsync(context, key, Now, token).ConfigureAwait(false);
                 return deleted;
             },
             cancellationToken).ConfigureAwait(false);

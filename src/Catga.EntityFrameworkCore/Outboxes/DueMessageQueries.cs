@@ -13,7 +13,7 @@ internal static class DueMessageQueries
 {
     /// <summary>
     /// Finds the next messages, in their order. Messages behind a failed one with the same key are moved to
-    /// <see cref="HeldMessages"/>.
+    /// <see cref="BlockedMessageStatements"/>.
     /// </summary>
     internal static async Task<IReadOnlyList<OutboxRow>> FindAsync(
         DbContext context, DateTime now, int max, CancellationToken cancellationToken)
@@ -26,11 +26,11 @@ internal static class DueMessageQueries
                 : context.Set<OutboxRow>().Where(row => row.Key == null || !held.Contains(row.Key));
             OutboxRow[] next = await ReadAsync(others, now, max, cancellationToken).ConfigureAwait(false);
             Dictionary<string, long> failed =
-                await HeldMessages.FindFailedAsync(context, next, cancellationToken).ConfigureAwait(false);
+                await BlockedMessageStatements.FindFailedAsync(context, next, cancellationToken).ConfigureAwait(false);
             OutboxRow[] free = [.. next.Where(row => !MustWait(row, failed))];
             foreach (IGrouping<string, OutboxRow> behind in next.Except(free).GroupBy(row => row.Key!))
             {
-                await HeldMessages.AddAsync(context, behind.Key, [.. behind], cancellationToken).ConfigureAwait(false);
+                await BlockedMessageStatements.AddAsync(context, behind.Key, [.. behind], cancellationToken).ConfigureAwait(false);
                 held.Add(behind.Key);
             }
 

@@ -16,7 +16,7 @@ internal sealed class LeasedRelay(
     WorkLease lease,
     OutboxRelay relay,
     OutboxPoller poller,
-    RelayNotifications notifications,
+    CrossProcessWakeUpNotifier notifications,
     IOptions<EntityFrameworkOptions> options,
     TimeProvider clock,
     ILogger<LeasedRelay> logger) : BackgroundService
@@ -37,7 +37,7 @@ internal sealed class LeasedRelay(
         // Messages can wait for a lease to expire, and that must not cause a warning about a missing relay.
         poller.StartRelay();
         relay.CanResign = true;
-        return new WorkRunner(
+        return new RestartingTaskRunner(
             LeaseWait, (failure, pause) => DatabaseOutboxLog.RelayFailed(logger, failure, pause), clock, relay.Progress)
             .RunAsync(TakeAsync, RelayAsync, stoppingToken);
     }

@@ -22,7 +22,7 @@ public enum OutboxState
 }
 
 /// <summary>Calculates the state of messages that wait behind a failed one.</summary>
-internal static class HeldOutboxStateCalculator
+internal static class BlockedMessageStateCalculator
 {
     /// <summary>The state of the messages behind a failed one with this key. Two keys rarely have the same.</summary>
     internal static OutboxState Behind(string key) =>

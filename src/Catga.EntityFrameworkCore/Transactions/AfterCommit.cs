@@ -23,7 +23,7 @@ internal sealed class AfterCommit(TransactionServices parts, IServiceProvider sc
 }
 
 /// <summary>Runs the actions of successful commands, after the caller's transaction, if any, has committed.</summary>
-internal sealed class AfterCommitActionRunner(ContextRules rules, CommandScope commands)
+internal sealed class AfterCommitActionRunner(LostChangesPolicy rules, CommandScope commands)
 {
     private readonly ConditionalWeakTable<IDbContextTransaction, List<Func<Task>>> _waiting = [];
 
@@ -60,7 +60,7 @@ internal sealed class AfterCommitActionRunner(ContextRules rules, CommandScope c
     private async Task RunAsync(DbContext? context, List<Func<Task>> actions)
     {
         commands.Context = commands.Context with { IsAfterCommit = true };
-        bool hadChanges = context is null || UnsavedChanges.HasChanges(context);
+        bool hadChanges = context is null || UnsavedChangesReporter.HasChanges(context);
         foreach (Func<Task> action in actions)
         {
             try
@@ -74,7 +74,7 @@ internal sealed class AfterCommitActionRunner(ContextRules rules, CommandScope c
             }
         }
 
-        if (!hadChanges && UnsavedChanges.HasChanges(context!))
+        if (!hadChanges && UnsavedChangesReporter.HasChanges(context!))
             ContextLog.ActionLeftChanges(rules.Warnings, context!.GetType().Name);
     }
 }

@@ -104,8 +104,8 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
     internal static bool HasOtherInterceptors(DbContext context)
     {
         IInterceptors interceptors = context.GetService<IInterceptors>();
-        return interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionGuard
-            || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementGuard;
+        return interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionOwnershipInterceptor
+            || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementEnlistmentInterceptor;
     }
 
     private List<Statement> ListStatements()

@@ -1,7 +1,7 @@
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -81,7 +81,7 @@ internal sealed class CommandAttempt<TResponse>(
         catch (Exception failure) when (Commit.ExplainIdleEnd(failure) is { } remedy)
         {
             // Applications catch these types. The message of the driver's own exception cannot be changed.
-            parts.Pitfalls?.Warn(WarningCode.IdleTransactionEnded, remedy);
+            parts.RuntimeWarnings?.Warn(WarningCode.IdleTransactionEnded, remedy);
             if (failure is DbUpdateException)
                 throw new DbUpdateException(remedy, failure.InnerException);
             if (failure is InvalidOperationException)

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,7 +17,7 @@ internal sealed class CommitFenceInterceptor(
     ApplicationDatabase database,
     KeyedTaskCommitFence keys,
     IServiceProvider services,
-    Pitfalls? pitfalls = null) : SaveChangesInterceptor
+    RuntimeWarnings? runtimeWarnings = null) : SaveChangesInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, IdleTransactionTimeout> _limits = [];
 
@@ -111,7 +111,7 @@ internal sealed class CommitFenceInterceptor(
         commands.LeaderWork is { } work && database.IsUsedByApplication(context) ? work : null;
 
     // A correct program can commit in each of these cases, so only the application can make them errors.
-    private void WarnOfLateCommit(LeaderWork work, LeadershipChange change) => pitfalls?.Warn(
+    private void WarnOfLateCommit(LeaderWork work, LeadershipChange change) => runtimeWarnings?.Warn(
         WarningCode.LateLeaderCommit,
         $"The leadership term of {work.Name} had ended when it saved changes, which can overwrite those of the next "
         + "leader. "

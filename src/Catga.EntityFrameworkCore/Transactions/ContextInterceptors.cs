@@ -20,10 +20,10 @@ internal sealed class ContextInterceptors<TContext>(
         if (isOwn || options.Value.SharesTransaction)
         {
             optionsBuilder.AddInterceptors(
-                serviceProvider.GetRequiredService<StatementGuard>(),
-                serviceProvider.GetRequiredService<TransactionGuard>(),
+                serviceProvider.GetRequiredService<StatementEnlistmentInterceptor>(),
+                serviceProvider.GetRequiredService<TransactionOwnershipInterceptor>(),
                 serviceProvider.GetRequiredService<DomainEventInterceptor>(),
-                serviceProvider.GetRequiredService<ConnectionGuard>());
+                serviceProvider.GetRequiredService<ConnectionLossInterceptor>());
         }
 
         if (!isOwn)

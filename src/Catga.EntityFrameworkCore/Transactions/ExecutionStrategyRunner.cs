@@ -38,7 +38,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 
     internal async Task<CatgaResult<TResponse>> RunAsync(CancellationToken cancellationToken)
     {
-        bool isEnlisted = CallerTransactions.ExistsIn(context);
+        bool isEnlisted = CallerTransactionTracker.ExistsIn(context);
         command?.Reach(isEnlisted ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
         if (isEnlisted)
             parts.Contexts.WatchScope(requestType);

@@ -1,6 +1,6 @@
 using System.Transactions;
 using Catga.EntityFrameworkCore.Contexts;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -34,7 +34,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         }
         else if (sender.HasTransaction)
         {
-            parts.Pitfalls?.Warn(
+            parts.RuntimeWarnings?.Warn(
                 WarningCode.LeaderCommandInTransaction,
                 $"A transaction sends {Name}, which joins that transaction only on the leader. If a follower forwards "
                 + "it, it commits separately, misses the sender's changes and waits for the sender's locks. Add "
@@ -42,7 +42,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         }
         else if (sender.HasUnsavedChanges)
         {
-            parts.Pitfalls?.Warn(
+            parts.RuntimeWarnings?.Warn(
                 WarningCode.LeaderCommandWithUnsavedChanges,
                 $"The sender of {Name} has unsaved changes or domain events, which its handler can save only on the "
                 + "leader. If a follower forwards the command, they are not saved with it. Save them first, or make "
@@ -90,14 +90,14 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         using SenderContextSnapshot sender = Inspect(readsEntities: true);
         if (sender.HasUnsavedChanges)
         {
-            parts.Pitfalls?.Warn(
+            parts.RuntimeWarnings?.Warn(
                 WarningCode.LeaderCommandChangesSenderContext,
                 $"{Name} leaves unsaved changes in its sender's context. If a follower forwards the command, they are "
                 + "lost. Save them in the handler or behavior that makes them.");
         }
     }
 
-    private void WarnOfChangedEntity(Type entity) => parts.Pitfalls?.Warn(
+    private void WarnOfChangedEntity(Type entity) => parts.RuntimeWarnings?.Warn(
         WarningCode.LeaderCommandChangesSenderContext,
         $"{Name} changes a {entity.Name} that its sender's context already tracks. If a follower forwards the command, "
         + "the sender keeps the old values. Use AsNoTracking() in the sender, or send each command in a new scope.");

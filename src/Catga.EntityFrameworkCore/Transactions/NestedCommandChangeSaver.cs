@@ -120,7 +120,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             ContextLog.SavesNestedCommands(parts.Warnings, sender.Name, effect);
     }
 
-    private IEnumerable<DbContext> FindChanged() => transaction.Others.Members.Where(UnsavedChanges.HasChanges);
+    private IEnumerable<DbContext> FindChanged() => transaction.Others.Members.Where(UnsavedChangesReporter.HasChanges);
 
     private bool AreLeft()
     {

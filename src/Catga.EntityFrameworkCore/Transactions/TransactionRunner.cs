@@ -104,7 +104,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         SendSequence command = _sender.Value!;
         command.Undone?.RestoreRequest();
         command.Undone = null;
-        Checkpoint checkpoint = new(work, attempt.RequestType, attempt);
+        UnitOfWorkCheckpoint checkpoint = new(work, attempt.RequestType, attempt);
         checkpoint.OnUndone = attempt.DiscardMessages + work.Nested.CreateSavepoint(command.Unsaved) + (() =>
         {
             command.Undone = checkpoint.Entities;
@@ -198,7 +198,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             : null;
         _sender.Value!.Before = before ?? [];
         (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
-        CatgaResult<TResponse> result = await new Checkpoint(outer, requestType, attempt: null).RunAsync(
+        CatgaResult<TResponse> result = await new UnitOfWorkCheckpoint(outer, requestType, attempt: null).RunAsync(
             async token =>
             {
                 await KeyLock.TakeAsync(outer, parts.Commands, requestType, token).ConfigureAwait(false);

@@ -4,7 +4,7 @@ using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
 using Catga.Outbox;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -14,9 +14,9 @@ internal sealed record TransactionServices(
     CommandScope Commands,
     ApplicationDatabase Database,
     ReplyStatements Replies,
-    ContextRules Contexts,
-    ServedDatabase Served,
-    CallerTransactions Callers,
+    LostChangesPolicy Contexts,
+    PrimaryDatabaseCheck Served,
+    CallerTransactionTracker Callers,
     AfterCommitActionRunner Actions,
     HandlerDatabaseAccessInspector Reach,
     SuccessAfterCancellationPolicy Cancellations,
@@ -24,7 +24,7 @@ internal sealed record TransactionServices(
     CommitFenceInterceptor Commits,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
-    Pitfalls? Pitfalls = null,
+    RuntimeWarnings? RuntimeWarnings = null,
     FailedAttemptUndoPolicy? Undo = null) : IRecordsReplies
 {
     internal TransactionLimiter Slots { get; } = new();

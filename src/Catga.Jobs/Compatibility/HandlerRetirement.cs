@@ -1,4 +1,4 @@
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Operating;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,6 @@
 using Catga.Compatibility;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Operating;
-using Catga.Jobs.Running;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Compatibility;
@@ -10,12 +10,12 @@ internal static class JobDefaultsByVersion
 {
     internal static void AddTo(IServiceCollection services) => services
         .AddSingleton(static provider =>
-            ForJobs(provider.GetRequiredService<ChosenDefaults>(), provider.GetRequiredService<IRunStore>()))
+            ForJobs(provider.GetRequiredService<SelectedDefaultsVersion>(), provider.GetRequiredService<IRunStore>()))
         .AddSingleton<UnqueuedDueRunFinder>()
-        .AddSingleton<ISchedulerSource, UnqueuedRuns>()
+        .AddSingleton<ISchedulerRunSource, UnqueuedRuns>()
         .AddSingleton<IHandlerRetirement, HandlerRetirement>();
 
-    private static JobDefaults ForJobs(ChosenDefaults chosen, IRunStore store) => new(
+    private static JobDefaults ForJobs(SelectedDefaultsVersion chosen, IRunStore store) => new(
         QueuesAllRuns: chosen.AreNew && store.WhyNoQueues is null,
         EachProcessPlans: chosen.AreNew && store is ISharedJobStore && store.WhyNoQueues is null,
         LeaderTakesLease: chosen.HasOneCall,

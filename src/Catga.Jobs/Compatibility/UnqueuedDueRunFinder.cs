@@ -1,11 +1,11 @@
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Compatibility;
 
 /// <summary>Finds the runs without a queue that are due now or soon.</summary>
 internal sealed class UnqueuedDueRunFinder(
-    IRunStore store, BackgroundHandlerRegistry rules, DueRuns planner, ILogger<DueRuns> logger)
+    IRunStore store, BackgroundHandlerRegistry rules, DueJobPlanner planner, ILogger<Running.DueRuns> logger)
 {
     private readonly List<string> _unknownCommands = [];
     private DateTimeOffset _nextDeepScan;
@@ -24,7 +24,7 @@ internal sealed class UnqueuedDueRunFinder(
 
         // Otherwise, a backlog of slow commands would make a job wait until one of them ends.
         bool reservesSlot = work.ConcurrencyLimit > 1 && work.BusyJobs.Count == 0
-            && planner.NextInNoQueue < work.Now + DueRuns.Soon;
+            && planner.NextInNoQueue < work.Now + DueJobPlanner.Soon;
         foreach (JobRun run in waiting.Where(run => run.Job.Length == 0))
             Begin(run, work, reservesSlot ? 1 : 0);
     }
@@ -34,7 +34,7 @@ internal sealed class UnqueuedDueRunFinder(
         RunSearch search =
             new() { State = JobRunState.Waiting, Queue = "", Except = [.. _unknownCommands], Max = work.Free + 1 };
         List<JobRun> found = [.. await store.SearchAsync(search, cancellationToken).ConfigureAwait(false)];
-        if (found.Count < search.Max || found[^1].StartAt > work.Now + DueRuns.Lead)
+        if (found.Count < search.Max || found[^1].StartAt > work.Now + DueJobPlanner.Lead)
             return found;
 
         // Behind a backlog of one kind, runs of the other kind can be due.
@@ -43,8 +43,8 @@ internal sealed class UnqueuedDueRunFinder(
                 await store.SearchAsync(search with { IsOfJob = false }, cancellationToken).ConfigureAwait(false));
         if (work.Now >= _nextDeepScan)
         {
-            _nextDeepScan = work.Now + DueRuns.RecheckInterval;
-            search = search with { IsOfJob = true, Until = work.Now, Max = work.Free + DueRuns.MaxAtOnce };
+            _nextDeepScan = work.Now + DueJobPlanner.RecheckInterval;
+            search = search with { IsOfJob = true, Until = work.Now, Max = work.Free + DueJobPlanner.MaxAtOnce };
             found.AddRange(await store.SearchAsync(search, cancellationToken).ConfigureAwait(false));
         }
 
@@ -54,7 +54,7 @@ internal sealed class UnqueuedDueRunFinder(
 
     private void Begin(JobRun run, UnqueuedSchedulingPass work, int reservedSlots)
     {
-        if (run.StartAt > work.Now + DueRuns.Lead)
+        if (run.StartAt > work.Now + DueJobPlanner.Lead)
         {
             work.Next = work.Earlier(work.Next, run.StartAt);
         }

@@ -1,8 +1,8 @@
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Compatibility;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 using Catga.Jobs.Stores;
 using Microsoft.Extensions.Options;
 
@@ -17,10 +17,10 @@ internal sealed class UnqueuedRuns(
     RunCompleter completer,
     JobOverlapGuard overlap,
     JobSignals signals,
-    WorkMonitor monitor,
+    StalledWorkMonitor monitor,
     IOptions<JobOptions> options,
-    ChosenDefaults chosen,
-    TimeProvider clock) : ISchedulerSource
+    SelectedDefaultsVersion chosen,
+    TimeProvider clock) : ISchedulerRunSource
 {
     // Without PostgreSQL or a cluster, another process can store a delayed command without waking this one.
     private static readonly TimeSpan MaxSleep = TimeSpan.FromSeconds(5);

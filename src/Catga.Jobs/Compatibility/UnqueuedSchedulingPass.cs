@@ -1,4 +1,4 @@
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 
 namespace Catga.Jobs.Compatibility;
 
@@ -8,7 +8,7 @@ namespace Catga.Jobs.Compatibility;
 /// </summary>
 internal sealed class UnqueuedSchedulingPass(
     JobNode node, int concurrencyLimit, IReadOnlyCollection<JobRun> running, DateTimeOffset now)
-    : SchedulingPass(now, DueRuns.Lead)
+    : SchedulingPass(now, DueJobPlanner.Lead)
 {
     internal override int ConcurrencyLimit => concurrencyLimit;
 
@@ -44,7 +44,7 @@ internal sealed class UnqueuedSchedulingPass(
 
     private JobRun Begin(JobRun run)
     {
-        if (run is not { State: JobRunState.Waiting, Queue: null } || run.StartAt > Now + DueRuns.Lead || Free <= 0)
+        if (run is not { State: JobRunState.Waiting, Queue: null } || run.StartAt > Now + DueJobPlanner.Lead || Free <= 0)
             return run;
 
         Free--;

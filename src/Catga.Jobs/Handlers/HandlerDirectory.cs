@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Background;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Jobs.Queues;
 using Microsoft.Extensions.Options;
 
@@ -117,10 +117,10 @@ internal sealed class HandlerList(IReadOnlyList<string> entries)
         JsonSerializer.Serialize(handler, HandlerJson.Default.RecordedHandler);
 
     /// <summary>The flag that later events of a handler may have to wait behind runs in a queue.</summary>
-    internal static string OrderFlag(string handler, string queue) => $"ordered {IHandlerStore.KeyOf(handler)} {queue}";
+    internal static string OrderFlag(string handler, string queue) => $"ordered {IHandlerDescriptorStore.KeyOf(handler)} {queue}";
 
     internal IEnumerable<string> OrderedQueuesOf(string handler) =>
-        Ordered.Count == 0 ? [] : Ordered[IHandlerStore.KeyOf(handler)];
+        Ordered.Count == 0 ? [] : Ordered[IHandlerDescriptorStore.KeyOf(handler)];
 
     internal bool Has(string entry) => Entries.Contains(entry);
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Catga.Background;
-using Catga.Delivering;
-using Catga.Jobs.Running;
+using Catga.Delivery;
+using Catga.Jobs.Execution;
 
 namespace Catga.Jobs.Handlers;
 
@@ -73,7 +73,7 @@ internal sealed class RunningProcessRegistry(
 
     private static string DigestOf(RecordedHandler handler) => DigestOf($"{handler.Application}\n{handler.Name}");
 
-    private static string DigestOf(string name) => IHandlerStore.KeyOf(name)[..10];
+    private static string DigestOf(string name) => IHandlerDescriptorStore.KeyOf(name)[..10];
 
     private static IEnumerable<string> Find(HandlerList list, string kind, Func<string, bool> ofProcess) =>
         list.Entries.Where(entry => entry.Split(' ', 3) is [var first, var id, _] && first == kind && ofProcess(id));

@@ -1,10 +1,10 @@
 using Catga.Cluster;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Dispatch;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Running;
 using Catga.Messaging;
 using Catga.Outbox;
 
@@ -20,7 +20,7 @@ internal sealed class DeliveryEnqueuer(
     StoreAccessRouter access,
     HandlerDirectory directory,
     BackgroundHandlerRegistry rules,
-    NewRuns newRuns,
+    RunFactory newRuns,
     EventTargetResolver events,
     JobDefaults defaults,
     TimeProvider clock,

@@ -1,6 +1,6 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -13,7 +13,7 @@ internal sealed class DuplicateRunIdPolicy(
     CurrentRun current,
     IOptions<JobOptions> options,
     JobDefaults defaults,
-    Pitfalls pitfalls,
+    RuntimeWarnings runtimeWarnings,
     ILogger<RunChangeHandler> logger)
 {
     // A caller that retries calculates its time again.
@@ -84,7 +84,7 @@ internal sealed class DuplicateRunIdPolicy(
         if (defaults.RefusesStoppingIds && IsAboutToBeFree(stored))
             return CatgaError.Conflict(problem);
 
-        pitfalls.Warn(doubt.Code, problem);
+        runtimeWarnings.Warn(doubt.Code, problem);
         return Unit.Value;
     }
 

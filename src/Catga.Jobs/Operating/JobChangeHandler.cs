@@ -1,6 +1,6 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Operating;
 
@@ -66,7 +66,7 @@ internal sealed class JobChangeHandler(
             if (RefuseDeclared(request.Name) is { } refusal)
                 return refusal;
 
-            return JobRecords.Merge(job, description, now) is { } merged
+            return JobRecordFactory.Merge(job, description, now) is { } merged
                 ? new JobChanges { Jobs = [merged] }
                 : new JobChanges();
         }
@@ -84,7 +84,7 @@ internal sealed class JobChangeHandler(
 
         return new JobChanges
         {
-            Jobs = [JobRecords.Plan(job with { IsPaused = request.Action == JobAction.Pause }, now)],
+            Jobs = [JobRecordFactory.Plan(job with { IsPaused = request.Action == JobAction.Pause }, now)],
         };
     }
 

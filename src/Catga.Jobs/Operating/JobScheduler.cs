@@ -1,11 +1,11 @@
 using System.Transactions;
 using Catga.Cluster;
 using Catga.Cluster.Leadership;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Running;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
@@ -15,7 +15,7 @@ namespace Catga.Jobs.Operating;
 internal sealed class JobScheduler(
     IRunStore store,
     StoreAccessRouter access,
-    NewRuns newRuns,
+    RunFactory newRuns,
     BackgroundHandlerRegistry rules,
     JobChangeHandler jobs,
     RunChangeHandler runs,
@@ -25,7 +25,7 @@ internal sealed class JobScheduler(
     RunReader reader,
     RunResultWaiter results,
     CurrentRun current,
-    EarlyJobs early,
+    PreStartupJobBuffer early,
     HandlerDirectory handlers,
     RunningProcessRegistry processes,
     CommandCallerResolver caller,
@@ -126,7 +126,7 @@ internal sealed class JobScheduler(
         ArgumentNullException.ThrowIfNull(schedule);
         (BackgroundHandlerDescriptor rule, string content) = newRuns.Write(command);
         JobRecord job = rules.CreateJob(name, rule.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
-        if (JobRecords.FindMistake(job, clock.GetUtcNow()) is { } mistake)
+        if (JobRecordFactory.FindMistake(job, clock.GetUtcNow()) is { } mistake)
             return new(CatgaError.Invalid($"The job \"{name}\" is invalid. {mistake}"));
         if (jobs.RefuseDeclared(name) is { } refusal)
             return new(refusal);

@@ -1,16 +1,16 @@
-using Catga.Delivering;
-using Catga.Jobs.Running;
+using Catga.Delivery;
+using Catga.Jobs.Execution;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Validates the attributes and the limits of queues.</summary>
-internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStartCheck
+internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         BackgroundHandlerRegistry rules = services.GetRequiredService<BackgroundHandlerRegistry>();
         BackgroundHandlerDescriptor[] marked = [.. rules.All.Where(rule => rule.IsMarked)];
@@ -48,13 +48,13 @@ internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStar
             report.Warn(
                 WarningCode.UnusedQueueLimit,
                 $"The queue {unused} has a limit, but no handler has [Background(Queue = \"{unused}\")]. The handlers "
-                + $"use these queues: {StartReport.List(rules.Queues)}.");
+                + $"use these queues: {StartupReport.List(rules.Queues)}.");
         }
 
         return default;
     }
 
-    private void CheckEvents(StartReport report, BackgroundHandlerRegistry rules)
+    private void CheckEvents(StartupReport report, BackgroundHandlerRegistry rules)
     {
         string[] ignored =
         [
@@ -68,7 +68,7 @@ internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStar
         {
             report.Warn(
                 WarningCode.BackgroundIgnored,
-                $"[Background] does not apply to the events of these handlers: {StartReport.List(ignored)}. "
+                $"[Background] does not apply to the events of these handlers: {StartupReport.List(ignored)}. "
                 + (services.GetRequiredService<IRunStore>().WhyNoQueues ?? "To apply it, set Catga:Defaults to 2."));
         }
     }

@@ -1,7 +1,7 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Running;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
@@ -84,7 +84,7 @@ internal sealed class QueuePauseHandler(
     }
 
     private CatgaError Unknown(string queue) =>
-        CatgaError.NotFound($"There is no queue \"{queue}\". This process has: {StartReport.List(rules.Queues)}.");
+        CatgaError.NotFound($"There is no queue \"{queue}\". This process has: {StartupReport.List(rules.Queues)}.");
 
     // The queue may be declared only in a worker process.
     private async Task<bool> ExistsAsync(string queue, CancellationToken cancellationToken) =>

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text.Json;
 using Catga.Cluster;
-using Catga.Delivering;
+using Catga.Delivery;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;

@@ -1,17 +1,17 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Fails startup for handlers of <see cref="RunFailed{TCommand}"/> that Catga cannot call.</summary>
-internal sealed class RunFailedHandlerCheck(IServiceProvider services) : IStartCheck
+internal sealed class RunFailedHandlerCheck(IServiceProvider services) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         foreach (Route route in services.GetRequiredService<RouteCatalog>().Routes.DistinctBy(each => each.MessageType))
         {

@@ -1,6 +1,6 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Operating;
 

@@ -1,13 +1,13 @@
 using Catga.Cluster;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Waits for the results of runs.</summary>
 internal sealed class RunResultWaiter(
-    StoredResults results, RunCompletionPoller awaited, CurrentRun current, Pitfalls pitfalls)
+    RunResultSerializer results, RunCompletionPoller awaited, CurrentRun current, RuntimeWarnings runtimeWarnings)
 {
     internal CatgaResult<TResponse> Read<TResponse>(CatgaResult<IReadOnlyList<RunOutcome>> found) =>
         found.IsSuccess ? results.Read<TResponse>(found.Value[0]) : found.Error;
@@ -24,7 +24,7 @@ internal sealed class RunResultWaiter(
 
             if (found.IsSuccess && current.Run is { Queue: { } queue } own && found.Value[0].Queue == queue)
             {
-                pitfalls.Warn(
+                runtimeWarnings.Warn(
                     WarningCode.WaitsInOwnQueue,
                     $"The handler of {own.Message} waits for another run in its own queue, {queue}. If such handlers "
                     + "reach the concurrency limit, they wait forever. Give the other command a separate queue.");

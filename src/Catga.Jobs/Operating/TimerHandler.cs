@@ -1,6 +1,6 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Jobs.Operating;
 
@@ -10,7 +10,7 @@ namespace Catga.Jobs.Operating;
 /// so an attempt that has already started cannot commit. See <see cref="DetachedTimerRuns"/> for the exception.
 /// </remarks>
 internal sealed class TimerHandler(
-    IRunStore store, BackgroundHandlerRegistry rules, JobHistoryTrimmer history, Pitfalls pitfalls, TimeProvider clock)
+    IRunStore store, BackgroundHandlerRegistry rules, JobHistoryTrimmer history, RuntimeWarnings runtimeWarnings, TimeProvider clock)
     : IRequestHandler<ChangeTimer, Unit>, IRequestHandler<TryCancelTimer, bool>
 {
     private DateTimeOffset Now => JobPlanner.Round(clock.GetUtcNow());
@@ -164,7 +164,7 @@ internal sealed class TimerHandler(
     {
         if (replaced.State == JobRunState.Running && DetachedTimerRuns.LacksTransaction(replaced, rules))
         {
-            pitfalls.Warn(
+            runtimeWarnings.Warn(
                 WarningCode.TimerAlreadyRunning,
                 $"A timer was moved or canceled after the handler of {replaced.Message} had started. The handler has "
                 + "no transaction or runs on an owner, so its work may take effect anyway. Give it a transaction, or "

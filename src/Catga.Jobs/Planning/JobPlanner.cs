@@ -54,7 +54,7 @@ internal static class JobPlanner
     internal static JobRun End(AttemptOutcome outcome, JobRecord? job, AttemptPolicy policy, DateTimeOffset now)
     {
         JobRun run = outcome.Run;
-        (NextStep step, TimeSpan delay) = (job is null ? policy : policy with { MaxAttempts = job.MaxAttempts })
+        (PostAttemptAction step, TimeSpan delay) = (job is null ? policy : policy with { MaxAttempts = job.MaxAttempts })
             .Decide(outcome.End, run.Id, run.Failures, run.Starts - run.Failures);
         bool isAnswered = outcome.End != AttemptOutcomeKind.Unknown;
         JobRun counted = run with
@@ -66,15 +66,15 @@ internal static class JobPlanner
         };
         return step switch
         {
-            NextStep.Done => Succeed(run, now, outcome.Result),
+            PostAttemptAction.Done => Succeed(run, now, outcome.Result),
             _ when run.IsStopping => Cancel(run, now),
-            NextStep.GiveBack => run with
+            PostAttemptAction.GiveBack => run with
             {
                 State = JobRunState.Waiting,
                 Starts = run.Starts - 1,
                 StartAt = delay == TimeSpan.Zero ? run.StartAt : now + (outcome.Delay ?? delay),
             },
-            NextStep.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
+            PostAttemptAction.Retry when !(isAnswered && now + delay >= job?.NextRun) =>
                 counted.WithResult(outcome.Result) with { State = JobRunState.Waiting, StartAt = now + delay },
             _ => counted.WithResult(outcome.Result) with
             {

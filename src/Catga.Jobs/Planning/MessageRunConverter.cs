@@ -1,5 +1,5 @@
 using System.Text;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Messaging;
 using Catga.Redelivery;
 

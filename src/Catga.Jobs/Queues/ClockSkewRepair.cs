@@ -1,5 +1,5 @@
 using Catga.Jobs.Planning;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Queues;
@@ -39,7 +39,7 @@ internal sealed class ClockSkewRepair(IRunStore store, ILogger<ClockSkewRepair> 
 
         return standing.Count == 0
             ? null
-            : $"The next run of these jobs is later than their schedule: {StartReport.List(standing)}. Check the "
+            : $"The next run of these jobs is later than their schedule: {StartupReport.List(standing)}. Check the "
                 + "clocks of all replicas. Then pause and resume each job.";
     }
 

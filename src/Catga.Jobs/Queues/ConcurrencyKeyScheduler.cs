@@ -1,5 +1,5 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Queues;
 

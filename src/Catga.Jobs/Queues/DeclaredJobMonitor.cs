@@ -1,5 +1,5 @@
-using Catga.Jobs.Running;
-using Catga.Starting;
+using Catga.Jobs.Execution;
+using Catga.Startup;
 
 namespace Catga.Jobs.Queues;
 
@@ -32,7 +32,7 @@ internal sealed class DeclaredJobMonitor(IRunStore store, DeclaredJobs declared)
         string[] standing = [.. _late.Where(job => job.Value > MaxLateChecks).Select(job => job.Key.Name)];
         return standing.Length == 0
             ? null
-            : $"This process declares jobs that no process runs: {StartReport.List(standing)}. Any process can become "
+            : $"This process declares jobs that no process runs: {StartupReport.List(standing)}. Any process can become "
                 + "the scheduler, so all processes must declare the same jobs.";
     }
 }

@@ -1,5 +1,5 @@
 using Catga.Background;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Queues;

@@ -1,6 +1,6 @@
 using Catga.Background;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Queues;
@@ -73,7 +73,7 @@ internal sealed class QueueCoordinator(
         (IReadOnlyList<JobRun> runs, TimeSpan? retryAfter) =
             await TakeAsync(request, now, cancellationToken).ConfigureAwait(false);
         bool mayHaveMore = runs.Count > 0;
-        var last = runs as FinalClaimBatch;
+        var last = runs as QueueDrainedClaimBatch;
         runs = await overlap.KeepAsync(runs, cancellationToken).ConfigureAwait(false);
         if (retryAfter is not null)
             return new(runs, retryAfter, hasKeys);

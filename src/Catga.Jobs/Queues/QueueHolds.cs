@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Background;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Queues;

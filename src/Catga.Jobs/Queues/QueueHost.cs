@@ -1,5 +1,5 @@
 using Catga.Background;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -66,7 +66,7 @@ internal sealed class QueueHost(
         foreach (string queue in store.WhyNoQueues is null ? rules.Queues : [])
             StartLoop(queue, JobOptions.DefaultConcurrencyLimit, stoppingToken);
 
-        WorkRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
+        RestartingTaskRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
             defaults.EachProcessPlans ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
@@ -84,7 +84,7 @@ internal sealed class QueueHost(
     }
 
     // The host can stop the replicated store before this service.
-    private WorkRunner CreateRunner(Action<ILogger, Exception, TimeSpan> log, StallTracker? progress) => new(
+    private RestartingTaskRunner CreateRunner(Action<ILogger, Exception, TimeSpan> log, StallTracker? progress) => new(
         InitialBackoff,
         (failure, pause) =>
         {
@@ -97,8 +97,8 @@ internal sealed class QueueHost(
     private void StartLoop(string queue, int defaultLimit, CancellationToken cancellationToken)
     {
         int concurrencyLimit = options.Value.QueueLimits.TryGetValue(queue, out int limit) ? limit : defaultLimit;
-        QueueSource source = ActivatorUtilities.CreateInstance<QueueSource>(services, queue, concurrencyLimit);
-        WorkRunner runner = CreateRunner(JobLog.StoreFailed, source.Progress);
+        QueueRunSource source = ActivatorUtilities.CreateInstance<QueueRunSource>(services, queue, concurrencyLimit);
+        RestartingTaskRunner runner = CreateRunner(JobLog.StoreFailed, source.Progress);
         RunLoop loop = new(source, attempt, process, history, clock, logger);
         _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
     }

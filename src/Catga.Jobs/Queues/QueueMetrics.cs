@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 using Catga.Telemetry;
 
 namespace Catga.Jobs.Queues;

@@ -1,5 +1,5 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Queues;

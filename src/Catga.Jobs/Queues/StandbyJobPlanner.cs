@@ -1,11 +1,11 @@
+using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 
 namespace Catga.Jobs.Queues;
 
 /// <summary>Calls the planner for the jobs that this process declares and the scheduler does not know.</summary>
 internal sealed class StandbyJobPlanner(
-    IRunStore store, StoreAccessRouter access, DeclaredJobs declared, DueRuns planner, JobWriter writer,
+    IRunStore store, StoreAccessRouter access, DeclaredJobs declared, DueJobPlanner planner, JobWriter writer,
     TimeProvider clock)
 {
     private static readonly TimeSpan TimeOfScheduler = TimeSpan.FromMilliseconds(500);

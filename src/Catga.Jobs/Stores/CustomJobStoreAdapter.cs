@@ -11,7 +11,7 @@ internal sealed class CustomJobStoreAdapter(IJobStore store, JobSignals signals)
         $"The application has a custom IJobStore, {store.GetType().Name}, which does not support queues. Use the "
         + "database store or the replicated store.";
 
-    public IHandlerStore? Handlers => null;
+    public IHandlerDescriptorStore? Handlers => null;
 
     public IQueueStore Queues => throw new InvalidOperationException(WhyNoQueues);
 

@@ -5,7 +5,7 @@ namespace Catga.Jobs.Stores;
 /// <summary>
 /// Keeps jobs and runs in the memory of this process, for tests and for applications without a store.
 /// </summary>
-internal sealed class InMemoryJobStore(JobSignals? signals = null) : OrderedJobStore, IJobEntries
+internal sealed class InMemoryJobStore(JobSignals? signals = null) : OrderedJobStore, IOrderedKeyValueView
 {
     private readonly Lock _lock = new();
     private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
@@ -13,7 +13,7 @@ internal sealed class InMemoryJobStore(JobSignals? signals = null) : OrderedJobS
 
     public override bool IsInTransaction => false;
 
-    public override IHandlerStore? Handlers => null;
+    public override IHandlerDescriptorStore? Handlers => null;
 
     public override ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
@@ -24,29 +24,29 @@ internal sealed class InMemoryJobStore(JobSignals? signals = null) : OrderedJobS
 
     public override void Announce(string queue) => signals?.Wake(queue);
 
-    T? IJobEntries.Get<T>(string key)
+    T? IOrderedKeyValueView.Get<T>(string key)
         where T : class => (T?)_values.GetValueOrDefault(key);
 
     // Each prefix ends with a separator, so the next character ends the range.
-    IEnumerable<(string Key, T Value)> IJobEntries.Scan<T>(string prefix, string? after) =>
+    IEnumerable<(string Key, T Value)> IOrderedKeyValueView.Scan<T>(string prefix, string? after) =>
         _keys.GetViewBetween(after ?? prefix, prefix[..^1] + (char)(prefix[^1] + 1))
             .Where(key => key != after)
             .Select(key => (key, (T)_values[key]));
 
-    void IJobEntries.Put<T>(string key, T value)
+    void IOrderedKeyValueView.Put<T>(string key, T value)
     {
         _keys.Add(key);
         _values[key] = value;
     }
 
-    void IJobEntries.Delete(string key)
+    void IOrderedKeyValueView.Delete(string key)
     {
         _keys.Remove(key);
         _values.Remove(key);
     }
 
     internal override ValueTask<IReadOnlyList<T>> ReadAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken)
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken)
     {
         lock (_lock)
             return new([.. query(this)]);

@@ -10,7 +10,7 @@ internal sealed class BusQueueComparer(
     QueueTopology queues,
     IOptions<RabbitMqOptions> options,
     IHostEnvironment environment,
-    IServiceRecords? records = null) : IBusQueueIdentity
+    ISharedServiceMetadataStore? records = null) : IBusQueueIdentity
 {
     private readonly ConcurrentDictionary<string, bool> _sharing = new() { [environment.ApplicationName] = true };
 
@@ -24,7 +24,7 @@ internal sealed class BusQueueComparer(
 
         if (queue.Length == 0 && records is not null && !_sharing.ContainsKey(application))
         {
-            ServiceEntry[] readers =
+            SharedServiceMetadataEntry[] readers =
                 await records.FindAsync(SiblingApplicationBindings.List, queues.Queue, cancellationToken)
                     .ConfigureAwait(false);
             Array.ForEach(readers, reader => _sharing[reader.Application] = true);

@@ -9,7 +9,7 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Describes a failed message for operators.</summary>
 internal sealed class FailedMessageDescriber(
-    IMessageFormat format, IMessageReceiver receiver, QueueTopology queues, Lanes lanes)
+    IMessageFormat format, IMessageReceiver receiver, QueueTopology queues, ConsumedQueueRegistry lanes)
 {
     internal FailedDelivery Read(BasicGetResult taken)
     {

@@ -1,12 +1,12 @@
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Lists the failed messages for operators, and replays or discards them on request.</summary>
 internal sealed class FailedMessageOperations(
-    BrokerConnection connection, FailedQueue queue, QueueTopology queues, Lanes lanes, PendingRetryTracker retried)
-    : IFailedDeliveries, IDeliveryOperations, IDisposable
+    BrokerConnection connection, FailedQueue queue, QueueTopology queues, ConsumedQueueRegistry lanes, PendingRetryTracker retried)
+    : IFailedDeliveries, IDeliveryAdministration, IDisposable
 {
     // While one caller holds messages, another one would not see them.
     private readonly SemaphoreSlim _mutex = new(1);
@@ -61,7 +61,7 @@ internal sealed class FailedMessageOperations(
     {
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         (int waiting, int delayed) = (0, retried.WaitingHere);
-        foreach (Lane lane in lanes.All)
+        foreach (ConsumedQueue lane in lanes.All)
             waiting += await queue.CountAsync(lane.Queue, cancellationToken).ConfigureAwait(false);
         foreach (TimeSpan delay in queues.Delays)
             delayed += await queue.CountAsync(queues.RetryQueue(delay), cancellationToken).ConfigureAwait(false);

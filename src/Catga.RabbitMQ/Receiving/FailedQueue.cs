@@ -1,5 +1,5 @@
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Formats;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;

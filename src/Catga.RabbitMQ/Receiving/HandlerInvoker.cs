@@ -11,7 +11,7 @@ namespace Catga.RabbitMQ.Receiving;
 internal sealed class HandlerInvoker(
     IMessageReceiver receiver,
     IMessageFormat format,
-    Lanes lanes,
+    ConsumedQueueRegistry lanes,
     QueueTopology queues,
     SiblingApplicationBindings others,
     IOptions<RabbitMqOptions> options,
@@ -46,7 +46,7 @@ internal sealed class HandlerInvoker(
     /// <param name="progress">What the handlers have done. The attempt adds to it.</param>
     /// <param name="cancellationToken">Cancelled when the service stops.</param>
     /// <returns>The failures; none if the message is handled.</returns>
-    internal async Task<List<Failure>> TryAsync(
+    internal async Task<List<HandlerFailure>> TryAsync(
         ReceivedDelivery arrival,
         TypedEnvelope[] readings,
         int failedAttempts,
@@ -54,7 +54,7 @@ internal sealed class HandlerInvoker(
         CancellationToken cancellationToken)
     {
         IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
-        List<Failure> failures = [];
+        List<HandlerFailure> failures = [];
         foreach ((MessageEnvelope envelope, IncomingMessage? entry) in readings)
         {
             MessageDelivery delivery = new()
@@ -67,7 +67,7 @@ internal sealed class HandlerInvoker(
                 IsFirst = entry is not null && !arrival.Delivery.Redelivered
                     && properties.ReadText(HeaderNames.First) is not null,
                 FailedAttempts = failedAttempts,
-                Timeout = arrival.Lane.Time.TimeoutAfter(clock.GetElapsedTime(arrival.Time)),
+                Timeout = arrival.ConsumedQueue.Time.TimeoutAfter(clock.GetElapsedTime(arrival.Time)),
             };
             try
             {
@@ -134,7 +134,7 @@ internal sealed record TypedEnvelope(MessageEnvelope Envelope, IncomingMessage? 
 /// <param name="Envelope">The message.</param>
 /// <param name="Cause">The exception, or one that contains the error.</param>
 /// <param name="WasThrown">Whether there was an exception in this process.</param>
-internal sealed record Failure(MessageEnvelope Envelope, Exception Cause, bool WasThrown)
+internal sealed record HandlerFailure(MessageEnvelope Envelope, Exception Cause, bool WasThrown)
 {
     /// <summary>Whether only another replica, which may run a newer version, can handle the message.</summary>
     internal bool IsUnknown => Cause is UndeliverableMessageException { IsUnknown: true };

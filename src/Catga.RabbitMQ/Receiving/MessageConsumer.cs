@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Formats;
 using Microsoft.Extensions.Logging;
 using RabbitMQ.Client;
@@ -13,14 +13,14 @@ namespace Catga.RabbitMQ.Receiving;
 /// </summary>
 internal sealed class MessageConsumer(
     IMessageReceiver receiver,
-    MessageHandling handling,
-    MessageMoves moves,
+    RetryingMessageProcessor handling,
+    FailedMessageMover moves,
     QueueTopology queues,
-    Lanes lanes,
+    ConsumedQueueRegistry lanes,
     PoisonMessageDetector suspects,
-    ServiceNaming naming,
+    SharedServiceNameResolver naming,
     TimeProvider clock,
-    ILogger<MessageConsumer> logger) : ISessionPart
+    ILogger<MessageConsumer> logger) : IBrokerSessionParticipant
 {
     private static readonly TimeSpan BindingInterval = TimeSpan.FromSeconds(30);
 
@@ -31,7 +31,7 @@ internal sealed class MessageConsumer(
         consumerDispatchConcurrency: 1);
 
     private readonly ConcurrentDictionary<Task, bool> _moves = [];
-    private readonly ConcurrentDictionary<Lane, Subscription> _subscriptions = [];
+    private readonly ConcurrentDictionary<ConsumedQueue, Subscription> _subscriptions = [];
     private readonly ConcurrentDictionary<BasicDeliverEventArgs, Func<Task>> _crashResets = [];
     private volatile bool _isStopping;
 
@@ -45,7 +45,7 @@ internal sealed class MessageConsumer(
         await session.UseChannelAsync(
             channel => queues.DeclareAsync(session, channel, receiver.Messages, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        foreach (Lane lane in lanes.All)
+        foreach (ConsumedQueue lane in lanes.All)
         {
             IChannel channel = await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
             Subscription first = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
@@ -79,7 +79,7 @@ internal sealed class MessageConsumer(
     public Task CompleteAsync() => Task.WhenAll(lanes.All.Select(lane => lane.CompleteAsync()));
 
     private async Task<Subscription> SubscribeAsync(
-        BrokerSession session, IChannel channel, Lane lane, CancellationToken cancellationToken)
+        BrokerSession session, IChannel channel, ConsumedQueue lane, CancellationToken cancellationToken)
     {
         Subscription subscription = _subscriptions[lane] = new(
             session, channel, lane, (own, delivery) => Receive(session, own, lane, delivery, cancellationToken));
@@ -113,7 +113,7 @@ internal sealed class MessageConsumer(
     private async Task RenewAsync(
         BrokerSession session,
         IConnection connection,
-        Lane lane,
+        ConsumedQueue lane,
         Subscription current,
         CancellationToken cancellationToken)
     {
@@ -143,7 +143,7 @@ internal sealed class MessageConsumer(
     private void Receive(
         BrokerSession session,
         Subscription subscription,
-        Lane lane,
+        ConsumedQueue lane,
         BasicDeliverEventArgs delivery,
         CancellationToken cancellationToken)
     {
@@ -189,11 +189,11 @@ internal sealed class MessageConsumer(
     {
         if (_isStopping || !subscription.TryBegin())
             return; // The broker delivers the message again.
-        PrefetchLimiter time = arrival.Lane.Time;
+        PrefetchLimiter time = arrival.ConsumedQueue.Time;
         TaskCompletionSource? move = null;
         try
         {
-            Replacement? replacement = await handling
+            FailedMessageReplacement? replacement = await handling
                 .HandleAsync(arrival with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
             if (replacement is { Copy: null })
                 return;
@@ -238,7 +238,7 @@ internal sealed class MessageConsumer(
             {
                 subscription.Retire(
                     TimeSpan.FromTicks(long.Max((time.MaxHoldTime - age).Ticks, 0)),
-                    () => time.Reduce(arrival.Lane.Running));
+                    () => time.Reduce(arrival.ConsumedQueue.Running));
             }
 
             return subscription.IsOpen;

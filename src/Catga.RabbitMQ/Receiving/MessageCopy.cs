@@ -45,7 +45,7 @@ internal static class MessageCopy
         Publication copy = CreateForOwnQueue(arrival);
         if (arrival.Verdict == CrashVerdict.Blamed)
             copy.Properties.Headers![HeaderNames.Crashes] = copy.Properties.ReadNumber(HeaderNames.Crashes) + 1;
-        return copy with { RoutingKey = arrival.Lane.Queue };
+        return copy with { RoutingKey = arrival.ConsumedQueue.Queue };
     }
 
     /// <summary>

@@ -59,7 +59,7 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
     private static async Task HandleInOrderAsync(
         ReceivedDelivery arrival, Task ready, Func<ReceivedDelivery, Task> handle)
     {
-        using KeyedAsyncLock<string>.Ticket? ticket = arrival.Key is { } key ? arrival.Lane.Order.Enqueue(key) : null;
+        using KeyedAsyncLock<string>.Ticket? ticket = arrival.Key is { } key ? arrival.ConsumedQueue.Order.Enqueue(key) : null;
 
         // The caller takes the next message from the connection, so it must not run the handler itself.
         await (ticket?.Acquired ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -83,9 +83,9 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
         if (IsNew(arrival) && isLikely && !_hasBlamed)
         {
             _hasBlamed = true;
-            NextStep next =
-                arrival.Lane.Attempts.Decide(AttemptOutcomeKind.Unknown, Guid.Empty, failures: 0, crashes + 1).Step;
-            return keepsPlace || next == NextStep.Fail ? CrashVerdict.Poison : CrashVerdict.Blamed;
+            PostAttemptAction next =
+                arrival.ConsumedQueue.Attempts.Decide(AttemptOutcomeKind.Unknown, Guid.Empty, failures: 0, crashes + 1).Step;
+            return keepsPlace || next == PostAttemptAction.Fail ? CrashVerdict.Poison : CrashVerdict.Blamed;
         }
 
         // A queue that Catga has declared for KeepsOrder dead-letters the message itself.

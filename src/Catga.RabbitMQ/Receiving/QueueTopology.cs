@@ -1,6 +1,6 @@
 using System.Globalization;
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Formats;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;

@@ -15,11 +15,11 @@ internal sealed class SiblingApplicationBindings(
 
     // Only what was found is cached, because an application can start at any time.
     private readonly ConcurrentDictionary<string, (string Value, long Time)> _found = new(StringComparer.Ordinal);
-    private IServiceRecords? _records;
+    private ISharedServiceMetadataStore? _records;
 
     /// <summary>Records the queues and messages of this application, before it binds them.</summary>
     internal Task JoinAsync(
-        IServiceRecords records, ILookup<string, IncomingMessage> queues, CancellationToken cancellationToken)
+        ISharedServiceMetadataStore records, ILookup<string, IncomingMessage> queues, CancellationToken cancellationToken)
     {
         _records = records;
         IEnumerable<(string, string)> bindings =
@@ -67,7 +67,7 @@ internal sealed class SiblingApplicationBindings(
         if (_found.TryGetValue(key, out (string Value, long Time) last) && clock.GetElapsedTime(last.Time) < CacheTime)
             return last.Value;
 
-        ServiceEntry[] entries = await _records.FindAsync(List, key, cancellationToken).ConfigureAwait(false);
+        SharedServiceMetadataEntry[] entries = await _records.FindAsync(List, key, cancellationToken).ConfigureAwait(false);
         string? value = Array.Find(entries, entry => entry.Application != environment.ApplicationName)?.Value;
         if (value is not null)
             _found[key] = (value, clock.GetTimestamp());

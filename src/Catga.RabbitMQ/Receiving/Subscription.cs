@@ -1,4 +1,4 @@
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
@@ -17,7 +17,7 @@ internal sealed class Subscription
 
     private readonly BrokerSession _session;
     private readonly IChannel _channel;
-    private readonly Lane _lane;
+    private readonly ConsumedQueue _lane;
     private readonly AsyncEventingBasicConsumer _consumer;
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource<TimeSpan> _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -30,7 +30,7 @@ internal sealed class Subscription
     /// message, and must not wait for the handler.
     /// </summary>
     internal Subscription(
-        BrokerSession session, IChannel channel, Lane lane, Action<Subscription, BasicDeliverEventArgs> receive)
+        BrokerSession session, IChannel channel, ConsumedQueue lane, Action<Subscription, BasicDeliverEventArgs> receive)
     {
         (_session, _channel, _lane) = (session, channel, lane);
         Ended = Task.WhenAny(session.Ended, _closed.Task);

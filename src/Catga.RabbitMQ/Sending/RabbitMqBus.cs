@@ -1,6 +1,6 @@
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Formats;
 using Catga.RabbitMQ.Receiving;
 using Microsoft.Extensions.Options;
@@ -13,7 +13,7 @@ internal sealed class RabbitMqBus(
     BrokerConnection connection,
     IMessageFormat format,
     IMessageRegistry registry,
-    ServiceNaming naming,
+    SharedServiceNameResolver naming,
     IOptions<RabbitMqOptions> options) : IMessageBus
 {
     private readonly RabbitMqOptions _options = options.Value;

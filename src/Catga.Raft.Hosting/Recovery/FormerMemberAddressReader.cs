@@ -17,10 +17,10 @@ internal static class FormerMemberAddressReader
     /// <summary>Returns the addresses of all members that the surviving node knows, including its own.</summary>
     public static IEnumerable<Uri> OfSurvivor(RecoveryPlan plan)
     {
-        (string folder, NodeId? node) = NodeFolder.Of(plan);
-        string recovered = UnfinishedFolder.Recovered(folder);
+        (string folder, NodeId? node) = RecoveryFolderOperations.Of(plan);
+        string recovered = RecoveryFolderNames.Recovered(folder);
         bool isUnfinished = !Directory.Exists(folder) && Directory.Exists(recovered);
-        using NodeStorage storage = NodeFolder.Open(isUnfinished ? recovered : folder, node);
+        using NodeStorage storage = RecoveryFolderOperations.Open(isUnfinished ? recovered : folder, node);
         if (storage.Identity is not { Founding: not null } identity)
             return [];
 

@@ -43,17 +43,17 @@ public static class RaftRecovery
         SnapshotHeader header = ReadWhole(backup, state);
 
         string folder = FolderName.In(plan.StatePath, node);
-        NodeFolder.RequireEmpty(folder);
+        RecoveryFolderOperations.RequireEmpty(folder);
         StoredIdentity identity = RecoveredClusterIdentityFactory.Found(
             node, endpoint, plan.Members, header.Point.Configuration, header.Cluster!.Value,
             (header.Point.Index, header.Point.Term), clock ?? TimeProvider.System);
-        string aside = UnfinishedFolder.Restoring(folder);
-        NodeFolder.Fill(aside, identity, destination =>
+        string aside = RecoveryFolderNames.Restoring(folder);
+        RecoveryFolderOperations.Fill(aside, identity, destination =>
         {
             using SnapshotReader content = RaftBackup.Open(backup);
             content.CopyTo(destination);
         });
-        NodeFolder.PutInPlace(aside, folder);
+        RecoveryFolderOperations.PutInPlace(aside, folder);
         return Describe(identity, folder, header.Point.Index, kept: null);
     }
 
@@ -75,8 +75,8 @@ public static class RaftRecovery
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(state);
         TimeProvider time = clock ?? TimeProvider.System;
-        (string folder, NodeId? node) = NodeFolder.Of(plan);
-        string aside = UnfinishedFolder.Recovered(folder);
+        (string folder, NodeId? node) = RecoveryFolderOperations.Of(plan);
+        string aside = RecoveryFolderNames.Recovered(folder);
         if (!Directory.Exists(folder) && Directory.Exists(aside))
             return Finish(folder, aside, node);
 
@@ -84,9 +84,9 @@ public static class RaftRecovery
         Uri endpoint = EndpointName.Normalise(plan.LocalEndpoint ?? survivor.Endpoint);
         StoredIdentity identity = RecoveredClusterIdentityFactory.Found(
             survivor.Node, endpoint, plan.Members, survivor.Configuration, survivor.Cluster, survivor.Last, time);
-        NodeFolder.Fill(aside, identity, survivor.Write);
-        string kept = NodeFolder.Archive(folder, time, survivor.Release);
-        NodeFolder.PutInPlace(aside, folder);
+        RecoveryFolderOperations.Fill(aside, identity, survivor.Write);
+        string kept = RecoveryFolderOperations.Archive(folder, time, survivor.Release);
+        RecoveryFolderOperations.PutInPlace(aside, folder);
         return Describe(identity, folder, survivor.Last.Index, kept);
     }
 
@@ -95,9 +95,9 @@ public static class RaftRecovery
     private static RecoveredNode Finish(string folder, string aside, NodeId? node)
     {
         StoredIdentity identity;
-        using (NodeStorage storage = NodeFolder.Open(aside, node))
+        using (NodeStorage storage = RecoveryFolderOperations.Open(aside, node))
             identity = storage.Identity!;
-        NodeFolder.PutInPlace(aside, folder);
+        RecoveryFolderOperations.PutInPlace(aside, folder);
         return Describe(identity, folder, identity.Founding!.Start.Index, kept: null);
     }
 

@@ -38,7 +38,7 @@ internal sealed class SurvivingNode : IDisposable
     /// <summary>Opens the folder, and applies the whole log to the state.</summary>
     public static SurvivingNode Open(string folder, NodeId? node, IReplicatedState state)
     {
-        NodeStorage storage = NodeFolder.Open(folder, node);
+        NodeStorage storage = RecoveryFolderOperations.Open(folder, node);
         try
         {
             StoredIdentity identity = storage.Identity!;

@@ -9,7 +9,7 @@ namespace Catga.Raft.Hosting.Runtime;
 internal sealed class EventLoop
 {
     private readonly NodeServices _services;
-    private readonly NodeMembership _membership;
+    private readonly NodeMembershipCoordinator _membership;
     private readonly LeadershipLease _lease;
     private readonly StatusPublisher _statusPublisher;
     private readonly Thread _thread;
@@ -22,7 +22,7 @@ internal sealed class EventLoop
     private ExecutionContext? _ownContext;
 
     public EventLoop(
-        NodeServices services, NodeMembership membership, LeadershipLease lease, StatusPublisher statusPublisher)
+        NodeServices services, NodeMembershipCoordinator membership, LeadershipLease lease, StatusPublisher statusPublisher)
     {
         (_services, _membership, _lease, _statusPublisher) = (services, membership, lease, statusPublisher);
         _now = () => services.Now;

@@ -23,7 +23,7 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
     public bool HasRoleChanged(ConsensusRunner consensus) => consensus.Status.Role == RaftRole.Leader != _wasLeader;
 
     /// <summary>Proposes the next change if this node is the leader; otherwise rejects pending requests.</summary>
-    public void Update(ConsensusRunner? consensus, bool leads, NodeMembership membership)
+    public void Update(ConsensusRunner? consensus, bool leads, NodeMembershipCoordinator membership)
     {
         bool isLeader = consensus?.Status.Role == RaftRole.Leader;
         if (_wasLeader && !isLeader)

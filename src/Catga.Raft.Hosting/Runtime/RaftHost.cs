@@ -19,8 +19,8 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     private readonly Lazy<Task> _stop;
     private readonly Lazy<Task> _end;
     private readonly ILogger _logger;
-    private readonly Subscribers<RaftLeadership?> _leadershipSubscribers;
-    private readonly Subscribers<RaftHostStatus> _statusSubscribers;
+    private readonly SubscriberNotifier<RaftLeadership?> _leadershipSubscribers;
+    private readonly SubscriberNotifier<RaftHostStatus> _statusSubscribers;
     private readonly Action _proposalEnded;
     private RunningNode? _running;
     private int _pending;
@@ -39,8 +39,8 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
         (_options, _state, _openStorage, _transport) = (options.Value, state, openStorage, transport);
         (_clock, _logger, _lifetime, _requestsEnded) = (clock, logger, lifetime, requestsEnded);
         (_started, _stop, _end) = (new(OpenAsync), new(HandOverAndEndAsync), new(EndAsync));
-        _leadershipSubscribers = new Subscribers<RaftLeadership?>(keepsAll: true, logger);
-        _statusSubscribers = new Subscribers<RaftHostStatus>(keepsAll: false, logger);
+        _leadershipSubscribers = new SubscriberNotifier<RaftLeadership?>(keepsAll: true, logger);
+        _statusSubscribers = new SubscriberNotifier<RaftHostStatus>(keepsAll: false, logger);
         _proposalEnded = () => Interlocked.Decrement(ref _pending);
     }
 
@@ -201,7 +201,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
             RefusalReason.NotLeader, (membership, change) => membership.Change(request, change), cancellationToken);
 
     private async ValueTask<Refusal?> RunAsync(
-        RefusalReason whenUnknown, Action<NodeMembership, PendingOperation> ask, CancellationToken cancellationToken)
+        RefusalReason whenUnknown, Action<NodeMembershipCoordinator, PendingOperation> ask, CancellationToken cancellationToken)
     {
         PendingOperation operation = new(whenUnknown);
         bool isTaken = _running is { } running && running.Services.EventQueue.Post(() =>
@@ -222,7 +222,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
         return new Refusal(reason, raft?.Leader?.Node, raft?.Term ?? Term.Zero);
     }
 
-    private void Post(Action<NodeMembership> work)
+    private void Post(Action<NodeMembershipCoordinator> work)
     {
         RunningNode running = Running;
         running.Services.EventQueue.Post(() => work(running.Membership));

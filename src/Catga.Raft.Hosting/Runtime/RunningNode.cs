@@ -13,11 +13,11 @@ internal sealed class RunningNode
 
     private RunningNode(
         NodeServices services, CancellationTokenSource ending, PeerHello self, StoredIdentity identity,
-        Subscribers<RaftLeadership?> leaderships, Subscribers<RaftHostStatus> statuses)
+        SubscriberNotifier<RaftLeadership?> leaderships, SubscriberNotifier<RaftHostStatus> statuses)
     {
         (Services, _ending) = (services, ending);
         Lease = new LeadershipLease(() => services.Now, leaderships, services.Logger);
-        Membership = new NodeMembership(services, Lease, KnownIncarnations, identity, self);
+        Membership = new NodeMembershipCoordinator(services, Lease, KnownIncarnations, identity, self);
         StatusPublisher = new StatusPublisher(
             services, Membership, UnusedNodeFolders.Find(services.Options.PersistentStatePath, identity), statuses);
         Loop = new EventLoop(services, Membership, Lease, StatusPublisher);
@@ -29,7 +29,7 @@ internal sealed class RunningNode
 
     public LeadershipLease Lease { get; }
 
-    public NodeMembership Membership { get; }
+    public NodeMembershipCoordinator Membership { get; }
 
     public StatusPublisher StatusPublisher { get; }
 
@@ -52,8 +52,8 @@ internal sealed class RunningNode
         TimeProvider clock,
         ILogger logger,
         Action<Exception> fail,
-        Subscribers<RaftLeadership?> leaderships,
-        Subscribers<RaftHostStatus> statuses)
+        SubscriberNotifier<RaftLeadership?> leaderships,
+        SubscriberNotifier<RaftHostStatus> statuses)
     {
         try
         {

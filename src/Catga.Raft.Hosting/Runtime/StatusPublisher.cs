@@ -5,8 +5,8 @@ namespace Catga.Raft.Hosting.Runtime;
 
 /// <summary>Publishes the node's status after each event loop iteration. It can be read on any thread.</summary>
 internal sealed class StatusPublisher(
-    NodeServices services, NodeMembership membership, UnusedNodeFolders folders,
-    Subscribers<RaftHostStatus> subscribers)
+    NodeServices services, NodeMembershipCoordinator membership, UnusedNodeFolders folders,
+    SubscriberNotifier<RaftHostStatus> subscribers)
 {
     // Even a very slow disk responds within this time.
     private static readonly TimeSpan DiskHangThreshold = TimeSpan.FromSeconds(10);
@@ -166,7 +166,7 @@ internal sealed class StatusPublisher(
             && (member.Node != self.Node || (member == self && membership.Committed.IsVoter(self)));
     }
 
-    private static HostMember AsConfigured(NodeMembership membership, Uri endpoint)
+    private static HostMember AsConfigured(NodeMembershipCoordinator membership, Uri endpoint)
     {
         PeerHello? peer = endpoint == membership.Self.Endpoint
             ? membership.Self
@@ -185,6 +185,6 @@ internal sealed class StatusPublisher(
         };
     }
 
-    private static bool IsConnected(NodeMembership membership, MemberId member) =>
+    private static bool IsConnected(NodeMembershipCoordinator membership, MemberId member) =>
         member == membership.Self.Self || membership.KnownPeers.FindConnected(member) is not null;
 }

@@ -45,7 +45,7 @@ internal sealed class NodeStorage : IRaftStorage
     public static NodeStorage OnDisk(string statePath, NodeId node, StorageSettings settings, ILogger logger)
     {
         string folder = FolderName.In(statePath, node);
-        UnfinishedFolder.Refuse(folder);
+        RecoveryFolderNames.Refuse(folder);
         return Open(DiskFiles.Take(folder, new SharingRetry(logger)), settings, logger);
     }
 

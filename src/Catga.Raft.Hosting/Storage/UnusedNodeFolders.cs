@@ -18,7 +18,7 @@ internal sealed class UnusedNodeFolders(string? statePath, IReadOnlyList<(string
         return new(statePath, !Directory.Exists(statePath) ? [] :
         [
             .. from folder in Directory.GetDirectories(statePath, "*", readable).Order(StringComparer.Ordinal)
-               where UnfinishedFolder.PlaceOf(folder) == folder
+               where RecoveryFolderNames.PlaceOf(folder) == folder
                let identity = ReadIfUnused(new(folder), created)
                where identity is { Founding: not null } && identity.Self != own.Self
                select (Path.GetFileName(folder), identity),

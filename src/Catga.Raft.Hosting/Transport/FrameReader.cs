@@ -3,7 +3,7 @@ using Catga.Raft.Hosting.Security;
 namespace Catga.Raft.Hosting.Transport;
 
 /// <summary>Reads encrypted frames.</summary>
-internal sealed class FrameReader(ByteSource source, FrameCipher seal, int maxFrameBytes) : IDisposable
+internal sealed class FrameReader(BufferedStreamReader source, FrameCipher seal, int maxFrameBytes) : IDisposable
 {
     /// <summary>Reads the next frame.</summary>
     public async ValueTask<(FrameKind Kind, ReadOnlyMemory<byte> Payload)> ReadAsync(
@@ -45,7 +45,7 @@ internal sealed class FrameWriter(Stream stream, FrameCipher seal) : IDisposable
 }
 
 /// <summary>Reads a stream in large blocks, and returns the requested number of bytes.</summary>
-internal sealed class ByteSource(Stream stream)
+internal sealed class BufferedStreamReader(Stream stream)
 {
     private const int UsualBytes = 160 * 1024;
 

@@ -35,7 +35,7 @@ internal sealed record HandshakePreamble(byte Oldest, byte Newest, byte[] Nonce)
 /// <summary>Sends and receives messages before there are keys. Each message starts with its length.</summary>
 internal sealed class HandshakeChannel(Stream stream)
 {
-    public ByteSource Source { get; } = new(stream);
+    public BufferedStreamReader Source { get; } = new(stream);
 
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> part, CancellationToken cancellationToken)
     {

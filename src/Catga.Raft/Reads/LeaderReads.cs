@@ -8,7 +8,7 @@ namespace Catga.Raft.Reads;
 /// Handles reads on the leader. Each read waits until a quorum has acknowledged a round that was opened after the read
 /// arrived (dissertation §6.4).
 /// </summary>
-internal sealed class LeaderReads(NodeState node, Rounds rounds)
+internal sealed class LeaderReads(NodeState node, HeartbeatRoundTracker rounds)
 {
     private readonly Queue<(PendingRead Read, long Round)> _pending = new();
     private long _lastRound;

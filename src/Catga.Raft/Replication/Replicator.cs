@@ -9,7 +9,7 @@ using Catga.Raft.State;
 namespace Catga.Raft.Replication;
 
 /// <summary>Sends each follower the entries that it lacks, or a snapshot if the log no longer has them.</summary>
-internal sealed class Replicator(NodeState node, Rounds rounds)
+internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
 {
     private readonly RaftLog _log = node.Log;
     private readonly RaftSettings _settings = node.Settings;
@@ -147,7 +147,7 @@ internal sealed class Replicator(NodeState node, Rounds rounds)
 }
 
 /// <summary>Calculates the commit index of a leader (Raft §5.3 and §5.4.2).</summary>
-internal static class CommitRule
+internal static class CommitIndexCalculator
 {
     /// <summary>Returns the highest entry that the leader can commit now, or null if there is none.</summary>
     public static LogIndex? Next(NodeState node, FollowerSet followers)

@@ -49,7 +49,7 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
         Hear(from);
         if (request.Entries.Count == 0 && Node.DiskSilentSince is not null)
             Node.Send(from, new PingReply(Node.Term, request.Round, Node.Promise));
-        if (!LogMatching.TryFit(Node, request))
+        if (!FollowerLogAppender.TryFit(Node, request))
         {
             Node.Send(from, Rejection(request));
             return this;
@@ -124,7 +124,7 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
 }
 
 /// <summary>Adds the leader's entries to a follower's log (Raft §5.3).</summary>
-internal static class LogMatching
+internal static class FollowerLogAppender
 {
     /// <summary>Adds the new entries. Returns false if the entry before them does not match.</summary>
     public static bool TryFit(NodeState node, AppendEntries request)

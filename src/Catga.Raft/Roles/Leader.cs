@@ -17,7 +17,7 @@ internal sealed class Leader : Role
 {
     private readonly FollowerSet _followers;
     private readonly Replicator _replicator;
-    private readonly Rounds _rounds = new();
+    private readonly HeartbeatRoundTracker _rounds = new();
     private readonly Lease _lease;
     private readonly LeaderReads _reads;
     private LogIndex _firstOfTerm;
@@ -232,7 +232,7 @@ internal sealed class Leader : Role
 
     private Role AdvanceCommit()
     {
-        if (CommitRule.Next(Node, _followers) is { } index)
+        if (CommitIndexCalculator.Next(Node, _followers) is { } index)
         {
             Node.CommitTo(index);
 

@@ -25,11 +25,11 @@ public sealed class RaftNode
     /// <param name="durable">The state on the disk.</param>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     public RaftNode(MemberId self, RaftSettings settings, DurableState durable)
-        : this(self, settings, durable, new SafetyRules())
+        : this(self, settings, durable, new RaftSafetyPolicy())
     {
     }
 
-    internal RaftNode(MemberId self, RaftSettings settings, DurableState durable, SafetyRules rules)
+    internal RaftNode(MemberId self, RaftSettings settings, DurableState durable, RaftSafetyPolicy rules)
     {
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(durable);

@@ -9,7 +9,7 @@ namespace Catga.Raft.State;
 /// <summary>The state of a node that does not depend on its role, and operations that all roles need.</summary>
 internal sealed class NodeState
 {
-    private readonly Jitter _jitter;
+    private readonly SeededRandom _jitter;
     private readonly ReadsAwaitingApply _reads = new();
     private readonly Dictionary<MemberId, LogPosition> _acknowledged = [];
     private readonly LogIndex _committedAtStart;
@@ -21,7 +21,7 @@ internal sealed class NodeState
     private TimeSpan _heardAt;
     private TimeSpan _persistedPromise;
 
-    public NodeState(MemberId self, RaftSettings settings, DurableState durable, SafetyRules rules)
+    public NodeState(MemberId self, RaftSettings settings, DurableState durable, RaftSafetyPolicy rules)
     {
         Self = self;
         Settings = settings;
@@ -34,7 +34,7 @@ internal sealed class NodeState
             CommittedBefore = durable.Committed,
         };
         (_committedAtStart, _hasStartedWithLog) = (Log.CommitIndex, durable.Entries.Count > 0);
-        _jitter = new Jitter(settings.Seed);
+        _jitter = new SeededRandom(settings.Seed);
         _delays = new HeartbeatDelayTracker(settings);
         _persistedPromise = durable.LongestPromise;
     }
@@ -43,7 +43,7 @@ internal sealed class NodeState
 
     public RaftSettings Settings { get; set; }
 
-    public SafetyRules Rules { get; }
+    public RaftSafetyPolicy Rules { get; }
 
     public RaftLog Log { get; }
 

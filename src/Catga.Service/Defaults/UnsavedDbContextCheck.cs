@@ -1,13 +1,13 @@
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Service.Defaults;
 
 /// <summary>Finds commands that may expect the replicated store to save their <see cref="DbContext"/>.</summary>
-internal sealed class UnsavedDbContextCheck(RouteCatalog catalog) : IStartCheck
+internal sealed class UnsavedDbContextCheck(RouteCatalog catalog) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         string[] handlers =
         [
@@ -21,7 +21,7 @@ internal sealed class UnsavedDbContextCheck(RouteCatalog catalog) : IStartCheck
             report.Warn(
                 WarningCode.ContextWithReplicatedStore,
                 "The replicated store does not save or roll back the DbContext changes of these handlers: "
-                + $"{StartReport.List(handlers)}. If they change the context, call WithDatabase<TContext>() instead.");
+                + $"{StartupReport.List(handlers)}. If they change the context, call WithDatabase<TContext>() instead.");
         }
 
         return default;

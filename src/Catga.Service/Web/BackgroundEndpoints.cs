@@ -3,9 +3,9 @@ using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Jobs;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Running;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Mvc;
 
@@ -129,7 +129,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
 
         CatgaResult<IReadOnlyList<RunOutcome>> found = await context.RequestServices.GetRequiredService<JobScheduler>()
             .ReadOutcomeAsync(run.Id, context.RequestAborted).ConfigureAwait(false);
-        return found.IsSuccess && StoredResults.ReadLastError(found.Value[0]) is { } error
+        return found.IsSuccess && RunResultSerializer.ReadLastError(found.Value[0]) is { } error
             ? Show(error, context)
             : null;
     }

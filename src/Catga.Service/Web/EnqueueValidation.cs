@@ -1,7 +1,7 @@
 using Catga.AspNetCore;
 using Catga.Behaviors;
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Service.Web;
 
@@ -20,7 +20,7 @@ internal sealed class EnqueueValidation<TCommand, TResponse>
         _behaviors = chosen == true ? behaviors : [];
         if (chosen is null && Array.Exists(behaviors, part => HasRules(part, services)))
         {
-            services.GetRequiredService<Pitfalls>().Warn(
+            services.GetRequiredService<RuntimeWarnings>().Warn(
                 WarningCode.EnqueuedWithoutValidation,
                 $"MapBackground accepts an invalid {TypeNames.Of(typeof(TCommand))} with 202, and its run is then "
                 + "dead-lettered. To reject it with 400, set Catga:Http:ValidatesBeforeEnqueue to true. To validate it "

@@ -1,14 +1,14 @@
 using Catga.AspNetCore;
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Diagnostics;
 
 namespace Catga.Service.Web;
 
 /// <summary>Reports the application's exception handlers that run after Catga's handler.</summary>
-internal sealed class ExceptionHandlerOrderCheck(RouteCatalog catalog, ServiceSetup setup) : IStartCheck
+internal sealed class ExceptionHandlerOrderCheck(RouteCatalog catalog, OneCallServiceRegistration setup) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         static bool IsOfCatga(Type handler) => handler.Assembly == typeof(CatgaHttpOptions).Assembly;
 
@@ -24,7 +24,7 @@ internal sealed class ExceptionHandlerOrderCheck(RouteCatalog catalog, ServiceSe
             report.Warn(
                 WarningCode.ExceptionHandlerOrder,
                 "Catga handles each CatgaException and each unreadable request before these exception handlers: "
-                + $"{StartReport.List(later.Select(TypeNames.Of))}. To keep their responses, register them before "
+                + $"{StartupReport.List(later.Select(TypeNames.Of))}. To keep their responses, register them before "
                 + $"{setup.Call}. To keep this order, call AddCatgaExceptionHandler() before them.");
         }
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Catga.AspNetCore;
 using Catga.ResultTypes;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Http.HttpResults;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
@@ -16,10 +16,10 @@ internal sealed class RunStatusFormatter<TResponse>
     /// <summary>Chooses the format, and warns if the application has not confirmed a whole result type.</summary>
     internal RunStatusFormatter(Type command, IServiceProvider services)
     {
-        Pitfalls pitfalls = services.GetRequiredService<Pitfalls>();
+        RuntimeWarnings runtimeWarnings = services.GetRequiredService<RuntimeWarnings>();
         JsonSerializerOptions json = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
         bool? chosen = services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.UnwrapsBackgroundResults;
-        _rules = new(command) { Pitfalls = pitfalls };
+        _rules = new(command) { RuntimeWarnings = runtimeWarnings };
         _unwraps = chosen == true || _rules.MustUnwrap(json);
         if (_unwraps)
         {
@@ -27,7 +27,7 @@ internal sealed class RunStatusFormatter<TResponse>
         }
         else if (chosen is null && _rules.IsRecognized)
         {
-            pitfalls.Warn(
+            runtimeWarnings.Warn(
                 WarningCode.BackgroundResultNotUnwrapped,
                 $"The status endpoint of {TypeNames.Of(command)} returns the whole object of its result type. To "
                 + "return the result as MapPost does, set Catga:Http:UnwrapsBackgroundResults to true. To keep the "

@@ -11,5 +11,5 @@ internal static class AddCatgaCall
         call.TargetMethod.Name == "AddCatga" && IsOfLibrary(call.TargetMethod);
 
     internal static bool IsOfLibrary(IMethodSymbol method) =>
-        method.ContainingNamespace is { Name: Names.Library, ContainingNamespace.IsGlobalNamespace: true };
+        method.ContainingNamespace is { Name: KnownTypeNames.Library, ContainingNamespace.IsGlobalNamespace: true };
 }

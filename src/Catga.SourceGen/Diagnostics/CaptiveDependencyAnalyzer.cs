@@ -69,7 +69,7 @@ internal sealed class CaptiveDependencyAnalyzer() : CatgaAnalyzer(Rule)
     private static bool IsScopedPart(INamedTypeSymbol type, KnownSymbols symbols) =>
         type is { TypeKind: TypeKind.Class, IsAbstract: false }
         && IsPart(type, symbols)
-        && !type.GetAttributes().Any(each => each.AttributeClass.Is(Names.NotRegisteredAttribute))
+        && !type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute))
         && HandlerOrBehaviorReader.LifetimeOf(type) == Lifetime.Scoped;
 
     private static bool IsDbContext(INamedTypeSymbol type) =>

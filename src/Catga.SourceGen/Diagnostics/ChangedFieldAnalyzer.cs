@@ -70,5 +70,5 @@ internal sealed class ChangedFieldAnalyzer() : CatgaAnalyzer(Rule)
         type.TypeKind == TypeKind.Class
         && (symbols.HandlersOf(type).Any() || symbols.IsBehavior(type))
         && HandlerOrBehaviorReader.FindLifetimeAttribute(type) is null
-        && !type.GetAttributes().Any(each => each.AttributeClass.Is(Names.NotRegisteredAttribute));
+        && !type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute));
 }

@@ -13,15 +13,15 @@ internal sealed class KnownSymbols
         Compilation = compilation;
         Request = Find("Catga.IRequest`1");
         StreamRequest = Find("Catga.IStreamRequest`1");
-        Notification = Find(Names.Notification);
-        RequestHandler = Find(Names.RequestHandler);
-        StreamRequestHandler = Find(Names.StreamRequestHandler);
-        NotificationHandler = Find(Names.NotificationHandler);
-        PipelineBehavior = Find(Names.PipelineBehavior);
-        StreamPipelineBehavior = Find(Names.StreamPipelineBehavior);
-        PipelineBehaviorAttribute = Find(Names.PipelineBehaviorAttribute);
-        Sender = Find(Names.Sender);
-        Publisher = Find(Names.Publisher);
+        Notification = Find(KnownTypeNames.Notification);
+        RequestHandler = Find(KnownTypeNames.RequestHandler);
+        StreamRequestHandler = Find(KnownTypeNames.StreamRequestHandler);
+        NotificationHandler = Find(KnownTypeNames.NotificationHandler);
+        PipelineBehavior = Find(KnownTypeNames.PipelineBehavior);
+        StreamPipelineBehavior = Find(KnownTypeNames.StreamPipelineBehavior);
+        PipelineBehaviorAttribute = Find(KnownTypeNames.PipelineBehaviorAttribute);
+        Sender = Find(KnownTypeNames.Sender);
+        Publisher = Find(KnownTypeNames.Publisher);
         Scheduler = Find("Catga.Jobs.IJobScheduler");
         Result = Find("Catga.CatgaResult`1");
 

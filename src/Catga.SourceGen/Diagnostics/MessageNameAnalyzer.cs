@@ -67,7 +67,7 @@ internal sealed class MessageNameAnalyzer() : CatgaAnalyzer(Rule)
         symbols.RequestsOf(type).Concat(KnownSymbols.ImplementationsOf(type, symbols.Notification)).Any();
 
     private static AttributeData? NameAttributeOf(INamedTypeSymbol type) =>
-        type.GetAttributes().FirstOrDefault(each => each.AttributeClass.Is(Names.MessageNameAttribute)
+        type.GetAttributes().FirstOrDefault(each => each.AttributeClass.Is(KnownTypeNames.MessageNameAttribute)
             && each.ConstructorArguments.Length == 1);
 
     private static Location PlaceOf(INamedTypeSymbol type) =>

@@ -30,7 +30,7 @@ internal sealed class RazorHandlerAnalyzer() : CatgaAnalyzer(Rule)
     {
         INamedTypeSymbol type = (INamedTypeSymbol)context.Symbol;
         if (type is not { TypeKind: TypeKind.Class, IsAbstract: false } || !symbols.HandlersOf(type).Any()
-            || type.GetAttributes().Any(each => each.AttributeClass.Is(Names.NotRegisteredAttribute)))
+            || type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute)))
         {
             return;
         }

@@ -18,7 +18,7 @@ internal static class RegisteredHandlers
     internal static IEnumerable<(ITypeSymbol Request, IAssemblySymbol Project)> InReferences(Compilation compilation) =>
         from assembly in ReferencingAssemblies(compilation)
         from attribute in assembly.GetAttributes()
-        where attribute.AttributeClass.Is(Names.ModuleAttribute)
+        where attribute.AttributeClass.Is(KnownTypeNames.ModuleAttribute)
         from argument in attribute.NamedArguments
         where argument.Key == "Handles" && !argument.Value.IsNull
         from message in argument.Value.Values
@@ -28,5 +28,5 @@ internal static class RegisteredHandlers
     /// <summary>The referenced assemblies that use Catga. Only these can contain messages and handlers.</summary>
     internal static IEnumerable<IAssemblySymbol> ReferencingAssemblies(Compilation compilation) =>
         compilation.SourceModule.ReferencedAssemblySymbols.Where(assembly => assembly.Modules.Any(
-            module => module.ReferencedAssemblies.Any(reference => reference.Name == Names.Library)));
+            module => module.ReferencedAssemblies.Any(reference => reference.Name == KnownTypeNames.Library)));
 }

@@ -27,7 +27,7 @@ internal sealed class SkippedHandlerAnalyzer() : CatgaAnalyzer(Rule)
         INamedTypeSymbol type = (INamedTypeSymbol)context.Symbol;
         if (type is not { TypeKind: TypeKind.Class or TypeKind.Struct, IsAbstract: false }
             || symbols.HandlersOf(type).ToArray() is not { Length: > 0 } handlers
-            || type.GetAttributes().Any(each => each.AttributeClass.Is(Names.NotRegisteredAttribute))
+            || type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute))
             || ReasonToSkip(type, handlers, symbols.Compilation) is not { } reason)
         {
             return;

@@ -79,8 +79,8 @@ internal sealed class UnusedBehaviorAnalyzer() : CatgaAnalyzer(Rule)
         symbols.RequestHandlersOf(handler).Any(handled => GenericBehaviorCloser.Close(
             behavior,
             SymbolEqualityComparer.Default.Equals(handled.OriginalDefinition, symbols.RequestHandler)
-                ? Names.PipelineBehavior
-                : Names.StreamPipelineBehavior,
+                ? KnownTypeNames.PipelineBehavior
+                : KnownTypeNames.StreamPipelineBehavior,
             handled.TypeArguments[0],
             handled.TypeArguments[1],
             symbols.Compilation) is not null);

@@ -53,9 +53,9 @@ internal static class MediatorCallReader
 
     private static CallKind? KindOf(IMethodSymbol method)
     {
-        if (method.ContainingType.Is(Names.Publisher))
+        if (method.ContainingType.Is(KnownTypeNames.Publisher))
             return CallKind.Publish;
-        if (!method.ContainingType.Is(Names.Sender))
+        if (!method.ContainingType.Is(KnownTypeNames.Sender))
             return null;
         if (method.Name == "StreamAsync")
             return CallKind.Stream;

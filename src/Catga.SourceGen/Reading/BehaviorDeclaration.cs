@@ -14,7 +14,7 @@ internal sealed class BehaviorDeclaration(INamedTypeSymbol behavior, int order, 
 
     /// <summary>Reads the attribute. Returns null if it is a different attribute or does not name a class.</summary>
     internal static BehaviorDeclaration? From(AttributeData attribute, BehaviorSource source) =>
-        attribute.AttributeClass.Is(Names.PipelineBehaviorAttribute)
+        attribute.AttributeClass.Is(KnownTypeNames.PipelineBehaviorAttribute)
         && attribute.ConstructorArguments.FirstOrDefault().Value is INamedTypeSymbol behavior
             ? new BehaviorDeclaration(behavior, OrderOf(attribute), source)
             : null;

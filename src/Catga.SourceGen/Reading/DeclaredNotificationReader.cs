@@ -21,7 +21,7 @@ internal static class DeclaredNotificationReader
         GeneratorSyntaxContext context, CancellationToken cancellationToken) =>
         context.SemanticModel.GetDeclaredSymbol(context.Node, cancellationToken)
             is INamedTypeSymbol { IsAbstract: false, TypeKind: TypeKind.Class or TypeKind.Struct } type
-        && type.ImplementationsOf(Names.Notification).Any()
+        && type.ImplementationsOf(KnownTypeNames.Notification).Any()
         && !type.SelfAndContainers().Any(each => each.IsGenericType)
         && type.CanBeNamedIn(context.SemanticModel.Compilation)
             ? new DeclaredNotificationModel(type.FullName(), MessageReader.NotificationBases(type))

@@ -41,7 +41,7 @@ internal static class GenericConstraintChecker
             .Any(member => member is IPropertySymbol { IsRequired: true } or IFieldSymbol { IsRequired: true });
 
     private static bool SetsRequiredMembers(IMethodSymbol constructor) =>
-        constructor.GetAttributes().Any(each => each.AttributeClass.Is(Names.SetsRequiredMembersAttribute));
+        constructor.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.SetsRequiredMembersAttribute));
 
     private static bool IsConvertible(ITypeSymbol type, ITypeSymbol constraint, Compilation compilation)
     {

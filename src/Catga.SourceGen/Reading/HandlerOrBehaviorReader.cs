@@ -30,7 +30,7 @@ internal static class HandlerOrBehaviorReader
     /// <summary>Returns the lifetime attribute of a class, or otherwise that of its assembly.</summary>
     internal static AttributeData? FindLifetimeAttribute(INamedTypeSymbol type) =>
         type.GetAttributes().Concat(type.ContainingAssembly.GetAttributes())
-            .FirstOrDefault(each => each.AttributeClass.Is(Names.LifetimeAttribute));
+            .FirstOrDefault(each => each.AttributeClass.Is(KnownTypeNames.LifetimeAttribute));
 
     internal static IEnumerable<IMethodSymbol> PublicConstructors(INamedTypeSymbol type) =>
         type.InstanceConstructors.Where(each => each.DeclaredAccessibility == Accessibility.Public);

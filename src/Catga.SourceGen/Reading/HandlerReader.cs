@@ -35,18 +35,18 @@ internal static class HandlerReader
     internal static bool CanBeGeneratedFor(INamedTypeSymbol type, Compilation compilation) =>
         type is { IsAbstract: false, IsUnboundGenericType: false }
         && !type.SelfAndContainers().Any(each => each.IsGenericType)
-        && !type.GetAttributes().Any(each => each.AttributeClass.Is(Names.NotRegisteredAttribute))
+        && !type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute))
         && HandlerOrBehaviorReader.IsUsableInChain(type, compilation);
 
     // This check comes first, because most classes with a base type are not handlers.
     private static bool HandlesSomething(INamedTypeSymbol type) => type.AllInterfaces.Any(each =>
-        each.Is(Names.RequestHandler) || each.Is(Names.StreamRequestHandler) || each.Is(Names.NotificationHandler));
+        each.Is(KnownTypeNames.RequestHandler) || each.Is(KnownTypeNames.StreamRequestHandler) || each.Is(KnownTypeNames.NotificationHandler));
 
     private static IEnumerable<HandlerModel> Handlers(INamedTypeSymbol type, Compilation compilation) =>
-        type.ImplementationsOf(Names.RequestHandler)
-            .Select(called => Handler(ChainKind.Request, type, called, Names.PipelineBehavior, compilation))
-            .Concat(type.ImplementationsOf(Names.StreamRequestHandler)
-                .Select(called => Handler(ChainKind.Stream, type, called, Names.StreamPipelineBehavior, compilation)))
+        type.ImplementationsOf(KnownTypeNames.RequestHandler)
+            .Select(called => Handler(ChainKind.Request, type, called, KnownTypeNames.PipelineBehavior, compilation))
+            .Concat(type.ImplementationsOf(KnownTypeNames.StreamRequestHandler)
+                .Select(called => Handler(ChainKind.Stream, type, called, KnownTypeNames.StreamPipelineBehavior, compilation)))
             .OfType<HandlerModel>();
 
     private static HandlerModel? Handler(
@@ -76,12 +76,12 @@ internal static class HandlerReader
     private static IEnumerable<NotificationHandlerModel> NotificationHandlers(
         INamedTypeSymbol type, Compilation compilation)
     {
-        foreach (INamedTypeSymbol called in type.ImplementationsOf(Names.NotificationHandler))
+        foreach (INamedTypeSymbol called in type.ImplementationsOf(KnownTypeNames.NotificationHandler))
         {
             // A message that is also a request already has a chain. An analyzer reports such messages.
             if (called.TypeArguments[0] is INamedTypeSymbol notification
                 && notification.CanBeNamedIn(compilation)
-                && !notification.ImplementationsOf(Names.Request).Any())
+                && !notification.ImplementationsOf(KnownTypeNames.Request).Any())
             {
                 yield return new NotificationHandlerModel(
                     MessageReader.Read(notification),
@@ -94,7 +94,7 @@ internal static class HandlerReader
     }
 
     private static int OrderOf(INamedTypeSymbol type) =>
-        type.GetAttributes().FirstOrDefault(each => each.AttributeClass.Is(Names.HandlerOrderAttribute))
+        type.GetAttributes().FirstOrDefault(each => each.AttributeClass.Is(KnownTypeNames.HandlerOrderAttribute))
             ?.ConstructorArguments.FirstOrDefault().Value is int order ? order : 0;
 
     // A partial class has several declarations. Only the first one with a base type is used.

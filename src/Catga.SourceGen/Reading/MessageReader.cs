@@ -17,16 +17,16 @@ internal static class MessageReader
     /// Determines the name outside the process. The library's MessageNames must give the same result at run time.
     /// </summary>
     internal static string WireName(INamedTypeSymbol message) =>
-        message.OriginalDefinition.Is(Names.RunFailed) && message.TypeArguments[0] is INamedTypeSymbol command
+        message.OriginalDefinition.Is(KnownTypeNames.RunFailed) && message.TypeArguments[0] is INamedTypeSymbol command
             ? $"RunFailed<{WireName(command)}>"
             : message.GetAttributes()
-                .FirstOrDefault(each => each.AttributeClass.Is(Names.MessageNameAttribute))
+                .FirstOrDefault(each => each.AttributeClass.Is(KnownTypeNames.MessageNameAttribute))
                 ?.ConstructorArguments.FirstOrDefault().Value as string ?? DefaultName(message);
 
     /// <summary>The base types and interfaces of a notification that are also notifications.</summary>
     internal static EquatableArray<string> NotificationBases(INamedTypeSymbol notification) =>
         notification.SelfAndBases().Skip(1).Concat(notification.AllInterfaces)
-            .Where(each => each.Is(Names.Notification) || each.ImplementationsOf(Names.Notification).Any())
+            .Where(each => each.Is(KnownTypeNames.Notification) || each.ImplementationsOf(KnownTypeNames.Notification).Any())
             .Select(each => each.FullName())
             .ToEquatableArray();
 

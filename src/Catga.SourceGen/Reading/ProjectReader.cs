@@ -11,7 +11,7 @@ internal static class ProjectReader
     /// <summary>Reads the project. Returns null if it does not reference the library.</summary>
     internal static ProjectModel? Read(Compilation compilation)
     {
-        if (compilation.GetTypeByMetadataName(Names.ModuleAttribute) is null)
+        if (compilation.GetTypeByMetadataName(KnownTypeNames.ModuleAttribute) is null)
             return null;
 
         string assemblyName = compilation.AssemblyName ?? "Assembly";
@@ -31,9 +31,9 @@ internal static class ProjectReader
         compilation.SourceModule.ReferencedAssemblySymbols
             .Where(ReferencesLibrary)
             .SelectMany(assembly => assembly.GetAttributes())
-            .Where(attribute => attribute.AttributeClass.Is(Names.ModuleAttribute));
+            .Where(attribute => attribute.AttributeClass.Is(KnownTypeNames.ModuleAttribute));
 
     private static bool ReferencesLibrary(IAssemblySymbol assembly) =>
         assembly.Modules.Any(module => module.ReferencedAssemblies.Any(
-            reference => string.Equals(reference.Name, Names.Library, StringComparison.Ordinal)));
+            reference => string.Equals(reference.Name, KnownTypeNames.Library, StringComparison.Ordinal)));
 }

@@ -9,7 +9,7 @@ internal sealed class ChainWriter
     private readonly ChainPlan _plan;
     private readonly ChainNames _names;
     private readonly CodeWriter _code;
-    private readonly Aliases _aliases = new();
+    private readonly TypeAliases _aliases = new();
     private readonly string _chain;
     private readonly string _returnType;
     private readonly string _types;
@@ -155,8 +155,8 @@ internal sealed class ChainWriter
     /// <summary>A behavior or the handler, with its alias in this file.</summary>
     private sealed record Link(string Alias, HandlerOrBehaviorModel Part)
     {
-        internal string Parameter => Aliases.Parameter(Alias);
+        internal string Parameter => TypeAliases.Parameter(Alias);
 
-        internal string Field => Aliases.Field(Alias);
+        internal string Field => TypeAliases.Field(Alias);
     }
 }

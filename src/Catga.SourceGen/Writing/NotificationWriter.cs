@@ -11,7 +11,7 @@ internal sealed class NotificationWriter
 {
     private readonly NotificationPlan _plan;
     private readonly CodeWriter _code;
-    private readonly Aliases _aliases = new();
+    private readonly TypeAliases _aliases = new();
     private readonly string _chain;
     private readonly List<Link> _links;
 
@@ -129,6 +129,6 @@ internal sealed class NotificationWriter
     /// <summary>A handler, with its alias in this file.</summary>
     private sealed record Link(string Alias, NotificationHandlerModel Handler)
     {
-        internal string Field => Aliases.Field(Alias);
+        internal string Field => TypeAliases.Field(Alias);
     }
 }

@@ -43,13 +43,13 @@ internal sealed class ReplicatedJobStore(
     public override CatgaError? FindRefusal(Exception failure) => (failure as StoreException)?.Error;
 
     internal override async ValueTask<IReadOnlyList<T>> ReadAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken) =>
         current.Transaction is { } transaction
             ? [.. query(new Entries(transaction))]
             : await ReadCommittedAsync(query, cancellationToken).ConfigureAwait(false);
 
     internal override async ValueTask<IReadOnlyList<T>> ReadCommittedAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken)
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken)
     {
         CatgaResult<IStoreReader> read =
             await store.ReadAsync(ReadConsistency.Lease, cancellationToken).ConfigureAwait(false);
@@ -73,7 +73,7 @@ internal sealed class ReplicatedJobStore(
         }
     }
 
-    private sealed class Entries(IStoreReader reader) : IJobEntries
+    private sealed class Entries(IStoreReader reader) : IOrderedKeyValueView
     {
         private const int FirstPage = 4;
         private const int LargestPage = 1_024;

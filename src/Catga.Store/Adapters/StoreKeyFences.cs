@@ -8,7 +8,7 @@ namespace Catga.Store.Adapters;
 /// <summary>Stores the newest fencing token of each key of a keyed task in a hidden entry.</summary>
 /// <remarks>Each transaction of the task reads the entry, so it conflicts if a new holder writes first.</remarks>
 [Lifetime(ServiceLifetime.Singleton)]
-internal sealed class StoreKeyFences(IMediator mediator, StoreTransactions transactions)
+internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner transactions)
     : IKeyFences, IRequestHandler<ChangeKeyFence>
 {
     /// <summary>Returns the fence, or a sender's fence, whose token is not the stored one; else null.</summary>

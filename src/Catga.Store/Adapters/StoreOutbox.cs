@@ -1,6 +1,6 @@
 using Catga.Cluster;
 using Catga.Outbox;
-using Catga.Starting;
+using Catga.Startup;
 using Catga.Store.Machine;
 using Catga.Store.Outboxes;
 using Catga.Store.State;
@@ -16,10 +16,10 @@ internal sealed class StoreOutbox(
     StoreLogClient log,
     AmbientStoreTransaction current,
     StoreCapacity capacity,
-    SenderCheck watch,
+    MissingOutboxRelayDetector watch,
     IOptions<StoreOptions> options,
     TimeProvider clock,
-    Pitfalls? pitfalls = null)
+    RuntimeWarnings? runtimeWarnings = null)
     : IOutboxStore, IOutboxOperations, IOutboxStatistics, IFairOutbox, IListedOutbox, IDisposable
 {
     // Timers support at most 49 days, but a message can have a longer delay.
@@ -114,7 +114,7 @@ internal sealed class StoreOutbox(
         int most = options.Value.DeadLetterCapacity;
         if (log.State[StoreTable.Dead].Count + failures.Count(failure => failure.RetryAfter is null) > most)
         {
-            pitfalls?.Warn(
+            runtimeWarnings?.Warn(
                 WarningCode.DeadLettersFull,
                 "The outbox has too many dead letters, so each new one deletes the oldest. Retry or discard them, or "
                 + "increase Catga:Store:DeadLetterCapacity.");

@@ -18,18 +18,18 @@ internal static class OldClusterNodeProbe
     /// <returns>A sentence with the nodes to stop, in their order; null if no node runs.</returns>
     internal static async Task<string?> FindAsync(IEnumerable<Uri> addresses, string? secret)
     {
-        Answer?[] answers = await Task.WhenAll(addresses.Distinct().Select(address => AskAsync(address, secret)))
+        ProbeResponse?[] answers = await Task.WhenAll(addresses.Distinct().Select(address => AskAsync(address, secret)))
             .ConfigureAwait(false);
 
         // The leader is the last one, so that no other node takes its place and accepts changes meanwhile.
-        string[] running = [.. answers.OfType<Answer>().OrderBy(node => node.IsLeader).Select(node => node.Text)];
+        string[] running = [.. answers.OfType<ProbeResponse>().OrderBy(node => node.IsLeader).Select(node => node.Text)];
         return running.Length == 0
             ? null
             : $"Nodes of the old cluster are still running. Stop them in this order: {string.Join(", ", running)}. "
                 + "Then run the command again. The --force option starts a second cluster alongside them.";
     }
 
-    private static async Task<Answer?> AskAsync(Uri address, string? secret)
+    private static async Task<ProbeResponse?> AskAsync(Uri address, string? secret)
     {
         try
         {
@@ -38,7 +38,7 @@ internal static class OldClusterNodeProbe
             if (answer.TryGetValue(out NodeStatus? status, out _))
             {
                 // A node with an empty folder belongs to no cluster yet, and will join the new one.
-                return status.Term == 0 ? null : new Answer(address, status.Role == ClusterRole.Leader);
+                return status.Term == 0 ? null : new ProbeResponse(address, status.Role == ClusterRole.Leader);
             }
         }
         catch (NodeStorageException)
@@ -46,7 +46,7 @@ internal static class OldClusterNodeProbe
             // Without a secret, the status cannot be read. A running node still rejects the request below.
         }
 
-        return await RefusesAsync(address).ConfigureAwait(false) ? new Answer(address, IsLeader: false) : null;
+        return await RefusesAsync(address).ConfigureAwait(false) ? new ProbeResponse(address, IsLeader: false) : null;
     }
 
     // Every node rejects an unsigned request with 401, regardless of its secret.
@@ -77,7 +77,7 @@ internal static class OldClusterNodeProbe
         }
     }
 
-    private sealed record Answer(Uri Address, bool IsLeader)
+    private sealed record ProbeResponse(Uri Address, bool IsLeader)
     {
         public string Text => Endpoints.Format(Address);
     }

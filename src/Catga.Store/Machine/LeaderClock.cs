@@ -51,13 +51,13 @@ internal sealed class LeaderClock(ClusterTime cluster, TimeProvider clock, ILogg
     {
         TimeSpan difference = clock.GetUtcNow() - clusterTime;
         if (difference.Duration() > UsualDifference)
-            MachineLog.ClockIsWrong(logger, difference, clusterTime);
+            StoreStateMachineLog.ClockIsWrong(logger, difference, clusterTime);
 
         TimeSpan pause = clusterTime - applied.Now;
         if (pause < -UsualDifference)
-            MachineLog.LogIsAhead(logger, applied.Now, clusterTime);
+            StoreStateMachineLog.LogIsAhead(logger, applied.Now, clusterTime);
         else if (pause > UsualIdleTime && applied.Time > 0)
-            MachineLog.LogMovesOn(logger, pause, clusterTime);
+            StoreStateMachineLog.LogMovesOn(logger, pause, clusterTime);
     }
 }
 

@@ -23,7 +23,7 @@ internal sealed class TestKeyLocks
     // Tokens start at the current time, because a database can outlive a test's cluster and keep its tokens.
     private long _token = TimeProvider.System.GetUtcNow().UtcTicks;
 
-    public IKeyLocks Of(FakeNode node)
+    public IBatchedLockClient Of(FakeNode node)
     {
         node.Death.Register(() =>
         {
@@ -48,7 +48,7 @@ internal sealed class TestKeyLocks
         return removed;
     }
 
-    private sealed class NodeKeyLocks(TestKeyLocks all, FakeNode node) : IKeyLocks, ILockGrant
+    private sealed class NodeKeyLocks(TestKeyLocks all, FakeNode node) : IBatchedLockClient, ILockGrant
     {
         public Task NextRelease => all._released.Next;
 

@@ -35,15 +35,15 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
     internal AttemptDecision Decide(
         AttemptOutcomeKind end, Guid id, int failures, int unknownOutcomes = 1) => end switch
     {
-        AttemptOutcomeKind.Succeeded or AttemptOutcomeKind.Committed => new(NextStep.Done),
+        AttemptOutcomeKind.Succeeded or AttemptOutcomeKind.Committed => new(PostAttemptAction.Done),
         AttemptOutcomeKind.Failed when failures + 1 < MaxAttempts => Retry(Backoff(failures + 1), id, failures),
         AttemptOutcomeKind.Unavailable => Retry(Backoff(failures + 1), id, failures),
         AttemptOutcomeKind.Unknown when unknownOutcomes < MaxUnknownOutcomes => Retry(ShortDelay, id, failures),
-        AttemptOutcomeKind.Interrupted => new(NextStep.GiveBack),
+        AttemptOutcomeKind.Interrupted => new(PostAttemptAction.GiveBack),
 
         // Jitter keeps two runs that were postponed because of each other from overlapping again.
-        AttemptOutcomeKind.Postponed => new(NextStep.GiveBack, Shorten(ShortDelay, id, failures)),
-        _ => new(NextStep.Fail),
+        AttemptOutcomeKind.Postponed => new(PostAttemptAction.GiveBack, Shorten(ShortDelay, id, failures)),
+        _ => new(PostAttemptAction.Fail),
     };
 
     // Stores keep whole milliseconds.
@@ -55,19 +55,19 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
     }
 
     private AttemptDecision Retry(TimeSpan delay, Guid id, int failures) =>
-        new(NextStep.Retry, HasJitter ? Shorten(delay, id, failures) : delay);
+        new(PostAttemptAction.Retry, HasJitter ? Shorten(delay, id, failures) : delay);
 }
 
 /// <summary>The step that follows an attempt, and its delay.</summary>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct AttemptDecision(NextStep Step, TimeSpan Delay = default)
+internal readonly record struct AttemptDecision(PostAttemptAction Step, TimeSpan Delay = default)
 {
     /// <summary>The time until the next attempt; null if there is none.</summary>
-    internal TimeSpan? RetryAfter => Step is NextStep.Retry or NextStep.GiveBack ? Delay : null;
+    internal TimeSpan? RetryAfter => Step is PostAttemptAction.Retry or PostAttemptAction.GiveBack ? Delay : null;
 }
 
 /// <summary>What can follow an attempt.</summary>
-internal enum NextStep
+internal enum PostAttemptAction
 {
     Done,
 

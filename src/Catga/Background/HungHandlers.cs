@@ -4,7 +4,7 @@ namespace Catga.Background;
 
 /// <summary>Reports handlers that keep running after cancellation to the log and the health check.</summary>
 internal sealed class HungHandlers(
-    TimeProvider clock, WorkMonitor? monitor = null, ILogger<HungHandlers>? logger = null)
+    TimeProvider clock, StalledWorkMonitor? monitor = null, ILogger<HungHandlers>? logger = null)
 {
     private static readonly TimeSpan HangThreshold = TimeSpan.FromSeconds(5);
 

@@ -53,14 +53,14 @@ public sealed class ForwardToOwnerAttribute<TOwner>(string member) : ForwardToOw
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="services">The application's services.</param>
 [Lifetime(ServiceLifetime.Singleton)]
-[RequiresRegistration(typeof(IOwnerGate), RequiresRegistrationAttribute.Cluster, StopsDevelopment = true)]
+[RequiresRegistration(typeof(IKeyOwnerRouter), RequiresRegistrationAttribute.Cluster, StopsDevelopment = true)]
 public sealed class ForwardToOwnerBehavior<
     [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] TRequest, TResponse>(
     IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
-    private readonly IOwnerGate _gate = services.GetService<IOwnerGate>() ?? throw new InvalidOperationException(
+    private readonly IKeyOwnerRouter _gate = services.GetService<IKeyOwnerRouter>() ?? throw new InvalidOperationException(
         "A handler uses [ForwardToOwner], but the application does not call AddCatgaCluster(). Add this call where "
         + "you register the services.");
 
@@ -74,7 +74,7 @@ public sealed class ForwardToOwnerBehavior<
 }
 
 /// <summary>Decides whether a request runs in the current flow, or goes to the owner of its key.</summary>
-internal interface IOwnerGate
+internal interface IKeyOwnerRouter
 {
     /// <summary>Sends a request to its owner; returns null if it is already running there.</summary>
     ValueTask<CatgaResult<TResponse>>? SendUnlessAdmitted<TResponse>(

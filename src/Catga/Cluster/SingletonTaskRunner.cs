@@ -83,7 +83,7 @@ public abstract class SingletonTaskRunner : BackgroundService
     protected abstract Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc/>
-    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => new WorkRunner(
+    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => new RestartingTaskRunner(
         _checkInterval, (failure, delay) => ClusterLog.TaskFailed(_logger, failure, TaskName, delay), _clock, Progress)
         .RunAsync<Permit>(
             async token => new(await _coordinator.WaitForLeadershipAsync(token).ConfigureAwait(false)),

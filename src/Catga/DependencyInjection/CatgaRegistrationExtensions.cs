@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Catga.Dispatch;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -28,7 +28,7 @@ public static class CatgaRegistrationExtensions
         services.TryAdd(new ServiceDescriptor(
             typeof(IRequestRegistry), typeof(RequestRegistry), ServiceLifetime.Singleton));
         services.TryAddScoped<ReceivedMessage>();
-        services.TryAdd(new ServiceDescriptor(typeof(Pitfalls), typeof(Pitfalls), ServiceLifetime.Singleton));
+        services.TryAdd(new ServiceDescriptor(typeof(RuntimeWarnings), typeof(RuntimeWarnings), ServiceLifetime.Singleton));
         return services;
     }
 
@@ -216,7 +216,7 @@ public static class CatgaRegistrationExtensions
         where TRequest : IRequest<TResponse>
         where TBehavior : class, IPipelineBehavior<TRequest, TResponse>
     {
-        RouteCatalog.Of(services).Add(new SingleBehavior(typeof(TRequest), new BehaviorPart(
+        RouteCatalog.Of(services).Add(new RequestSpecificBehavior(typeof(TRequest), new BehaviorPart(
             typeof(TBehavior), LifetimeOf(typeof(TBehavior), lifetime), order, BehaviorSource.RunTime)));
         return services;
     }
@@ -243,7 +243,7 @@ public static class CatgaRegistrationExtensions
         where TRequest : IStreamRequest<TItem>
         where TBehavior : class, IStreamPipelineBehavior<TRequest, TItem>
     {
-        RouteCatalog.Of(services).Add(new SingleBehavior(typeof(TRequest), new BehaviorPart(
+        RouteCatalog.Of(services).Add(new RequestSpecificBehavior(typeof(TRequest), new BehaviorPart(
             typeof(TBehavior), LifetimeOf(typeof(TBehavior), lifetime), order, BehaviorSource.RunTime)));
         return services;
     }
@@ -267,7 +267,7 @@ public static class CatgaRegistrationExtensions
         ServiceLifetime? lifetime) =>
         lifetime
         ?? type.GetCustomAttribute<LifetimeAttribute>()?.Lifetime
-        ?? Attributes.Find<LifetimeAttribute>(type.Assembly)?.Lifetime
+        ?? AttributeReader.Find<LifetimeAttribute>(type.Assembly)?.Lifetime
         ?? (Array.TrueForAll(type.GetConstructors(), constructor => constructor.GetParameters().Length == 0)
             ? ServiceLifetime.Singleton
             : ServiceLifetime.Scoped);

@@ -25,7 +25,7 @@ public static class DefaultsRegistrationExtensions
     public static IServiceCollection UseDefaults(this IServiceCollection services, int version)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ChosenDefaults.Newest);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(version, SelectedDefaultsVersion.Newest);
         return services.Configure<CatgaOptions>(options => options.Defaults = version);
     }
 }

@@ -1,6 +1,6 @@
 using Catga.Background;
 using Catga.Cluster.Receiving;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Inbox;
@@ -8,7 +8,7 @@ using Catga.KeyedLocks;
 using Catga.Messaging;
 using Catga.Messaging.Foreign;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -44,19 +44,19 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddSingleton<CommandTargets>();
         services.TryAddSingleton<CommandExecutor>();
         services.TryAddSingleton<HungHandlers>();
-        services.TryAddSingleton<Pitfalls>();
+        services.TryAddSingleton<RuntimeWarnings>();
         services.TryAddSingleton<LateSuccessGuard>();
         services.TryAddSingleton<KeyedLockTable>();
         services.TryAddSingleton<EventTargetResolver>();
         services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargetResolver>());
-        services.TryAddSingleton<EventDeliveries>();
-        services.TryAddSingleton<HandlerRecords>();
+        services.TryAddSingleton<EventDeliveryDispatcher>();
+        services.TryAddSingleton<HandlerSuccessRecorder>();
         services.TryAddScoped<EventHandlerPipeline>();
         services.TryAddScoped<IKeyLockedHandlerRunner, EventHandlerPipeline>();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, DeliveryAttributeCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, EventOptionsCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, IdempotencyKeyOwnerCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, ResultTypeCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DeliveryAttributeCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, EventOptionsCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IdempotencyKeyOwnerCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, FailureResponseStartupCheck>());
         SettingsSection.AddTo<EventOptions>(services, "Events");
     }
 }

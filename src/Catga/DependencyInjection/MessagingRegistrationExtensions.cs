@@ -1,5 +1,5 @@
 using Catga.Cluster;
-using Catga.Delivering;
+using Catga.Delivery;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Settings;

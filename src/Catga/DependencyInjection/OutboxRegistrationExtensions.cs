@@ -3,7 +3,7 @@ using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -32,10 +32,10 @@ public static class OutboxRegistrationExtensions
 
         // With a factory, an application that publishes nothing needs no message bus.
         services.TryAddSingleton(CreateRelay);
-        WorkMonitor.AddTo(services);
+        StalledWorkMonitor.AddTo(services);
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<OutboxRelayOptions>, CoreOptionsValidator>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartCheck, UndeliverableMessageCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, UndeliverableMessageCheck>());
         SettingsSection.AddTo<OutboxRelayOptions>(services, "Outbox");
         services.AddOptions<OutboxRelayOptions>().ValidateOnStart();
         return services;
@@ -73,7 +73,7 @@ public static class OutboxRegistrationExtensions
     private static OutboxRelay CreateRelay(IServiceProvider provider)
     {
         IOptions<OutboxRelayOptions> options = provider.GetRequiredService<IOptions<OutboxRelayOptions>>();
-        WorkMonitor monitor = provider.GetRequiredService<WorkMonitor>();
+        StalledWorkMonitor monitor = provider.GetRequiredService<StalledWorkMonitor>();
         OutboxRelay relay = new(
             provider.GetRequiredService<IOutboxStore>(),
             provider.GetRequiredService<IMessageBus>(),

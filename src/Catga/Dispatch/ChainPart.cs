@@ -26,5 +26,5 @@ public class ChainPart(
 
     /// <summary>Returns an attribute of the class; null if it has none.</summary>
     internal TAttribute? Find<TAttribute>()
-        where TAttribute : Attribute => Attributes.Find<TAttribute>(Type);
+        where TAttribute : Attribute => AttributeReader.Find<TAttribute>(Type);
 }

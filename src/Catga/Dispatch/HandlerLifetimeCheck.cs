@@ -1,17 +1,17 @@
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Catga.Dispatch;
 
 /// <summary>Reports handlers whose instances are not those that the application expects, or live too long.</summary>
-internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartCheck
+internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartupCheck
 {
     // This package references neither Blazor nor Entity Framework Core.
     private const string Circuits = "Microsoft.AspNetCore.Components.Server.Circuits";
     private const string Context = "Microsoft.EntityFrameworkCore.DbContext";
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         Dictionary<Type, ServiceDescriptor> services = [];
         foreach (ServiceDescriptor service in catalog.Services.Where(each => !each.IsKeyedService))
@@ -38,7 +38,7 @@ internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartCheck
     }
 
     private static void CheckCircuits(
-        StartReport report, ServiceDescriptor[] handlers, Dictionary<Type, ServiceDescriptor> services)
+        StartupReport report, ServiceDescriptor[] handlers, Dictionary<Type, ServiceDescriptor> services)
     {
         string[] names =
         [
@@ -54,7 +54,7 @@ internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartCheck
             report.Warn(
                 WarningCode.ContextKeptByCircuit,
                 "In a Blazor circuit, these scoped handlers keep their transient DbContext and its stale entities: "
-                + $"{StartReport.List(names)}. Add [assembly: Lifetime(ServiceLifetime.Transient)] to their project, "
+                + $"{StartupReport.List(names)}. Add [assembly: Lifetime(ServiceLifetime.Transient)] to their project, "
                 + "or send each message in a new scope.");
         }
     }
@@ -62,7 +62,7 @@ internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartCheck
     private static bool IsContext(Type? type) =>
         type is not null && (type.FullName == Context || IsContext(type.BaseType));
 
-    private void CheckHostedServices(StartReport report, ServiceDescriptor[] handlers)
+    private void CheckHostedServices(StartupReport report, ServiceDescriptor[] handlers)
     {
         foreach (ServiceDescriptor hosted in catalog.Services)
         {

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -12,9 +12,9 @@ namespace Catga.Dispatch;
 /// </remarks>
 internal sealed class HandlerRequirementCheck(
     RouteCatalog catalog, IServiceProviderIsService? registered = null, IHostEnvironment? environment = null)
-    : IStartCheck
+    : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (report.IsStrict && !catalog.HasModules)
             report.Refuse("The service has no handlers. Call AddCatga() where you register the services.");
@@ -67,7 +67,7 @@ internal sealed class HandlerRequirementCheck(
         }
     }
 
-    private void CheckCalls(StartReport report)
+    private void CheckCalls(StartupReport report)
     {
         foreach (IGrouping<string, HandlerRequirement> missing in FindNeeds(catalog)
             .Where(need => registered?.IsService(need.Call.Service) == false)
@@ -80,7 +80,7 @@ internal sealed class HandlerRequirementCheck(
                 [.. missing.Where(need => need.Handler != first.Handler).Select(need => TypeNames.Of(need.Handler))];
             string text = $"{first.Handler} uses {first.Name}, but the application does not call {call}. Add this call "
                 + "where you register the services."
-                + (others.Length == 0 ? "" : $" Other handlers need it too: {StartReport.List(others)}.");
+                + (others.Length == 0 ? "" : $" Other handlers need it too: {StartupReport.List(others)}.");
             bool isError = report.IsStrict
                 || (environment?.IsDevelopment() == true && missing.Any(need => need.Call.StopsDevelopment));
             report.Add(WarningCode.MissingRegistration, text, isError);
@@ -88,7 +88,7 @@ internal sealed class HandlerRequirementCheck(
     }
 
     // Only the generator turns attributes into behaviors. A behavior need not fit every request of a handler.
-    private void CheckManualHandlers(StartReport report)
+    private void CheckManualHandlers(StartupReport report)
     {
         foreach (IGrouping<Type, HandlerRoute> handler in catalog.Routes.OfType<HandlerRoute>()
             .Where(route => !route.IsInternal && catalog.HandlerByHand(route.MessageType) is not null)
@@ -117,7 +117,7 @@ internal sealed class HandlerRequirementCheck(
     }
 
     // A service can have a broker in one environment, and none in another.
-    private void CheckMessagesFromBus(StartReport report)
+    private void CheckMessagesFromBus(StartupReport report)
     {
         string[] messages =
         [
@@ -131,12 +131,12 @@ internal sealed class HandlerRequirementCheck(
         {
             report.Warn(
                 WarningCode.MissingBus,
-                $"These messages have [FromBus], but no bus delivers them: {StartReport.List(messages)}. Call "
+                $"These messages have [FromBus], but no bus delivers them: {StartupReport.List(messages)}. Call "
                 + $"{(report.IsStrict ? "UseRabbitMq()" : "AddRabbitMq()")} where you register the services.");
         }
     }
 
-    private void CheckIds(StartReport report)
+    private void CheckIds(StartupReport report)
     {
         string[] commands = [.. FindWithout<NotHandledOnceAttribute>("Inbox", "Idempot")
             .Where(route => route.IsCommand && route.MessageType.IsAssignableTo(typeof(IIdentified)))
@@ -145,12 +145,12 @@ internal sealed class HandlerRequirementCheck(
         {
             report.Warn(
                 WarningCode.MissingHandledOnce,
-                $"These commands have an ID, but a duplicate runs their handler again: {StartReport.List(commands)}. "
+                $"These commands have an ID, but a duplicate runs their handler again: {StartupReport.List(commands)}. "
                 + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended.");
         }
     }
 
-    private void CheckAnnotations(StartReport report)
+    private void CheckAnnotations(StartupReport report)
     {
         ValidationAttributeScanner annotations = new();
         string[] requests = [.. FindWithout<NotValidatedAttribute>("Valid")
@@ -160,12 +160,12 @@ internal sealed class HandlerRequirementCheck(
         {
             report.Warn(
                 WarningCode.MissingValidated,
-                $"No behavior validates the data annotations of these requests: {StartReport.List(requests)}. Add "
+                $"No behavior validates the data annotations of these requests: {StartupReport.List(requests)}. Add "
                 + "[Validated] to their handlers, or [NotValidated] if other code validates them.");
         }
     }
 
-    private void CheckUnusedIds(StartReport report)
+    private void CheckUnusedIds(StartupReport report)
     {
         if (!IsRegistered("Catga.Inbox.IInboxStore"))
             return;
@@ -181,12 +181,12 @@ internal sealed class HandlerRequirementCheck(
             report.Warn(
                 WarningCode.MissingIdentified,
                 "These commands have a MessageId, but a duplicate runs their handler again: "
-                + $"{StartReport.List(commands)}. Implement IIdentified on them, or add [NotHandledOnce] to their "
+                + $"{StartupReport.List(commands)}. Implement IIdentified on them, or add [NotHandledOnce] to their "
                 + "handlers if the ID has another purpose.");
         }
     }
 
-    private void CheckValidators(StartReport report)
+    private void CheckValidators(StartupReport report)
     {
         HashSet<Type> validated = [.. catalog.Services.Select(service => service.ServiceType).Where(IsValidator)
             .SelectMany(validator => validator.GenericTypeArguments)];
@@ -201,7 +201,7 @@ internal sealed class HandlerRequirementCheck(
         {
             report.Warn(
                 WarningCode.MissingFluentValidated,
-                $"No behavior runs the FluentValidation validators of these requests: {StartReport.List(requests)}. "
+                $"No behavior runs the FluentValidation validators of these requests: {StartupReport.List(requests)}. "
                 + "Add [assembly: FluentValidated] from the Catga.FluentValidation package, or add [NotValidated] to "
                 + "their handlers if other code validates them.");
         }
@@ -214,7 +214,7 @@ internal sealed class HandlerRequirementCheck(
         || (part is BehaviorPart { Type.Namespace: not "Catga.Behaviors" }
             && part.Type.Name.Contains("Valid", StringComparison.Ordinal));
 
-    private void CheckUsers(StartReport report)
+    private void CheckUsers(StartupReport report)
     {
         bool comparesContents = IsRegistered("Catga.Inbox.IInboxKeys");
         foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>().Where(route => !route.IsInternal))

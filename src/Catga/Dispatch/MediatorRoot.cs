@@ -34,7 +34,7 @@ internal sealed class MediatorRoot
     internal Mediator Mediator { get; }
 
     /// <summary>Null unless the application has registered a custom <see cref="IMediator"/>.</summary>
-    internal MediatorDecoration? Decoration { get; }
+    internal MediatorDecoratorInvoker? Decoration { get; }
 
     /// <inheritdoc cref="RouteCatalog.OpensScopes"/>
     internal bool OpensScopes => _catalog.OpensScopes;

@@ -31,9 +31,9 @@ public abstract class NotificationRoute : Route
         }
     }
 
-    /// <inheritdoc cref="MediatorDecoration.CreateChain"/>
+    /// <inheritdoc cref="MediatorDecoratorInvoker.CreateChain"/>
     internal abstract Chain CreateDecoratedChain(
-        MediatorDecoration decoration, IServiceProvider services, Func<Chain> createUsual);
+        MediatorDecoratorInvoker decoration, IServiceProvider services, Func<Chain> createUsual);
 
     /// <summary>Adds the handlers that another module has for the same notification.</summary>
     internal virtual void Join(NotificationRoute other) => _subscriptions.AddRange(other._subscriptions);
@@ -42,7 +42,7 @@ public abstract class NotificationRoute : Route
 
     /// <summary>Creates a route for a notification type for which no code was generated.</summary>
     internal static NotificationRoute ForRuntimeType(Type messageType) =>
-        new NotificationRoute<INotification>(messageType, SlotNumbers.Take());
+        new NotificationRoute<INotification>(messageType, ChainTypeIndexAllocator.Take());
 }
 
 /// <summary>Connects a notification to its handlers.</summary>
@@ -129,7 +129,7 @@ public class NotificationRoute<TNotification> : NotificationRoute
         new TransientNotificationChain<TNotification>(this, bound, services);
 
     internal override Chain CreateDecoratedChain(
-        MediatorDecoration decoration, IServiceProvider services, Func<Chain> createUsual) =>
+        MediatorDecoratorInvoker decoration, IServiceProvider services, Func<Chain> createUsual) =>
         decoration.CreateChain<TNotification>(services, createUsual);
 
     // The generated chain calls the handlers of one assembly, one after the other. It can be used only if there are no

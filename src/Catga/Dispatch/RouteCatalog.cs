@@ -1,6 +1,6 @@
 using Catga.Compatibility;
 using Catga.Settings;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -142,16 +142,16 @@ internal sealed class RouteCatalog(IServiceCollection services)
         services.Add(new ServiceDescriptor(typeof(IPublisher), typeof(Mediator), ServiceLifetime.Transient));
         services.TryAdd(new ServiceDescriptor(
             typeof(INotificationPublisher), typeof(SequentialPublisher), ServiceLifetime.Singleton));
-        services.Add(new ServiceDescriptor(typeof(ChosenDefaults), typeof(ChosenDefaults), ServiceLifetime.Singleton));
-        services.Add(new ServiceDescriptor(typeof(CoreDefaults), ChosenDefaults.ForCore, ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(SelectedDefaultsVersion), typeof(SelectedDefaultsVersion), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(CoreDefaults), SelectedDefaultsVersion.ForCore, ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(ChainReport), ServiceLifetime.Singleton));
-        services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(StartCheck), ServiceLifetime.Singleton));
-        services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(ChosenDefaults), ServiceLifetime.Singleton));
-        services.Add(new ServiceDescriptor(typeof(IStartCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(StartupCheckRunner), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(IStartupCheck), typeof(SelectedDefaultsVersion), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(IStartupCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));
         services.Add(
-            new ServiceDescriptor(typeof(IStartCheck), typeof(HandlerRequirementCheck), ServiceLifetime.Singleton));
+            new ServiceDescriptor(typeof(IStartupCheck), typeof(HandlerRequirementCheck), ServiceLifetime.Singleton));
         services.Add(
-            new ServiceDescriptor(typeof(IStartCheck), typeof(HandlerLifetimeCheck), ServiceLifetime.Singleton));
+            new ServiceDescriptor(typeof(IStartupCheck), typeof(HandlerLifetimeCheck), ServiceLifetime.Singleton));
     }
 
     private void Add(CatgaModule module, ChainPartRegistrar parts)

@@ -17,7 +17,7 @@ internal abstract class RunTimeBehavior(ChainPart service)
 }
 
 /// <summary>A behavior that was added to one request.</summary>
-internal sealed class SingleBehavior(Type messageType, BehaviorPart part) : RunTimeBehavior(part)
+internal sealed class RequestSpecificBehavior(Type messageType, BehaviorPart part) : RunTimeBehavior(part)
 {
     internal override Type MessageType { get; } = messageType;
 

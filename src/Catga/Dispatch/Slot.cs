@@ -8,5 +8,5 @@ namespace Catga.Dispatch;
 internal static class Slot<TChain>
     where TChain : Chain
 {
-    internal static readonly int Number = SlotNumbers.Take();
+    internal static readonly int Number = ChainTypeIndexAllocator.Take();
 }

@@ -21,7 +21,7 @@ internal static class CancellationTokenUsage
 
     internal static bool MayRead(Type handler, Type messageType)
     {
-        if (Attributes.Find<CommitOnCancellationAttribute>(handler) is not null)
+        if (AttributeReader.Find<CommitOnCancellationAttribute>(handler) is not null)
             return false;
 
         MethodInfo[] methods = Array.FindAll(handler.GetMethods(Members), method =>

@@ -92,7 +92,7 @@ internal sealed class CommandExecutor(
         TState state,
         CancellationToken cancellationToken)
     {
-        (LeadershipTerm? leadership, Ownership? owner) = (command.Leadership, command.Owner);
+        (LeadershipTerm? leadership, KeyOwnershipSession? owner) = (command.Leadership, command.Owner);
         using IDisposable? stay = leadership is null ? owner?.TryEnter() : Admit(leadership);
         if ((leadership is not null || owner is not null) && stay is null)
             return new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged);

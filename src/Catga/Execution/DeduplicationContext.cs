@@ -15,7 +15,7 @@ namespace Catga.Execution;
 /// Whether no command before had this id. The record can then be written together with the changes.
 /// </param>
 internal sealed record DeduplicationContext(
-    InboxKey Key, RedeliveryPolicy Policy, ReplyHistory History, bool MayHaveRun, bool IsFirst = false)
+    InboxKey Key, RedeliveryPolicy Policy, ReplyLookupRange History, bool MayHaveRun, bool IsFirst = false)
 {
     /// <summary>Whether an event is handled. Its success is recorded even if it has changed nothing.</summary>
     internal bool IsOfEvent { get; init; }

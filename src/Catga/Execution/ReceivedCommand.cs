@@ -22,7 +22,7 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
     internal LeadershipTerm? Leadership { get; init; }
 
     /// <summary>The ownership under which the command has to run; null if it needs none.</summary>
-    internal Ownership? Owner { get; init; }
+    internal KeyOwnershipSession? Owner { get; init; }
 
     /// <summary>The rules for repeats. A run sets its own.</summary>
     internal RedeliveryPolicy Policy { get; init; } = context.Envelope is null ? RedeliveryPolicy.Sender
@@ -30,7 +30,7 @@ internal sealed class ReceivedCommand(CommandTarget target, CommandContext conte
         : RedeliveryPolicy.Broker;
 
     /// <summary>Where an earlier reply can be; null if the reply need not be recorded.</summary>
-    internal ReplyHistory? History { get; init; }
+    internal ReplyLookupRange? History { get; init; }
 
     /// <summary>Whether the executor enforces the timeout. Otherwise, the origin cancels the command.</summary>
     internal bool HasOwnLimit { get; init; } = true;

@@ -29,7 +29,7 @@ internal sealed class RunningCommand(
     public LeadershipTerm? Leadership => leadership;
 
     /// <summary>The ownership under which the command runs; null if it is not for the owner of a key.</summary>
-    public Ownership? Owner { get; init; }
+    public KeyOwnershipSession? Owner { get; init; }
 
     public DeduplicationContext? Recording => recording;
 

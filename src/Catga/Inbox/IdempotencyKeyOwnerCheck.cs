@@ -1,12 +1,12 @@
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Inbox;
 
 /// <summary>Warns an application with authentication that older replicas cannot find per-user replies.</summary>
-internal sealed class IdempotencyKeyOwnerCheck(RouteCatalog catalog, CoreDefaults defaults) : IStartCheck
+internal sealed class IdempotencyKeyOwnerCheck(RouteCatalog catalog, CoreDefaults defaults) : IStartupCheck
 {
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (!defaults.AreChosen && report.Has(ProcessRoleKind.Store)
             && catalog.Services.Any(service => service.ServiceType.Name is "IAuthenticationService")

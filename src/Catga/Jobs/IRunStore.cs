@@ -12,7 +12,7 @@ internal interface IRunStore : IJobStore
     IQueueStore Queues { get; }
 
     /// <summary>The records of handlers; null if the store cannot keep them.</summary>
-    IHandlerStore? Handlers { get; }
+    IHandlerDescriptorStore? Handlers { get; }
 
     /// <summary>
     /// Makes a call of the scheduler in the transaction that the application has begun, if any.

@@ -2,7 +2,7 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.KeyedLocks;
@@ -13,7 +13,7 @@ namespace Catga.KeyedLocks;
 /// <see cref="HeldKeyLock"/> in its context, and locks a row for the other replicas. Waiting here first saves
 /// connections.
 /// </remarks>
-internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
+internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runtimeWarnings)
 {
     private readonly KeyedAsyncLock<string> _locks = new();
 
@@ -37,14 +37,14 @@ internal sealed class KeyedLockTable(CommandScope commands, Pitfalls pitfalls)
         string key = reader.Read(message);
         if (key.Length == 0)
         {
-            pitfalls.Warn(
+            runtimeWarnings.Warn(
                 WarningCode.EmptyKey,
                 $"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
         }
 
         if (reader.DependsOnCulture(message))
         {
-            pitfalls.Warn(
+            runtimeWarnings.Warn(
                 WarningCode.KeyDependsOnCulture,
                 $"The text of the [OneAtATime] key of {messageType.Name} depends on the current culture, so handlers "
                 + "with different cultures do not wait for each other. Override ToString() in the key type, and use "

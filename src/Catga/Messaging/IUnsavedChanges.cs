@@ -15,7 +15,7 @@ internal interface IUnsavedChanges
 }
 
 /// <summary>Marks the factory of a service whose changes <see cref="IUnsavedChanges"/> tracks.</summary>
-internal interface ITrackedServiceFactory
+internal interface IChangeTrackedServiceFactory
 {
     /// <summary>Whether the service can also keep other values, such as a tenant.</summary>
     bool HasOtherState { get; }

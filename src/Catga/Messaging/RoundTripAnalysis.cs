@@ -62,7 +62,7 @@ internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
                 + "a JsonConverter for this type to MessageSerializerOptions.Json.Converters.", IsCertain: false)
             : new(Refusal: null, IsCertain: !isGuessed && !(isComputed && (hidden is not null || !SeesFields)))
             {
-                RunsOwnCode = CustomCodeDetector.RunsFor(contract, usesParameters),
+                RunsOwnCode = DeserializationHookDetector.RunsFor(contract, usesParameters),
             };
     }
 

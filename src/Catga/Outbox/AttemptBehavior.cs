@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -11,7 +11,7 @@ namespace Catga.Outbox;
 /// <summary>Undoes a failed handler before the behaviors inside its transaction see the failure.</summary>
 /// <remarks>Such a behavior can retry the handler or return a fallback, and the transaction then commits.</remarks>
 internal sealed class AttemptBehavior<TRequest, TResponse>(
-    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy rules, Pitfalls? pitfalls = null)
+    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy rules, RuntimeWarnings? runtimeWarnings = null)
     : IPipelineBehavior<TRequest, TResponse>
 {
     private readonly List<Attempt> _running = [];
@@ -33,7 +33,7 @@ internal sealed class AttemptBehavior<TRequest, TResponse>(
         {
             if (Begin(attempt))
             {
-                pitfalls?.Warn(
+                runtimeWarnings?.Warn(
                     WarningCode.HandlerRunsTwice,
                     $"A behavior runs the handler of {typeof(TRequest).Name} again while it is running or after it has "
                     + "succeeded, so its changes can be applied twice in one transaction. Give that behavior an order "

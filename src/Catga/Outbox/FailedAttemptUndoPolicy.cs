@@ -1,4 +1,4 @@
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 
@@ -6,7 +6,7 @@ namespace Catga.Outbox;
 
 /// <summary>Applies <c>Catga:UndoesFailedAttempts</c> to both kinds of store.</summary>
 internal sealed class FailedAttemptUndoPolicy(
-    IOptions<CatgaOptions>? options = null, IConfiguration? configuration = null, Pitfalls? pitfalls = null)
+    IOptions<CatgaOptions>? options = null, IConfiguration? configuration = null, RuntimeWarnings? runtimeWarnings = null)
 {
     private const string Setting = $"Catga:{nameof(CatgaOptions.UndoesFailedAttempts)}";
 
@@ -20,7 +20,7 @@ internal sealed class FailedAttemptUndoPolicy(
     {
         if (_choice is null)
         {
-            pitfalls?.Warn(
+            runtimeWarnings?.Warn(
                 WarningCode.SavedRowsUndone,
                 $"The handler of {TypeNames.Of(request)} saved data and then failed, and a behavior returned a "
                 + "success. Catga undid the handler's changes. If they must remain, such as a count of failed logins, "

@@ -1,6 +1,6 @@
 using Catga.Cluster;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Outbox;
@@ -18,14 +18,14 @@ public sealed class OutboxBuffer : IOutbox
     private readonly MessageWriter _writer;
     private readonly CommandScope _commands;
     private readonly IServiceProvider? _scope;
-    private readonly Pitfalls? _pitfalls;
+    private readonly RuntimeWarnings? _runtimeWarnings;
 
     /// <summary>Creates the outbox of a scope.</summary>
     /// <param name="writer">Creates the envelopes of the messages.</param>
     public OutboxBuffer(MessageWriter writer) => (_writer, _commands) = (writer, new());
 
     internal OutboxBuffer(MessageWriter writer, CommandScope commands, IServiceProvider scope) =>
-        (_writer, _commands, _scope, _pitfalls) = (writer, commands, scope, scope.GetService<Pitfalls>());
+        (_writer, _commands, _scope, _runtimeWarnings) = (writer, commands, scope, scope.GetService<RuntimeWarnings>());
 
     // Every running handler has its own session, even if handlers run in parallel or one sends a request to another. No
     // handler can store or discard the messages of another.
@@ -45,7 +45,7 @@ public sealed class OutboxBuffer : IOutbox
         // Add throws in this case, but nobody observes the exception of a task that outlives its handler.
         if (session.IsClosed)
         {
-            _pitfalls?.Warn(
+            _runtimeWarnings?.Warn(
                 WarningCode.LateEnqueue,
                 $"A task called Enqueue with {notification.GetType().Name} after its handler had returned, so the "
                 + "message is lost. Await the task in the handler.");

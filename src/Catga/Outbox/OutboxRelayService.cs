@@ -18,7 +18,7 @@ internal sealed class OutboxRelayService(
 
     private readonly ILogger _logger = logger ?? NullLogger<OutboxRelayService>.Instance;
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => new WorkRunner(
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => new RestartingTaskRunner(
         options.Value.FirstRetryDelay,
         (failure, delay) => OutboxLog.StoreFailed(_logger, failure, delay),
         clock,

@@ -22,7 +22,7 @@ internal sealed class RelayQueue(
 
     // The messages that wait behind the one being published, by key; null after a failure, until it is reported.
     private readonly Dictionary<string, Queue<OutboxMessage>?> _keys = new(StringComparer.Ordinal);
-    private readonly RelayLanes _lanes = new(options.Parallelism);
+    private readonly RelayLaneScheduler _lanes = new(options.Parallelism);
 
     // In real time, because a test that stops the clock must get its messages too.
     private readonly MessageBatcher _batcher = new(options.Linger, TimeProvider.System);

@@ -1,20 +1,20 @@
 using Catga.Dispatch;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Outbox;
 
 /// <summary>Finds messages that would be enqueued, and then not reach their handlers.</summary>
 internal sealed class UndeliverableMessageCheck(
     RouteCatalog catalog, MediatorRoot mediator, IEnumerable<MessageWithoutLocalHandler> registered,
-    ExternalBus? bus = null) : IStartCheck
+    ExternalBus? bus = null) : IStartupCheck
 {
     private bool DeliversInProcess =>
         catalog.Services.LastOrDefault(service => service is { IsKeyedService: false }
             && service.ServiceType == typeof(IMessageBus))
             ?.ImplementationType?.IsAssignableTo(typeof(IDeliversInProcess)) == true;
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         ILookup<bool, ChainPart> senders = (
             from route in catalog.Routes.OfType<HandlerRoute>()
@@ -29,7 +29,7 @@ internal sealed class UndeliverableMessageCheck(
         {
             report.Warn(
                 WarningCode.MissingUsesOutbox,
-                $"These handlers inject IOutbox, but nothing stores their messages: {StartReport.List(withoutOutbox)}. "
+                $"These handlers inject IOutbox, but nothing stores their messages: {StartupReport.List(withoutOutbox)}. "
                 + "Add [UsesOutbox] to them.");
         }
 
@@ -52,7 +52,7 @@ internal sealed class UndeliverableMessageCheck(
 
     private static string Name(ChainPart handler) => TypeNames.Of(handler.Type);
 
-    private void CheckTransactions(StartReport report)
+    private void CheckTransactions(StartupReport report)
     {
         string[] handlers =
         [
@@ -69,12 +69,12 @@ internal sealed class UndeliverableMessageCheck(
         {
             report.Warn(
                 WarningCode.OutboxWithoutTransaction,
-                $"These handlers store their messages separately from their changes: {StartReport.List(handlers)}. Add "
+                $"These handlers store their messages separately from their changes: {StartupReport.List(handlers)}. Add "
                 + "[Transactional] to them, or [NotTransactional] if this is intended.");
         }
     }
 
-    private void CheckMissingHandlers(StartReport report)
+    private void CheckMissingHandlers(StartupReport report)
     {
         string[] events =
         [
@@ -86,7 +86,7 @@ internal sealed class UndeliverableMessageCheck(
         {
             report.Warn(
                 WarningCode.EventWithoutHandler,
-                $"This process has no handlers for these events: {StartReport.List(events)}. When it publishes the "
+                $"This process has no handlers for these events: {StartupReport.List(events)}. When it publishes the "
                 + "outbox, it discards them, "
                 + (report.IsStrict
                     ? "unless a process with a handler has already started. Start that process first."
@@ -94,7 +94,7 @@ internal sealed class UndeliverableMessageCheck(
         }
     }
 
-    private void CheckOwnHandlers(StartReport report, ExternalBus external)
+    private void CheckOwnHandlers(StartupReport report, ExternalBus external)
     {
         string[] events =
         [
@@ -109,7 +109,7 @@ internal sealed class UndeliverableMessageCheck(
             report.ErrorIfStrict(
                 WarningCode.MissingFromBus,
                 $"The outbox sends these events to {external.Name}, so their handlers in this service do not receive "
-                + $"them: {StartReport.List(events)}. Add [FromBus] to the events.");
+                + $"them: {StartupReport.List(events)}. Add [FromBus] to the events.");
         }
     }
 }

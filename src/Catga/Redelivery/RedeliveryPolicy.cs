@@ -17,24 +17,24 @@ namespace Catga.Redelivery;
 internal sealed record RedeliveryPolicy(
     RetryId IdWithTransaction,
     RetryId IdWithoutTransaction,
-    SuccessRecord Success,
+    SuccessRecordKind Success,
     FinalErrorRule FinalErrors,
     LateSuccessRule LateSuccess)
 {
     /// <summary>A client, another node or a custom source, which chooses the ID and decides whether to retry.</summary>
     internal static RedeliveryPolicy Sender { get; } =
-        new(RetryId.Same, RetryId.Same, SuccessRecord.Reply, FinalErrorRule.SenderDecides, LateSuccessRule.Sender);
+        new(RetryId.Same, RetryId.Same, SuccessRecordKind.Reply, FinalErrorRule.SenderDecides, LateSuccessRule.Sender);
 
     /// <summary>A command from a broker. Without a transaction, a leader caches the failure under its ID.</summary>
     internal static RedeliveryPolicy Broker { get; } = new(
-        RetryId.Same, RetryId.OfMessageAttempt, SuccessRecord.Reply, FinalErrorRule.Permanent, LateSuccessRule.Message);
+        RetryId.Same, RetryId.OfMessageAttempt, SuccessRecordKind.Reply, FinalErrorRule.Permanent, LateSuccessRule.Message);
 
     /// <summary>An event for one handler, from the outbox or a broker.</summary>
     internal static RedeliveryPolicy Event { get; } = Broker with { IdWithoutTransaction = RetryId.Random };
 
     /// <summary>An enqueued command, or a timer, delayed command or job in a queue.</summary>
     internal static RedeliveryPolicy Queue { get; } = new(
-        RetryId.OfRunAttempt, RetryId.OfRunAttempt, SuccessRecord.Run, FinalErrorRule.Refusals, LateSuccessRule.Run);
+        RetryId.OfRunAttempt, RetryId.OfRunAttempt, SuccessRecordKind.Run, FinalErrorRule.Refusals, LateSuccessRule.Run);
 
     /// <summary>A run for an owner. A failed attempt may have committed there, so the retry must find it.</summary>
     internal static RedeliveryPolicy QueueForOwner { get; } =
@@ -42,13 +42,13 @@ internal sealed record RedeliveryPolicy(
 
     /// <summary>A message in a queue. Other processes can deliver it directly, and look only for its reply.</summary>
     internal static RedeliveryPolicy QueuedMessage { get; } =
-        QueueForOwner with { Success = SuccessRecord.RunAndReply };
+        QueueForOwner with { Success = SuccessRecordKind.RunAndReply };
 
     /// <summary>Adapts a policy to a run outside the queues. Older schedulers need its reply.</summary>
     /// <param name="failsOnRefusals">Whether the defaults give such runs the final errors of a queue.</param>
     internal RedeliveryPolicy OutsideQueue(bool failsOnRefusals) => this with
     {
-        Success = SuccessRecord.RunAndReply,
+        Success = SuccessRecordKind.RunAndReply,
         FinalErrors = failsOnRefusals ? FinalErrors : FinalErrorRule.Permanent,
         LateSuccess = LateSuccessRule.RunOutsideQueue,
     };
@@ -70,7 +70,7 @@ internal sealed record RedeliveryPolicy(
 
     /// <summary>Whether a transaction stores the reply to a success.</summary>
     /// <param name="endsRun">Whether the transaction can complete the command's run.</param>
-    internal bool RecordsSuccess(bool endsRun) => !endsRun || Success != SuccessRecord.Run;
+    internal bool RecordsSuccess(bool endsRun) => !endsRun || Success != SuccessRecordKind.Run;
 
     /// <summary>Whether the inbox stores an error, so that a duplicate gets it too.</summary>
     /// <param name="error">The error.</param>
@@ -137,7 +137,7 @@ internal enum RetryId
 }
 
 /// <summary>What a transaction stores with the changes of a successful handler.</summary>
-internal enum SuccessRecord
+internal enum SuccessRecordKind
 {
     Reply,
 

@@ -16,7 +16,7 @@ internal sealed class OneOfConverter : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) =>
         JsonSerializer.IsReflectionEnabledByDefault && ResultType.Of(typeToConvert) is OneOfResult
-        && Attributes.Find<JsonConverterAttribute>(typeToConvert) is null
+        && AttributeReader.Find<JsonConverterAttribute>(typeToConvert) is null
         && (typeToConvert.IsValueType || FindConstructor(typeToConvert) is not null);
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>

@@ -55,8 +55,8 @@ internal class ResultType(Type type)
     /// <summary>Returns the attribute of a request, or else that of its assembly.</summary>
     internal static RecognizeResultTypeAttribute? FindAttribute(Type? request) => request is null
         ? null
-        : Attributes.Find<RecognizeResultTypeAttribute>(request)
-            ?? Attributes.Find<RecognizeResultTypeAttribute>(request.Assembly);
+        : AttributeReader.Find<RecognizeResultTypeAttribute>(request)
+            ?? AttributeReader.Find<RecognizeResultTypeAttribute>(request.Assembly);
 
     /// <summary>Whether a type has the members of a result type, so that Catga may be missing its failures.</summary>
     internal static bool LooksLikeOne(Type type) =>

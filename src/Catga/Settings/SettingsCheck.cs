@@ -1,11 +1,11 @@
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Configuration;
 
 namespace Catga.Settings;
 
 /// <summary>Finds settings that cannot be read, that are misspelled, or that nothing reads.</summary>
 internal sealed class SettingsCheck(
-    IEnumerable<SettingsSection> sections, CoreDefaults defaults, IConfiguration? configuration = null) : IStartCheck
+    IEnumerable<SettingsSection> sections, CoreDefaults defaults, IConfiguration? configuration = null) : IStartupCheck
 {
     /// <summary>The sections of all packages. One file of settings can serve processes with different parts.</summary>
     internal static IReadOnlyList<string> Paths { get; } =
@@ -16,7 +16,7 @@ internal sealed class SettingsCheck(
         "Cluster:Tasks",
     ];
 
-    public ValueTask CheckAsync(StartReport report, CancellationToken cancellationToken)
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (configuration is null)
             return default;
@@ -65,7 +65,7 @@ internal sealed class SettingsCheck(
 
     private static string Example(SettingsSection section) => $"{section.Path}:{section.Properties.First().Name}";
 
-    private static void Report(SettingsReader reader, StartReport report, Action<string> reject)
+    private static void Report(SettingsReader reader, StartupReport report, Action<string> reject)
     {
         reader.Mistakes.ForEach(reject);
         if (reader.Warnings.Count > 0)
@@ -73,7 +73,7 @@ internal sealed class SettingsCheck(
     }
 
     // A section without the Catga prefix can belong to the application, so unknown names are not reported.
-    private static void CheckTop(SettingsSection section, IConfigurationSection top, StartReport report)
+    private static void CheckTop(SettingsSection section, IConfigurationSection top, StartupReport report)
     {
         if (section.IsAlsoAtTop)
         {

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -63,7 +63,7 @@ internal sealed class SettingsOptionsSetup<TOptions>(
         if (!_hasWarned)
         {
             new WarningFilter(services)
-                .Warn(services.GetService<ILogger<StartCheck>>() ?? NullLogger<StartCheck>.Instance, code, text);
+                .Warn(services.GetService<ILogger<Starting.StartCheck>>() ?? NullLogger<Starting.StartCheck>.Instance, code, text);
         }
     }
 }

@@ -12,6 +12,12 @@ internal static partial class TypeNameRule
         "Helper", "Helpers", "Manager", "Managers", "Util", "Utils", "Utility", "Utilities", "Impl", "Data", "Info",
     ];
 
+    private static readonly string[] Retired =
+    [
+        "Answer", "Answers", "Crowd", "Deference", "Keeper", "Mark", "Marks", "Patience", "Pitfall", "Pitfalls", "Turn",
+        "Turns", "Witness",
+    ];
+
     internal static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from type in file.Root.DescendantNodes().OfType<MemberDeclarationSyntax>()
@@ -19,6 +25,15 @@ internal static partial class TypeNameRule
         from word in Words().Matches(name).Select(match => match.Value)
         where Empty.Contains(word, StringComparer.Ordinal)
         select file.Wrong(type, $"'{word}' in {name}", "Use a name that says what the type does");
+
+    /// <summary>Finds words that had several meanings. Public types keep their released names.</summary>
+    internal static IEnumerable<Violation> CheckRetiredWords(IEnumerable<SourceFile> files) =>
+        from file in files
+        from type in file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
+        where !type.Modifiers.Any(modifier => modifier.ValueText == "public")
+        from word in Words().Matches(NameOf(type)).Select(match => match.Value)
+        where Retired.Contains(word, StringComparer.Ordinal)
+        select file.Wrong(type, $"'{word}' in {NameOf(type)}", "Use a term from docs/glossary.md");
 
     private static string NameOf(MemberDeclarationSyntax member) => member switch
     {

@@ -7,6 +7,14 @@ public sealed class TypeNameTests
     [Fact]
     public void No_type_name_contains_a_vague_word() => Rule.Holds(TypeNameRule.Check(Repository.Code));
 
+    [Fact]
+    public void No_internal_type_name_contains_a_retired_word() =>
+        Rule.Holds(TypeNameRule.CheckRetiredWords(Repository.Source));
+
+    [Fact]
+    public void A_retired_word_in_a_type_name_is_found() => Rule.IsBrokenAt(
+        TypeNameRule.CheckRetiredWords([new SourceFile("src/Catga/Named.cs", "class LockKeeper;")]), "src/Catga/Named.cs:1");
+
     [Theory]
     [InlineData("class LockManager;")]
     [InlineData("interface IOrderData;")]

@@ -32,7 +32,7 @@ internal sealed class Electorate
             UnreliableStore connection = new(store);
             string name = $"{(char)('a' + index)}";
             NodeDescription self = new() { NodeId = name, Endpoint = $"http://{name}", Machine = name };
-            LeaseNode node = new(connection, new LeaseAcquisitionPolicy(describe(index, self), Lease), Clock, () => { });
+            LeaseLeaderElector node = new(connection, new LeaseAcquisitionPolicy(describe(index, self), Lease), Clock, () => { });
             return new Voter(name, node, connection);
         }),
     ];
@@ -85,7 +85,7 @@ internal sealed class Electorate
 }
 
 /// <summary>A node, and its connection to the store.</summary>
-internal sealed record Voter(string Name, LeaseNode Node, UnreliableStore Store)
+internal sealed record Voter(string Name, LeaseLeaderElector Node, UnreliableStore Store)
 {
     public EngineLeadership? Leadership => Node.Leadership;
 

@@ -170,7 +170,7 @@ public sealed class SilenceSimulation
         }
     }
 
-    private sealed class Watcher(LeaseNode node) : IWatchesLeader
+    private sealed class Watcher(LeaseLeaderElector node) : IExtendsLocksDuringElection
     {
         public void OnLocksInUse(TimeSpan timeToLive) => node.Silence.OnLocksInUse(timeToLive);
 

@@ -18,7 +18,7 @@ public sealed class FindingTheAddress
     [InlineData("Kestrel:Endpoints:Http:Url", "http://*:7000", "http://10.0.0.7:7000")]
     [InlineData("other", "", "http://localhost:5000")]
     public void The_node_address_is_the_one_that_the_server_listens_on(string setting, string value, string expected) =>
-        Assert.Equal((expected, null), NodeAddress.Find(Settings(setting, value), [Own]));
+        Assert.Equal((expected, null), NodeAddressDetector.Find(Settings(setting, value), [Own]));
 
     [Theory]
     [InlineData("false", "http://web:81")]
@@ -31,13 +31,13 @@ public sealed class FindingTheAddress
             "Kestrel:Endpoints:Grpc:Url=http://grpc:82", "Kestrel:Endpoints:Grpc:Protocols=Http2",
         ]).Build();
 
-        Assert.Equal((expected, null), NodeAddress.Find(settings, [Own]));
+        Assert.Equal((expected, null), NodeAddressDetector.Find(settings, [Own]));
     }
 
     [Fact]
     public void A_machine_with_several_addresses_needs_a_setting()
     {
-        (string? address, string? problem) = NodeAddress.Find(Settings("http_ports", "8080"), [Own, Second]);
+        (string? address, string? problem) = NodeAddressDetector.Find(Settings("http_ports", "8080"), [Own, Second]);
 
         Assert.Null(address);
         Assert.Equal("this machine has several addresses (10.0.0.7, 172.17.0.1)", problem);

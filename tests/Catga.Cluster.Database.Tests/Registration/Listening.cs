@@ -14,7 +14,7 @@ public sealed class Listening(TestServers servers)
 {
     // Tests remove these checks, because one of them would wait for the database.
     private static readonly Type StartChecks =
-        typeof(IMediator).Assembly.GetTypes().Single(type => type.Name == "IStartCheck");
+        typeof(IMediator).Assembly.GetTypes().Single(type => type.Name == "IStartupCheck");
 
     [Fact]
     public async Task The_lease_contains_the_address_from_the_Kestrel_endpoints()

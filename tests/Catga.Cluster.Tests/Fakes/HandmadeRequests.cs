@@ -39,7 +39,7 @@ internal sealed class HandmadeRequests(HttpNode node, string secret = HttpNode.S
 
     /// <summary>Sends commands with a valid signature.</summary>
     /// <returns>The lines of the response, as they arrive.</returns>
-    internal async IAsyncEnumerable<ForwardedAnswer> AskAsync(params ForwardedCommand[] commands)
+    internal async IAsyncEnumerable<ForwardedCommandResponse> AskAsync(params ForwardedCommand[] commands)
     {
         byte[] body = Write(commands);
         string header = Proof.SignRequest(node.Number, body);
@@ -51,12 +51,12 @@ internal sealed class HandmadeRequests(HttpNode node, string secret = HttpNode.S
             string json = line[(RequestSigner.Length + 1)..];
             Assert.Equal(
                 Proof.SignResponse(header[^RequestSigner.Length..], Encoding.UTF8.GetBytes(json)), line[..RequestSigner.Length]);
-            yield return JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedAnswer)!;
+            yield return JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedCommandResponse)!;
         }
     }
 
     /// <summary>Sends one command with a valid signature.</summary>
-    internal async Task<ForwardedAnswer> AskOneAsync(ForwardedCommand command) =>
+    internal async Task<ForwardedCommandResponse> AskOneAsync(ForwardedCommand command) =>
         Assert.Single(await AskAsync(command).ToArrayAsync());
 
     public void Dispose() => _http.Dispose();

@@ -20,7 +20,7 @@ public sealed class CommandEndpointTests
         using HandmadeRequests requests = new(nodes.Leader);
         ForwardedCommand command = HandmadeRequests.Command(body);
 
-        ForwardedAnswer answer = await requests.AskOneAsync(command with { Message = message ?? command.Message });
+        ForwardedCommandResponse answer = await requests.AskOneAsync(command with { Message = message ?? command.Message });
 
         Assert.Equal((ForwardedOutcome.NotExecuted, code, false), (answer.Outcome, answer.Error?.Code, answer.MayRetry));
         Assert.Contains(sentence, answer.Error!.Message);
@@ -48,7 +48,7 @@ public sealed class CommandEndpointTests
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         using HandmadeRequests requests = new(nodes.Leader);
 
-        ForwardedAnswer answer = await requests.AskOneAsync(
+        ForwardedCommandResponse answer = await requests.AskOneAsync(
             HandmadeRequests.Command() with { RecordedSince = 7, BegunTerm = begunTerm });
 
         Assert.Equal(ForwardedOutcome.NotRecordable, answer.Outcome);
@@ -63,7 +63,7 @@ public sealed class CommandEndpointTests
         using HandmadeRequests requests = new(nodes.Leader);
         string large = $$"""{"item":"{{new string('x', 1024)}}"}""";
 
-        ForwardedAnswer[] answers = await requests
+        ForwardedCommandResponse[] answers = await requests
             .AskAsync(HandmadeRequests.Command(large), HandmadeRequests.Command())
             .OrderBy(answer => answer.Index)
             .ToArrayAsync();
@@ -93,7 +93,7 @@ public sealed class CommandEndpointTests
         nodes.Leader.Host.Follows("http://node9:5000", term: 8);
         using HandmadeRequests requests = new(nodes.Leader);
 
-        ForwardedAnswer answer = await requests.AskOneAsync(HandmadeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(HandmadeRequests.Command());
 
         Assert.Equal(
             (ForwardedOutcome.NotExecuted, ClusterErrorCodes.NotLeader, "http://node9:5000", 8),
@@ -107,7 +107,7 @@ public sealed class CommandEndpointTests
         nodes.Leader.Host.Loses();
         using HandmadeRequests requests = new(nodes.Leader);
 
-        ForwardedAnswer answer = await requests.AskOneAsync(HandmadeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(HandmadeRequests.Command());
 
         Assert.Equal((ClusterErrorCodes.NoLeader, true), (answer.Error?.Code, answer.MayRetry));
     }
@@ -122,7 +122,7 @@ public sealed class CommandEndpointTests
         ForwardedCommand fast = HandmadeRequests.Command("""{"count":1}""") with { Message = typeof(Restock).FullName! };
 
         List<int> order = [];
-        await foreach (ForwardedAnswer answer in requests.AskAsync(slow, fast, slow with { CommandId = Guid.NewGuid() }))
+        await foreach (ForwardedCommandResponse answer in requests.AskAsync(slow, fast, slow with { CommandId = Guid.NewGuid() }))
         {
             Assert.Equal(ForwardedOutcome.Succeeded, answer.Outcome);
             order.Add(answer.Index);

@@ -15,7 +15,7 @@ public sealed class ForwardSecurityTests
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         using HandmadeRequests requests = new(nodes.Leader);
 
-        ForwardedAnswer answer = await requests.AskOneAsync(HandmadeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(HandmadeRequests.Command());
 
         Assert.Equal(ForwardedOutcome.Succeeded, answer.Outcome);
         Assert.Equal("\"ordered tea\"", Encoding.UTF8.GetString(answer.Value!.Value.Span));

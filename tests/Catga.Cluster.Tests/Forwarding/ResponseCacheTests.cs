@@ -99,7 +99,7 @@ public sealed class ResponseCacheTests
         Assert.True(TryBegin(answers, command, out CachedResponse? refused));
         Assert.False(TryBegin(answers, command, out CachedResponse? joined));
 
-        answers.Withdraw(refused!, ForwardedAnswer.NotExecuted(ClusterErrors.NotLeader(null)));
+        answers.Withdraw(refused!, ForwardedCommandResponse.NotExecuted(ClusterErrors.NotLeader(null)));
 
         Assert.Equal(ForwardedOutcome.NotExecuted, (await joined!.Answer).Outcome);
         Assert.True(TryBegin(answers, command, out _));
@@ -111,7 +111,7 @@ public sealed class ResponseCacheTests
         ResponseCache answers = Answers();
         ForwardedCommand first = Command() with { SendId = Guid.NewGuid() };
         ForwardedCommand joined = first with { SendId = Guid.NewGuid() };
-        ForwardedAnswer failure = new() { Outcome = ForwardedOutcome.Failed, Error = CatgaError.Unavailable("Offline.") };
+        ForwardedCommandResponse failure = new() { Outcome = ForwardedOutcome.Failed, Error = CatgaError.Unavailable("Offline.") };
         Assert.True(TryBegin(answers, first, out CachedResponse? running));
         Assert.False(TryBegin(answers, joined, out _));
 
@@ -150,7 +150,7 @@ public sealed class ResponseCacheTests
     private static void Run(ResponseCache answers, ForwardedCommand command, byte[]? value = null)
     {
         Assert.True(TryBegin(answers, command, out CachedResponse? begun));
-        answers.Complete(begun!, new ForwardedAnswer { Outcome = ForwardedOutcome.Succeeded, Value = value ?? [] });
+        answers.Complete(begun!, new ForwardedCommandResponse { Outcome = ForwardedOutcome.Succeeded, Value = value ?? [] });
     }
 
     private static bool TryBegin(ResponseCache answers, ForwardedCommand command, out CachedResponse? record) =>

@@ -1,6 +1,6 @@
 using System.Net;
 using Catga.Cluster.DependencyInjection;
-using Catga.Cluster.Listening;
+using Catga.Cluster.Listeners;
 using Catga.Cluster.Tests.Fakes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -34,7 +34,7 @@ public sealed class ClaimLockBatcherTests
         Assert.Null(await Record.ExceptionAsync(() => second));
     }
 
-    private sealed class SlowLeader : IKeyLocks
+    private sealed class SlowLeader : IBatchedLockClient
     {
         public TaskCompletionSource FirstResponse { get; } = new();
 

@@ -23,7 +23,7 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     private BackgroundService Watch =>
-        _store.Services.GetServices<IHostedService>().OfType<SenderCheck>().Single();
+        _store.Services.GetServices<IHostedService>().OfType<MissingOutboxRelayDetector>().Single();
 
     public async ValueTask InitializeAsync()
     {

@@ -30,7 +30,7 @@ public sealed class NotifyingTheLeader(TestServers servers)
         int first = Count(leader);
         await Poll.UntilAsync("it is notified again after a pause", () =>
         {
-            clock.Advance(RelayNotifications.Pause);
+            clock.Advance(CrossProcessWakeUpNotifier.Pause);
             return Task.FromResult(Count(leader) > 1);
         });
 

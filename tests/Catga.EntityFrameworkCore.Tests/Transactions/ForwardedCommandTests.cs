@@ -94,5 +94,5 @@ public sealed class ForwardedCommandTests(TestServers servers)
         TestDatabase node, bool mayHaveRun, string digest = "00ff") =>
         node.ReceiveAsync(
             new Work(Guid.NewGuid()),
-            new(new("work", _id) { Digest = Convert.FromHexString(digest) }, RedeliveryPolicy.Sender, ReplyHistory.Whole, mayHaveRun));
+            new(new("work", _id) { Digest = Convert.FromHexString(digest) }, RedeliveryPolicy.Sender, ReplyLookupRange.Whole, mayHaveRun));
 }

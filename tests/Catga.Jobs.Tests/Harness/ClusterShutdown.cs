@@ -1,4 +1,4 @@
-using Catga.Jobs.Running;
+using Catga.Jobs.Execution;
 
 namespace Catga.Jobs.Tests.Harness;
 

@@ -81,7 +81,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             : await site.Jobs.CancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow();
         site.Gate.SetResult();
 
-        Running.ActiveRuns process = site.Replicas[0].GetRequiredService<Running.ActiveRuns>();
+        Execution.ActiveRuns process = site.Replicas[0].GetRequiredService<Execution.ActiveRuns>();
         await site.UntilAsync("the end of the attempt", () => Task.FromResult(process.All.Count == 0));
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal(isMoved ? ["new"] : [], await site.ReadEffectsAsync());

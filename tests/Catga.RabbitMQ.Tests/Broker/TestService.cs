@@ -1,6 +1,6 @@
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Tests.Receiving;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;

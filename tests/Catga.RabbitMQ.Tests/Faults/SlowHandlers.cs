@@ -1,4 +1,4 @@
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Receiving;
 using Catga.TestKit.Brokers;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Sending;
 using Catga.TestKit.Brokers;

@@ -1,7 +1,7 @@
 using Catga.EntityFrameworkCore;
 using Catga.Messaging;
 using Catga.Outbox;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Receiving;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.TestKit.Brokers;
@@ -132,9 +132,9 @@ public sealed class ReceivingTests(TestBroker broker)
             new("", 1, false, shop.Name, "bank.paid", properties, """{"orderId":7}"""u8.ToArray(), Cancelled);
         long longAgo = Stopwatch.GetTimestamp() - (10 * 60 * Stopwatch.Frequency);
         ReceivedDelivery arrival = new(
-            delivery, shop.Get<Lanes>().Find(shop.Name)!, Key: null, longAgo, ChannelEnd: new TaskCompletionSource().Task);
+            delivery, shop.Get<ConsumedQueueRegistry>().Find(shop.Name)!, Key: null, longAgo, ChannelEnd: new TaskCompletionSource().Task);
 
-        Replacement? replacement = await shop.Get<MessageHandling>().HandleAsync(arrival, Cancelled);
+        FailedMessageReplacement? replacement = await shop.Get<RetryingMessageProcessor>().HandleAsync(arrival, Cancelled);
 
         Assert.Equal(shop.Name, replacement?.Copy?.RoutingKey);
     }

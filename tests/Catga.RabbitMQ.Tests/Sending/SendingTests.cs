@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Receiving;
 using Catga.TestKit.Brokers;

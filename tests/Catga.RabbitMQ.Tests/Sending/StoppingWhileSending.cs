@@ -1,5 +1,5 @@
 using Catga.Messaging;
-using Catga.RabbitMQ.Connecting;
+using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Tests.Broker;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;

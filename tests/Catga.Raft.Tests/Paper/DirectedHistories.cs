@@ -10,7 +10,7 @@ internal static class DirectedHistories
     /// Raft's figure 8: an entry of an old term reaches a quorum under a leader of a new one, and may yet be
     /// overwritten.
     /// </summary>
-    public static string? FigureEight(SafetyRules rules)
+    public static string? FigureEight(RaftSafetyPolicy rules)
     {
         ScriptedCluster cluster = new("abcde", rules);
 
@@ -81,7 +81,7 @@ internal static class DirectedHistories
     /// tries to remove a, which b and c can commit alone. Then a wins with d and e, a quorum of its five voters, and
     /// lacks the committed entry.
     /// </summary>
-    public static string? MembersOverTwoTerms(SafetyRules rules)
+    public static string? MembersOverTwoTerms(RaftSafetyPolicy rules)
     {
         ScriptedCluster cluster = new("abcd", rules);
         cluster.Lead("a", "bcd");
@@ -107,7 +107,7 @@ internal static class DirectedHistories
     /// b gets the leader's heartbeats, and c doesn't. With b's vote, c would lead while a's lease still relies on b's
     /// promise.
     /// </summary>
-    public static string? VoteWithinALease(SafetyRules rules)
+    public static string? VoteWithinALease(RaftSafetyPolicy rules)
     {
         ScriptedCluster cluster = new("abc", rules);
         cluster.Elect("a", "bc");
@@ -159,7 +159,7 @@ internal static class DirectedHistories
     /// c catches up from a snapshot, and then completes the quorum for an entry that b lacks. Then the network delivers
     /// a duplicate of the snapshot.
     /// </summary>
-    public static string? SnapshotAfterAppends(SafetyRules rules)
+    public static string? SnapshotAfterAppends(RaftSafetyPolicy rules)
     {
         ScriptedCluster cluster = new("abc", rules, new RaftSettings { EntriesKeptBehindSnapshot = 0 });
         cluster.Elect("a", "bc");

@@ -14,15 +14,15 @@ internal sealed class ScriptedCluster
     private readonly Dictionary<string, Actor> _actors = [];
     private readonly List<(MemberId From, MemberId To, RaftMessage Message)> _waiting = [];
     private readonly Transcript _transcript = new(isOn: true);
-    private readonly SafetyRules _rules;
+    private readonly RaftSafetyPolicy _rules;
     private readonly RaftSettings _settings;
     private readonly string _standby;
     private TimeSpan _now;
 
-    public ScriptedCluster(string names, SafetyRules? rules = null, RaftSettings? settings = null, string standby = "")
+    public ScriptedCluster(string names, RaftSafetyPolicy? rules = null, RaftSettings? settings = null, string standby = "")
     {
         _standby = standby;
-        _rules = rules ?? new SafetyRules();
+        _rules = rules ?? new RaftSafetyPolicy();
         _settings = settings ?? new RaftSettings { ElectionTimeout = ElectionTimeout };
         First = new([.. names.Select(name => Member(name.ToString()))]);
         foreach (char name in names)

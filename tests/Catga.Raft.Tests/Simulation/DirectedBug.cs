@@ -6,8 +6,8 @@ namespace Catga.Raft.Tests.Simulation;
 /// <param name="Right">Runs the same scenario without the bug, which must find no violation.</param>
 internal sealed record DirectedBug(string Name, Func<string?> Planted, Func<string?> Right)
 {
-    public static DirectedBug ByRules(string name, SafetyRules broken, Func<SafetyRules, string?> history) =>
-        new(name, () => history(broken), () => history(new SafetyRules()));
+    public static DirectedBug ByRules(string name, RaftSafetyPolicy broken, Func<RaftSafetyPolicy, string?> history) =>
+        new(name, () => history(broken), () => history(new RaftSafetyPolicy()));
 
     public override string ToString() => Name;
 }

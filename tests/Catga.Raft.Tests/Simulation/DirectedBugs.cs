@@ -39,22 +39,22 @@ internal static class DirectedBugs
     private static RaftEffect WithoutPromise(RaftEffect effect) =>
         effect is RaftEffect.PersistVote vote ? vote with { LongestPromise = TimeSpan.Zero } : effect;
 
-    private sealed class CommitsByCounting : SafetyRules
+    private sealed class CommitsByCounting : RaftSafetyPolicy
     {
         public override bool MayCommitByCounting(Term entryTerm, Term currentTerm) => true;
     }
 
-    private sealed class ChangesMembersEarly : SafetyRules
+    private sealed class ChangesMembersEarly : RaftSafetyPolicy
     {
         public override bool MayChangeMembership(RaftLog log, Term currentTerm) => true;
     }
 
-    private sealed class VotesWhileBound : SafetyRules
+    private sealed class VotesWhileBound : RaftSafetyPolicy
     {
         public override bool IsBoundToLeader(NodeState node) => false;
     }
 
-    private sealed class InstallsOldSnapshot : SafetyRules
+    private sealed class InstallsOldSnapshot : RaftSafetyPolicy
     {
         public override bool IsSnapshotRedundant(RaftLog log, SnapshotPoint point) => false;
     }

@@ -9,7 +9,7 @@ internal record PlantedBug(string Name)
     public static PlantedBug None { get; } = new("none");
 
     /// <summary>The core's rules, perhaps with one broken.</summary>
-    public SafetyRules Rules { get; init; } = new();
+    public RaftSafetyPolicy Rules { get; init; } = new();
 
     /// <summary>The driver reports a write as durable before the sync.</summary>
     public bool AnswersBeforeSync { get; init; }

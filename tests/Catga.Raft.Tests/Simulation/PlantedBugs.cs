@@ -57,55 +57,55 @@ internal static class PlantedBugs
             ? new VoteReply(reply.Candidacy, Granted: true)
             : message;
 
-    private sealed class ElectsWhoeverHasLess : SafetyRules
+    private sealed class ElectsWhoeverHasLess : RaftSafetyPolicy
     {
         public override bool IsUpToDate(LogIndex lastIndex, Term lastTerm, RaftLog log) => true;
     }
 
-    private sealed class VotesTwice : SafetyRules
+    private sealed class VotesTwice : RaftSafetyPolicy
     {
         public override bool MayVoteFor(MemberId candidate, MemberId? votedFor) => true;
     }
 
-    private sealed class CutsWhatItHolds : SafetyRules
+    private sealed class CutsWhatItHolds : RaftSafetyPolicy
     {
         public override bool IsInLogAlready(RaftLog log, LogEntry entry) => false;
     }
 
-    private sealed class ReadsUnconfirmed : SafetyRules
+    private sealed class ReadsUnconfirmed : RaftSafetyPolicy
     {
         public override bool IsReadConfirmed(long readRound, long confirmedRound) => true;
     }
 
-    private sealed class ReadsOnFollower : SafetyRules
+    private sealed class ReadsOnFollower : RaftSafetyPolicy
     {
         public override bool MayFollowerReadLocally => true;
     }
 
-    private sealed class TrustsOldLease : SafetyRules
+    private sealed class TrustsOldLease : RaftSafetyPolicy
     {
         public override TimeSpan StepsDownAt(TimeSpan promisedUntil) => TimeSpan.MaxValue;
 
         public override bool IsLeaseValid(TimeSpan leaseUntil, TimeSpan now) => true;
     }
 
-    private sealed class KeepsPromisesBriefly : SafetyRules
+    private sealed class KeepsPromisesBriefly : RaftSafetyPolicy
     {
         public override bool IsBoundToLeader(NodeState node) =>
             node.Now < node.PromisedUntil - node.Promise + node.Settings.ElectionTimeout;
     }
 
-    private sealed class KeepsLeaseInTransfer : SafetyRules
+    private sealed class KeepsLeaseInTransfer : RaftSafetyPolicy
     {
         public override bool MayKeepLeaseInTransfer => true;
     }
 
-    private sealed class ForgetsWithItsDisk : SafetyRules
+    private sealed class ForgetsWithItsDisk : RaftSafetyPolicy
     {
         public override bool HasAcknowledgedEntries(LogPosition last, LogPosition? onceHeld) => true;
     }
 
-    private sealed class DemotesTwo : SafetyRules
+    private sealed class DemotesTwo : RaftSafetyPolicy
     {
         public override ClusterConfiguration Change(ClusterConfiguration configuration, MembershipChange change)
         {
@@ -116,7 +116,7 @@ internal static class PlantedBugs
         }
     }
 
-    private sealed class InstallsOldSnapshot : SafetyRules
+    private sealed class InstallsOldSnapshot : RaftSafetyPolicy
     {
         public override bool IsSnapshotRedundant(RaftLog log, SnapshotPoint point) => false;
     }

@@ -8,7 +8,7 @@ public sealed class WorkRunnerTests
     public async Task Stopping_while_the_runner_waits_for_its_permit_is_not_a_failure()
     {
         List<Exception> failures = [];
-        WorkRunner runner = new(TimeSpan.FromSeconds(1), (failure, _) => failures.Add(failure), TimeProvider.System);
+        RestartingTaskRunner runner = new(TimeSpan.FromSeconds(1), (failure, _) => failures.Add(failure), TimeProvider.System);
         using CancellationTokenSource stop = new();
         TaskCompletionSource<IExclusiveWorkPermit?> never = new();
         Task running = runner.RunAsync<IExclusiveWorkPermit>(

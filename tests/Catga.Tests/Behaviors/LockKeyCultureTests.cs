@@ -1,7 +1,7 @@
 using System.Globalization;
 using Catga.Cluster;
 using Catga.KeyedLocks;
-using Catga.Starting;
+using Catga.Startup;
 using Catga.TestKit.Cultures;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -32,7 +32,7 @@ public sealed class LockKeyCultureTests
         using CultureScope german = new("de-DE");
         await using ServiceProvider services = new ServiceCollection()
             .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7115")).BuildServiceProvider();
-        KeyedLockTable table = new(new CommandScope(), new Pitfalls(services));
+        KeyedLockTable table = new(new CommandScope(), new RuntimeWarnings(services));
 
         CatgaResult<string> culture = await table.RunAsync<string>(
             new LockKeyReader(typeof(Booking).GetProperty(nameof(Booking.Key))!),

@@ -38,7 +38,7 @@ public sealed class RetryPageTests
 
     private static string Describe(string origin, RedeliveryPolicy policy)
     {
-        string success = policy.Success == SuccessRecord.Reply ? "The reply"
+        string success = policy.Success == SuccessRecordKind.Reply ? "The reply"
             : policy.RecordsSuccess(endsRun: true) ? "The run and the reply" : "The run";
         string final = policy.IsFinal(new CatgaError("shop.declined", "No.")) ? "Refusals"
             : policy.IsFinal(CatgaError.Permanent("No.")) ? "Permanent" : "The sender decides";

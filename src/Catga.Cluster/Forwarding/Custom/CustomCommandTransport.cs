@@ -15,7 +15,7 @@ internal sealed class CustomCommandTransport(
     ForwardingCall transport, ConcurrentDictionary<string, string> numbers, RequestSigner signer, TimeProvider clock)
     : ICommandTransport
 {
-    public async Task<ForwardedAnswer> SendAsync(
+    public async Task<ForwardedCommandResponse> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(command.AsSent(), ForwardingJson.Default.ForwardedCommand);
@@ -40,7 +40,7 @@ internal sealed class CustomCommandTransport(
                         numbers[endpoint] = number = Encoding.ASCII.GetString(content.Span);
                         break;
                     case (ReplyKind.Answer, var content):
-                        return JsonSerializer.Deserialize(content.Span, ForwardingJson.Default.ForwardedAnswer)!;
+                        return JsonSerializer.Deserialize(content.Span, ForwardingJson.Default.ForwardedCommandResponse)!;
                     default:
                         return Fail(
                             "did not authenticate as a node of this cluster. Check that both nodes have the same "
@@ -56,10 +56,10 @@ internal sealed class CustomCommandTransport(
                 mayHaveRun: number is not null);
         }
 
-        ForwardedAnswer Fail(string reason, bool mayHaveRun)
+        ForwardedCommandResponse Fail(string reason, bool mayHaveRun)
         {
             numbers.TryRemove(endpoint, out _);
-            return ForwardedAnswer.Missing(
+            return ForwardedCommandResponse.Missing(
                 command, $"{endpoint} {reason.TrimEnd('.')}.", mayHaveRun, timeout.Token.IsCancellationRequested);
         }
     }

@@ -42,6 +42,6 @@ internal enum ReplyKind
     /// <summary>Nothing ran, because the request was for another process. The content is this one's ID.</summary>
     Number = 'n',
 
-    /// <summary>The content is a <see cref="ForwardedAnswer"/> as JSON.</summary>
+    /// <summary>The content is a <see cref="ForwardedCommandResponse"/> as JSON.</summary>
     Answer = 'a',
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Catga.Cluster.Forwarding.Receiving;
@@ -13,7 +13,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// </summary>
 /// <remarks>
 /// The request is a JSON array of <see cref="ForwardedCommand"/>. The response has a line for each command, in order of
-/// completion: the line's signature, a space, and a <see cref="ForwardedAnswer"/> as JSON.
+/// completion: the line's signature, a space, and a <see cref="ForwardedCommandResponse"/> as JSON.
 /// </remarks>
 internal sealed class CommandEndpoint(
     IncomingCommandDispatcher remote,
@@ -108,13 +108,13 @@ internal sealed class CommandEndpoint(
         PipeWriter writer = context.Response.BodyWriter;
         if (commands is [var only])
         {
-            Task<ForwardedAnswer> answer = RunAsync(only, 0, context.RequestAborted);
+            Task<ForwardedCommandResponse> answer = RunAsync(only, 0, context.RequestAborted);
             await BeginAsync(writer, answer, commands, context.RequestAborted).ConfigureAwait(false);
             Write(writer, await answer.ConfigureAwait(false), request.Proof);
             return;
         }
 
-        IAsyncEnumerator<Task<ForwardedAnswer>> answers = Task
+        IAsyncEnumerator<Task<ForwardedCommandResponse>> answers = Task
             .WhenEach(commands.Select((each, index) => Task.Run(() => RunAsync(each, index, context.RequestAborted))))
             .GetAsyncEnumerator(context.RequestAborted);
         Task<bool> next = answers.MoveNextAsync().AsTask();
@@ -150,16 +150,16 @@ internal sealed class CommandEndpoint(
         }
     }
 
-    private async Task<ForwardedAnswer> RunAsync(
+    private async Task<ForwardedCommandResponse> RunAsync(
         ForwardedCommand command, int index, CancellationToken cancellationToken)
     {
-        ForwardedAnswer answer = await remote.RunAsync(command, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer = await remote.RunAsync(command, cancellationToken).ConfigureAwait(false);
         return answer.Index == index ? answer : answer with { Index = index };
     }
 
-    private void Write(PipeWriter writer, ForwardedAnswer answer, string requestProof)
+    private void Write(PipeWriter writer, ForwardedCommandResponse answer, string requestProof)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(answer, ForwardingJson.Default.ForwardedAnswer);
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(answer, ForwardingJson.Default.ForwardedCommandResponse);
         Span<byte> head = stackalloc byte[RequestSigner.Length + 1];
         signer.SignResponse(requestProof, json, head[..^1]);
         head[^1] = (byte)' ';

@@ -4,7 +4,7 @@ using Catga.Cluster.Forwarding.Values;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Redelivery;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
@@ -19,12 +19,12 @@ internal sealed class ForwardedCommandRunner(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptionSerializer exceptions,
-    ReleaseCheck releases,
-    ValueCheck values,
+    VersionMismatchReporter releases,
+    SerializationLossCheck values,
     TimeProvider clock,
     ILogger<ForwardedCommandRunner> logger,
     IRecordsReplies? transactions = null,
-    Pitfalls? pitfalls = null)
+    RuntimeWarnings? runtimeWarnings = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly JsonSerializerOptions _json = messages.Value.Json;
@@ -38,7 +38,7 @@ internal sealed class ForwardedCommandRunner(
     /// <summary>Runs a command, or returns its recorded response if it has already run.</summary>
     /// <param name="command">The command.</param>
     /// <param name="cancellationToken">Cancels the wait, but not the command.</param>
-    public async Task<ForwardedAnswer> RunAsync(ForwardedCommand command, CancellationToken cancellationToken)
+    public async Task<ForwardedCommandResponse> RunAsync(ForwardedCommand command, CancellationToken cancellationToken)
     {
         _ = ActivityContext.TryParse(
             command.TraceParent, command.TraceState, isRemote: true, out ActivityContext cause);
@@ -46,7 +46,7 @@ internal sealed class ForwardedCommandRunner(
         using Activity? activity = ForwardTrace.Start(command.Message, ActivityKind.Server, cause);
         using Activity? unrecorded =
             activity is null ? MessageTrace.PassOn(command.TraceParent, command.TraceState) : null;
-        ForwardedAnswer? answer = null;
+        ForwardedCommandResponse? answer = null;
         try
         {
             return answer = await RunWithinLimitsAsync(command, cancellationToken).ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed class ForwardedCommandRunner(
     }
 
     /// <summary>Runs a command of this node itself, as if another node had sent it.</summary>
-    public Task<ForwardedAnswer> RunOwnAsync(ForwardedCommand command, CancellationToken cancellationToken)
+    public Task<ForwardedCommandResponse> RunOwnAsync(ForwardedCommand command, CancellationToken cancellationToken)
     {
         // The HTTP context of the command must not replace that of the request which is being handled here.
         using (ExecutionContext.SuppressFlow())
@@ -73,21 +73,21 @@ internal sealed class ForwardedCommandRunner(
 
     private bool RecordsAnswers(CommandTarget? target) => target?.IsTransactional == true && transactions is not null;
 
-    private async ValueTask<ForwardedAnswer> RunWithinLimitsAsync(
+    private async ValueTask<ForwardedCommandResponse> RunWithinLimitsAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
         try
         {
             if (Interlocked.Increment(ref _running) > _options.MaxConcurrentRequests)
             {
-                return ForwardedAnswer.NotExecuted(CatgaError.Unavailable(
+                return ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
                     $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
                     + "limit set by Cluster:Forwarding:MaxConcurrentRequests."), mayRetry: true);
             }
 
-            ForwardedAnswer answer = await FindOrRunAsync(command, cancellationToken).ConfigureAwait(false);
+            ForwardedCommandResponse answer = await FindOrRunAsync(command, cancellationToken).ConfigureAwait(false);
             return answer.Value?.Length > _options.MaxReplyBytes
-                ? ForwardedAnswer.Unknown(command, $"The response is {answer.Value.Value.Length} bytes, but "
+                ? ForwardedCommandResponse.Unknown(command, $"The response is {answer.Value.Value.Length} bytes, but "
                     + $"Cluster:Forwarding:MaxReplyBytes allows {_options.MaxReplyBytes}.") with { IsFinal = true }
                 : answer;
         }
@@ -97,18 +97,18 @@ internal sealed class ForwardedCommandRunner(
         }
     }
 
-    private async ValueTask<ForwardedAnswer> FindOrRunAsync(
+    private async ValueTask<ForwardedCommandResponse> FindOrRunAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
         CommandTarget? target = targets.FindForwarded(command.Message);
         if (command.Owner is not null && target?.NeedsOwner != true)
-            return ForwardedAnswer.NotExecuted(ClusterErrors.UnknownMessage(command.AsSent().Message));
+            return ForwardedCommandResponse.NotExecuted(ClusterErrors.UnknownMessage(command.AsSent().Message));
         if (target is null)
-            return ForwardedAnswer.NotExecuted(ClusterErrors.UnknownMessage(command.Message));
+            return ForwardedCommandResponse.NotExecuted(ClusterErrors.UnknownMessage(command.Message));
         if (command.Body.Length > _options.MaxRequestBytes
             && command.Delivery is null && !target.Type.IsAssignableTo(typeof(ICarriesMessage)))
         {
-            return ForwardedAnswer.NotExecuted(ClusterErrors.TooLarge(
+            return ForwardedCommandResponse.NotExecuted(ClusterErrors.TooLarge(
                 command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes"));
         }
 
@@ -116,7 +116,7 @@ internal sealed class ForwardedCommandRunner(
             return await begun.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
 
         ClusterStatus status = coordinator.Status;
-        Ownership? owner = command.Owner is { } resource ? owned.Find(resource) : null;
+        KeyOwnershipSession? owner = command.Owner is { } resource ? owned.Find(resource) : null;
         if (command.Owner is null ? status.LeadershipTerm is null && !command.IsForThisNode : owner is null)
             return ForwardedResponseFactory.Redirect(command, status);
 
@@ -127,20 +127,20 @@ internal sealed class ForwardedCommandRunner(
         }
         catch (JsonException failure)
         {
-            return ForwardedAnswer.NotExecuted(CatgaError.Invalid(
+            return ForwardedCommandResponse.NotExecuted(CatgaError.Invalid(
                 $"The body is not a valid {target.Type.Name}: at {failure.Path ?? "$"}, {failure.Message}"));
         }
         catch (NotSupportedException failure)
         {
-            return ForwardedAnswer.NotExecuted(CatgaError.Invalid(
+            return ForwardedCommandResponse.NotExecuted(CatgaError.Invalid(
                 $"{target.Type.Name} cannot be read from JSON: {failure.Message}"));
         }
 
         IReadOnlyList<string>? differences = releases.CompareReceived(command.Message, target.Type, command.Body.Span);
         if (differences is not null && (command.RefusesLostValues || values.RefusesLostValues(target.Type)))
-            return ForwardedAnswer.NotExecuted(ReleaseCheck.Refuse(command.Message, differences));
+            return ForwardedCommandResponse.NotExecuted(VersionMismatchReporter.Refuse(command.Message, differences));
 
-        ForwardedAnswer answer =
+        ForwardedCommandResponse answer =
             await RunOnceAsync(command, target, message, status, owner, cancellationToken).ConfigureAwait(false);
         if (differences is null)
             return answer;
@@ -148,17 +148,17 @@ internal sealed class ForwardedCommandRunner(
         return answer with { Differences = differences };
     }
 
-    private async ValueTask<ForwardedAnswer> RunOnceAsync(
+    private async ValueTask<ForwardedCommandResponse> RunOnceAsync(
         ForwardedCommand command,
         CommandTarget target,
         object message,
         ClusterStatus status,
-        Ownership? owner,
+        KeyOwnershipSession? owner,
         CancellationToken cancellationToken)
     {
         // If a response is lost, the sender relies on the next leader finding the recorded reply.
         if (command.RecordedSince is not null && !RecordsAnswers(target))
-            return new ForwardedAnswer { Outcome = ForwardedOutcome.NotRecordable, MayRetry = true };
+            return new ForwardedCommandResponse { Outcome = ForwardedOutcome.NotRecordable, MayRetry = true };
 
         ReceivedCommand received = new(target, command.ToContext(), command.Body.Span)
         {
@@ -173,9 +173,9 @@ internal sealed class ForwardedCommandRunner(
         if (answers.TryBegin(command, received.Key, out CachedResponse? record))
             _ = CompleteAsync(received, message, command, record!, answers);
         else if (record is null)
-            return ForwardedAnswer.Unknown(command, "An earlier attempt may have run; this node has no record of it.");
+            return ForwardedCommandResponse.Unknown(command, "An earlier attempt may have run; this node has no record of it.");
         else if (!record.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
-            return ForwardedAnswer.NotExecuted(ClusterErrors.IdReused(command.Message));
+            return ForwardedCommandResponse.NotExecuted(ClusterErrors.IdReused(command.Message));
         else if (record is { Answer.IsCompleted: true, IsFinal: false })
             WarnOfRepeatedFailure(command, target);
         return await record!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -186,7 +186,7 @@ internal sealed class ForwardedCommandRunner(
     {
         if (command is { SendId: null, BegunTerm: null, RecordedSince: null, Delivery: null } && !target.IsInternal)
         {
-            pitfalls?.Warn(
+            runtimeWarnings?.Warn(
                 WarningCode.FailureRepeated,
                 $"{target.Type.Name} was resent with the same ID after an exception or a transient error. Its handler "
                 + "has no transaction, so this node returns the recorded failure during Cluster:Forwarding:ReplyWindow "
@@ -222,7 +222,7 @@ internal sealed class ForwardedCommandRunner(
             return;
         }
 
-        ForwardedAnswer answer = _writer.Describe(command, outcome) with { Node = coordinator.NodeId };
+        ForwardedCommandResponse answer = _writer.Describe(command, outcome) with { Node = coordinator.NodeId };
 
         // A queue repeats a failed message with the same ID, and so does a bus if the handler has a transaction.
         bool isRepeated = command.IsDelivery || (command.Delivery is not null && received.History is not null);
@@ -235,7 +235,7 @@ internal sealed class ForwardedCommandRunner(
         else if (!received.MayHaveRun || outcome.IsCertain)
             answers.Withdraw(record, answer); // If the command has changed anything, the transaction has recorded it.
         else
-            answers.Withdraw(record, ForwardedAnswer.Unknown(
+            answers.Withdraw(record, ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run, and this attempt's response could not be recorded."));
     }
 

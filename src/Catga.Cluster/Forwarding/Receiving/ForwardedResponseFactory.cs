@@ -7,11 +7,11 @@ internal sealed class ForwardedResponseFactory(
     IHostEnvironment environment, ForwardedExceptionSerializer exceptions, ILogger logger)
 {
     /// <summary>Rejects a command that another node must run.</summary>
-    public static ForwardedAnswer Redirect(ForwardedCommand command, ClusterStatus view)
+    public static ForwardedCommandResponse Redirect(ForwardedCommand command, ClusterStatus view)
     {
         if (command.Owner is not null)
         {
-            return ForwardedAnswer.NotExecuted(
+            return ForwardedCommandResponse.NotExecuted(
                 ClusterErrors.NoOwner($"{view.NodeId} no longer owns the key, or its keyed task is not running."),
                 mayRetry: true);
         }
@@ -23,32 +23,32 @@ internal sealed class ForwardedResponseFactory(
             { LeaderEndpoint: null } => ClusterErrors.NoLeader(),
             _ => ClusterErrors.NotLeader(view.LeaderEndpoint),
         };
-        return ForwardedAnswer.NotExecuted(error, mayRetry: !view.IsStateLost && !command.IsForThisNode) with
+        return ForwardedCommandResponse.NotExecuted(error, mayRetry: !view.IsStateLost && !command.IsForThisNode) with
         {
             Leader = view.LeaderEndpoint,
             Term = view.Term,
         };
     }
 
-    public ForwardedAnswer Describe(ForwardedCommand command, CommandOutcome<byte[]> outcome) => outcome switch
+    public ForwardedCommandResponse Describe(ForwardedCommand command, CommandOutcome<byte[]> outcome) => outcome switch
     {
         { Exception: { } failure } => Failed(command, failure, outcome.Result.Error!),
         { End: CommandOutcomeKind.TimedOut } =>
-            ForwardedAnswer.Unknown(command, $"The handler exceeded {command.Limit}."),
+            ForwardedCommandResponse.Unknown(command, $"The handler exceeded {command.Limit}."),
         { End: CommandOutcomeKind.Unknown } =>
             new() { Outcome = ForwardedOutcome.Unknown, Error = outcome.Result.Error },
         { Result.Error: { } error } => new() { Outcome = ForwardedOutcome.Failed, Error = error },
         _ => new() { Outcome = ForwardedOutcome.Succeeded, Value = outcome.Result.Value },
     };
 
-    private ForwardedAnswer Failed(ForwardedCommand command, Exception failure, CatgaError error)
+    private ForwardedCommandResponse Failed(ForwardedCommand command, Exception failure, CatgaError error)
     {
         bool isRegistered = exceptions.TryWrite(failure, out string? name, out ReadOnlyMemory<byte> data);
         if (!isRegistered)
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
 
         // Without an origin, the response may reach a client, which must not see the details of the exception.
-        return new ForwardedAnswer
+        return new ForwardedCommandResponse
         {
             Outcome = ForwardedOutcome.Failed,
             Exception = name,

@@ -5,7 +5,7 @@ internal sealed class IncomingCommandDispatcher(
     ForwardedCommandRunner runner, RetryShutdownDelay senders, ILogger<CommandEndpoint> logger)
 {
     /// <summary>Runs a command. Throws only if the sender has stopped waiting.</summary>
-    public async Task<ForwardedAnswer> RunAsync(ForwardedCommand command, CancellationToken cancellationToken)
+    public async Task<ForwardedCommandResponse> RunAsync(ForwardedCommand command, CancellationToken cancellationToken)
     {
         try
         {
@@ -14,7 +14,7 @@ internal sealed class IncomingCommandDispatcher(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
-            return ForwardedAnswer.Unknown(command, "An error occurred on the leader. See its log for details.");
+            return ForwardedCommandResponse.Unknown(command, "An error occurred on the leader. See its log for details.");
         }
         finally
         {

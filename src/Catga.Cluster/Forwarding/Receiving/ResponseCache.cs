@@ -69,7 +69,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
         }
     }
 
-    public void Complete(CachedResponse record, ForwardedAnswer answer)
+    public void Complete(CachedResponse record, ForwardedCommandResponse answer)
     {
         lock (_lock)
         {
@@ -83,7 +83,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     }
 
     /// <summary>Caches a response only for the sends that waited for it. A later send runs the command.</summary>
-    public void CompleteSends(CachedResponse record, ForwardedAnswer answer)
+    public void CompleteSends(CachedResponse record, ForwardedCommandResponse answer)
     {
         lock (_lock)
         {
@@ -94,7 +94,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     }
 
     /// <summary>Completes and removes a command's record, so that another attempt can run the command.</summary>
-    public void Withdraw(CachedResponse record, ForwardedAnswer refusal)
+    public void Withdraw(CachedResponse record, ForwardedCommandResponse refusal)
     {
         lock (_lock)
         {
@@ -156,7 +156,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
 /// <param name="begunAt">When the command started, on the monotonic clock.</param>
 internal sealed class CachedResponse(InboxKey key, long begunAt)
 {
-    private readonly TaskCompletionSource<ForwardedAnswer> _answer =
+    private readonly TaskCompletionSource<ForwardedCommandResponse> _answer =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private List<Guid>? _sends;
 
@@ -176,7 +176,7 @@ internal sealed class CachedResponse(InboxKey key, long begunAt)
     /// <summary>The sends that have arrived while the command was running.</summary>
     public IReadOnlyList<Guid> Sends => _sends ?? [];
 
-    public Task<ForwardedAnswer> Answer => _answer.Task;
+    public Task<ForwardedCommandResponse> Answer => _answer.Task;
 
     public void AddSend(ForwardedCommand command)
     {
@@ -184,5 +184,5 @@ internal sealed class CachedResponse(InboxKey key, long begunAt)
             _sends.Add(send);
     }
 
-    public void Complete(ForwardedAnswer answer) => _answer.TrySetResult(answer);
+    public void Complete(ForwardedCommandResponse answer) => _answer.TrySetResult(answer);
 }

@@ -24,7 +24,7 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
         CommandTarget? target = targets.Find(written!.Message);
         if (target is { NeedsOwner: true })
             written.SendId = Guid.NewGuid();
-        ForwardedAnswer answer = target is { NeedsLeader: false }
+        ForwardedCommandResponse answer = target is { NeedsLeader: false }
             ? await runner.RunOwnAsync(
                 runner.RequireRecordedReply(written, coordinator.Status) with { IsForThisNode = true },
                 cancellationToken).ConfigureAwait(false)

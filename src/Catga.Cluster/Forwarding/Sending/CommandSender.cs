@@ -18,7 +18,7 @@ internal sealed class CommandSender(
     ILogger<CommandSender> logger)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly ResiliencePipeline<ForwardedAnswer> _retries = CreateRetries(cluster.Value.Forwarding, clock);
+    private readonly ResiliencePipeline<ForwardedCommandResponse> _retries = CreateRetries(cluster.Value.Forwarding, clock);
 
     /// <summary>Sends a command until its outcome is known, or its deadline has passed.</summary>
     /// <param name="command">The command.</param>
@@ -27,18 +27,18 @@ internal sealed class CommandSender(
     /// <see cref="ClusterGate.LeaderIsHere"/>. Null for a command that can also run here.
     /// </param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
-    public ValueTask<ForwardedAnswer> SendAsync(
+    public ValueTask<ForwardedCommandResponse> SendAsync(
         ForwardedCommand command, string? leader, CancellationToken cancellationToken) =>
         SendAsync(command, leader, customTransport: null, cancellationToken);
 
     /// <summary>Sends a command through a custom transport, or with HTTP if there is none.</summary>
-    public ValueTask<ForwardedAnswer> SendAsync(
+    public ValueTask<ForwardedCommandResponse> SendAsync(
         ForwardedCommand command, string? leader, ICommandTransport? customTransport,
         CancellationToken cancellationToken) =>
         SendAsync(command, new Destination(leader, customTransport), cancellationToken);
 
     /// <summary>Sends a command to any destination.</summary>
-    public async ValueTask<ForwardedAnswer> SendAsync(
+    public async ValueTask<ForwardedCommandResponse> SendAsync(
         ForwardedCommand command, Destination destination, CancellationToken cancellationToken)
     {
         ClusterStatus status = coordinator.Status;
@@ -53,7 +53,7 @@ internal sealed class CommandSender(
         bool hasOwnTime = command.Timeout > _options.Timeout;
 
         // Most commands need only one attempt, so the first one bypasses the retry pipeline.
-        ForwardedAnswer answer;
+        ForwardedCommandResponse answer;
         do
         {
             attempts.NewLeader = leaderChanges.Next;
@@ -70,12 +70,12 @@ internal sealed class CommandSender(
         return attempts.Conclude(answer);
     }
 
-    internal static ResiliencePipeline<ForwardedAnswer> CreateRetries(ForwardingOptions options, TimeProvider clock)
+    internal static ResiliencePipeline<ForwardedCommandResponse> CreateRetries(ForwardingOptions options, TimeProvider clock)
     {
-        ResiliencePipelineBuilder<ForwardedAnswer> builder = new() { TimeProvider = clock };
+        ResiliencePipelineBuilder<ForwardedCommandResponse> builder = new() { TimeProvider = clock };
         if (options.MaxRetries > 0)
         {
-            builder.AddRetry(new RetryStrategyOptions<ForwardedAnswer>
+            builder.AddRetry(new RetryStrategyOptions<ForwardedCommandResponse>
             {
                 ShouldHandle = static arguments => new(arguments.Outcome.Result is { MayRetry: true }),
                 MaxRetryAttempts = options.MaxRetries,
@@ -92,8 +92,8 @@ internal sealed class CommandSender(
     /// <summary>Retries a command with exponential backoff. A new leader ends the backoff, because it can run the
     /// command at once.</summary>
     /// <returns>The response to the last attempt.</returns>
-    private async ValueTask<ForwardedAnswer> RetryAsync(
-        RetryState attempts, ForwardedAnswer answer, CancellationToken cancellationToken)
+    private async ValueTask<ForwardedCommandResponse> RetryAsync(
+        RetryState attempts, ForwardedCommandResponse answer, CancellationToken cancellationToken)
     {
         using CancellationTokenSource delays =
             CancellationTokenSource.CreateLinkedTokenSource(attempts.NewLeader, cancellationToken);
@@ -113,12 +113,12 @@ internal sealed class CommandSender(
         }
     }
 
-    private ValueTask<ForwardedAnswer> AttemptAsync(RetryState attempts, CancellationToken cancellationToken) =>
+    private ValueTask<ForwardedCommandResponse> AttemptAsync(RetryState attempts, CancellationToken cancellationToken) =>
         attempts.Route is { } route
             ? AskOwnerAsync(attempts, route, cancellationToken)
             : AskLeaderAsync(attempts, cancellationToken);
 
-    private async ValueTask<ForwardedAnswer> AskOwnerAsync(
+    private async ValueTask<ForwardedCommandResponse> AskOwnerAsync(
         RetryState attempts, IOwnerRoute route, CancellationToken cancellationToken)
     {
         if (attempts.Left <= TimeSpan.Zero)
@@ -135,13 +135,13 @@ internal sealed class CommandSender(
 
         attempts.Endpoint = pinned ?? found.Endpoint;
         ForwardedCommand command = attempts.Next(coordinator.Status);
-        ForwardedAnswer answer = attempts.Endpoint is { } endpoint
+        ForwardedCommandResponse answer = attempts.Endpoint is { } endpoint
             ? await PostAsync(attempts, endpoint, cancellationToken).ConfigureAwait(false)
             : await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
         if (answer.Node is null)
             route.Forget();
         if (answer.Outcome == ForwardedOutcome.NotRecordable && command.BegunTerm is not null)
-            answer = ForwardedAnswer.NotExecuted(CatgaError.Unavailable("The next owner does not record replies."));
+            answer = ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable("The next owner does not record replies."));
         if (answer.Error is { Code: ClusterErrorCodes.NoLeader } unreachable && answer.Failure is not null)
             answer = answer with { Error = unreachable with { Code = CatgaErrorCodes.Unavailable } };
 
@@ -149,12 +149,12 @@ internal sealed class CommandSender(
         return RecordAttempt(attempts, hasMoved ? answer with { MayRetry = false } : answer);
     }
 
-    private static ForwardedAnswer OutOfTime(RetryState attempts) => ForwardedAnswer.NotExecuted(
+    private static ForwardedCommandResponse OutOfTime(RetryState attempts) => ForwardedCommandResponse.NotExecuted(
         attempts.Last is { Outcome: ForwardedOutcome.NotExecuted, Error: { } error }
             ? error
             : CatgaError.Unavailable("No owner accepted the command in time. Nothing was done; try again."));
 
-    private async ValueTask<ForwardedAnswer> AskLeaderAsync(RetryState attempts, CancellationToken cancellationToken)
+    private async ValueTask<ForwardedCommandResponse> AskLeaderAsync(RetryState attempts, CancellationToken cancellationToken)
     {
         if (attempts.Left <= TimeSpan.Zero)
             return attempts.GiveUp("No leader accepted the command in time.");
@@ -173,7 +173,7 @@ internal sealed class CommandSender(
         }
 
         ForwardedCommand command = attempts.Next(view);
-        ForwardedAnswer answer;
+        ForwardedCommandResponse answer;
         if (attempts.Endpoint is { } leader)
         {
             answer = await PostAsync(attempts, leader, cancellationToken).ConfigureAwait(false);
@@ -186,7 +186,7 @@ internal sealed class CommandSender(
         else
         {
             // This node leads now, and the behavior that forwarded the command runs it.
-            return ForwardedAnswer.NotExecuted(ClusterGate.LeaderIsHere(command.CommandId));
+            return ForwardedCommandResponse.NotExecuted(ClusterGate.LeaderIsHere(command.CommandId));
         }
 
         return RecordAttempt(attempts, answer);
@@ -194,31 +194,31 @@ internal sealed class CommandSender(
 
     /// <summary>Asks the node that began the command. A leader finishes its commands before it hands over.</summary>
     /// <returns>Null if there is no such node, or if it has no response to the command.</returns>
-    private async ValueTask<ForwardedAnswer?> AskFormerLeaderAsync(
+    private async ValueTask<ForwardedCommandResponse?> AskFormerLeaderAsync(
         RetryState attempts, ClusterStatus view, CancellationToken cancellationToken)
     {
         if (attempts.TakeFormerLeader() is not { } former)
             return null;
 
         attempts.Next(view);
-        ForwardedAnswer answer = await PostAsync(attempts, former, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer = await PostAsync(attempts, former, cancellationToken).ConfigureAwait(false);
         if (answer is { Failure: null, Outcome: not ForwardedOutcome.NotExecuted })
             return RecordAttempt(attempts, answer);
         return attempts.Left > TimeSpan.Zero ? null : attempts.GiveUp("No leader accepted the command in time.");
     }
 
-    private async ValueTask<ForwardedAnswer> PostAsync(
+    private async ValueTask<ForwardedCommandResponse> PostAsync(
         RetryState attempts, string endpoint, CancellationToken cancellationToken)
     {
         ForwardedCommand command = attempts.Command;
         TimeSpan limit = command.Timeout < _options.AttemptTimeout ? command.Timeout : _options.AttemptTimeout;
-        ForwardedAnswer answer =
+        ForwardedCommandResponse answer =
             await attempts.Transport.SendAsync(endpoint, command, limit, cancellationToken).ConfigureAwait(false);
         ForwardingLog.Attempted(logger, command.Message, command.CommandId, endpoint, answer.Outcome, answer.Error);
         return answer;
     }
 
-    private ForwardedAnswer RecordAttempt(RetryState attempts, ForwardedAnswer answer)
+    private ForwardedCommandResponse RecordAttempt(RetryState attempts, ForwardedCommandResponse answer)
     {
         if (answer.Node is { } node)
             nodes.Record(node);

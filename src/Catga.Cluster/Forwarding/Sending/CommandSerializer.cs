@@ -17,8 +17,8 @@ internal sealed class CommandSerializer(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptionSerializer exceptions,
-    ReleaseCheck releases,
-    ValueCheck values,
+    VersionMismatchReporter releases,
+    SerializationLossCheck values,
     ILogger<CommandSerializer> logger)
 {
     private const int MaxCallerBytes = 256;
@@ -89,7 +89,7 @@ internal sealed class CommandSerializer(
 
     /// <summary>Reads the result from a node's response.</summary>
     /// <exception cref="Exception">The handler threw an exception of a registered type.</exception>
-    public CatgaResult<TResponse> Read<TResponse>(ForwardedCommand command, ForwardedAnswer answer)
+    public CatgaResult<TResponse> Read<TResponse>(ForwardedCommand command, ForwardedCommandResponse answer)
     {
         if (answer.Differences is { } differences)
             releases.Report(command.Message, differences);

@@ -12,13 +12,13 @@ internal sealed class HttpClusterForwarder(
     CommandSerializer serializer,
     CommandCallerResolver caller,
     IOptions<RaftClusterConfiguration> cluster,
-    ValueCheck values,
+    SerializationLossCheck values,
     TimeProvider clock)
-    : IClusterForwarder, IHasForwardingCheck
+    : IClusterForwarder, IHasForwardabilityValidator
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
 
-    public IForwardingCheck Check => values;
+    public IForwardabilityValidator Check => values;
 
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CancellationToken cancellationToken = default)
@@ -59,7 +59,7 @@ internal sealed class HttpClusterForwarder(
         if (activity is { IdFormat: ActivityIdFormat.W3C })
             command = command with { TraceParent = activity.Id };
         long start = clock.GetTimestamp();
-        ForwardedAnswer? answer = null;
+        ForwardedCommandResponse? answer = null;
         try
         {
             answer = await sender.SendAsync(command, destination, cancellationToken).ConfigureAwait(false);

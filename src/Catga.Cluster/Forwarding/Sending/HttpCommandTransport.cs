@@ -11,14 +11,14 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
     private readonly RequestSigner _signer;
     private readonly ForwardingOptions _options;
     private readonly TimeProvider _clock;
-    private readonly RefusedCertificates? _refused;
+    private readonly CertificateRejectionLogger? _refused;
 
     public HttpCommandTransport(
         IHttpClientFactory clients,
         RequestSigner signer,
         IOptions<RaftClusterConfiguration> cluster,
         TimeProvider clock,
-        RefusedCertificates? refused = null)
+        CertificateRejectionLogger? refused = null)
     {
         _http = clients.CreateClient(ForwardingOptions.HttpClientName);
         _http.Timeout = Timeout.InfiniteTimeSpan; // Every request has its own timeout.
@@ -28,7 +28,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         _refused = refused;
     }
 
-    public async Task<ForwardedAnswer> SendAsync(
+    public async Task<ForwardedCommandResponse> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         RequestBatcher node = Find(endpoint);
@@ -40,7 +40,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
-            return ForwardedAnswer.Missing(
+            return ForwardedCommandResponse.Missing(
                 command, $"{endpoint} did not respond in time.", mayHaveRun: !node.TryRemove(waiting), isLate: true);
         }
     }

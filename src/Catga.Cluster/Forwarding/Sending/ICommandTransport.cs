@@ -9,6 +9,6 @@ internal interface ICommandTransport
     /// <param name="limit">How long to wait. A later attempt joins the running command and gets its response.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The node's response. If there is none, the result tells whether the command may have run.</returns>
-    Task<ForwardedAnswer> SendAsync(
+    Task<ForwardedCommandResponse> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken);
 }

@@ -18,4 +18,4 @@ internal interface IOwnerRoute
 /// <summary>Where an attempt goes. The default value means this node.</summary>
 /// <param name="Endpoint">The address of another node.</param>
 /// <param name="Refusal">Why no node gets the attempt, and whether that can change soon.</param>
-internal readonly record struct FoundOwner(string? Endpoint, ForwardedAnswer? Refusal = null);
+internal readonly record struct FoundOwner(string? Endpoint, ForwardedCommandResponse? Refusal = null);

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Sends signed requests to one node, and explains why they fail.</summary>
 internal sealed class NodeConnection(
-    string endpoint, HttpClient http, RequestSigner signer, RefusedCertificates? refused)
+    string endpoint, HttpClient http, RequestSigner signer, CertificateRejectionLogger? refused)
 {
     private readonly Uri _address = new(endpoint + CommandEndpoint.Path);
     private volatile KnownPeer? _peer;

@@ -16,14 +16,14 @@ internal sealed class NodeSender(
 {
     private readonly TimeSpan _attemptTimeout = cluster.Value.Forwarding.AttemptTimeout;
 
-    private readonly ResiliencePipeline<ForwardedAnswer> _retries =
+    private readonly ResiliencePipeline<ForwardedCommandResponse> _retries =
         CommandSender.CreateRetries(cluster.Value.Forwarding, clock);
 
     /// <summary>Sends a command until its outcome is known, its deadline has passed, or the node is gone.</summary>
     /// <param name="member">The node, which can be this one.</param>
     /// <param name="command">The command.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
-    public async ValueTask<ForwardedAnswer> SendAsync(
+    public async ValueTask<ForwardedCommandResponse> SendAsync(
         ClusterMember member, ForwardedCommand command, CancellationToken cancellationToken)
     {
         command = command with { IsForThisNode = true };
@@ -32,12 +32,12 @@ internal sealed class NodeSender(
 
         long start = clock.GetTimestamp();
         string? loss = null; // Why the most recent attempt that may have run got no response.
-        ForwardedAnswer answer = await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer = await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         if (answer.Outcome == ForwardedOutcome.NotExecuted && loss is not null)
         {
             bool isLate = clock.GetElapsedTime(start) >= command.Timeout;
-            return ForwardedAnswer.Unknown(command, isLate ? $"No response arrived within {command.Limit}." : loss);
+            return ForwardedCommandResponse.Unknown(command, isLate ? $"No response arrived within {command.Limit}." : loss);
         }
 
         // A node that cannot be reached does not mean that there is no leader.
@@ -45,19 +45,19 @@ internal sealed class NodeSender(
             ? answer with { Error = error with { Code = CatgaErrorCodes.Unavailable } }
             : answer;
 
-        async ValueTask<ForwardedAnswer> AttemptAsync(CancellationToken cancellationToken)
+        async ValueTask<ForwardedCommandResponse> AttemptAsync(CancellationToken cancellationToken)
         {
             TimeSpan age = clock.GetElapsedTime(start);
             TimeSpan left = command.Timeout - age;
             if (left <= TimeSpan.Zero)
             {
-                return ForwardedAnswer.NotExecuted(
+                return ForwardedCommandResponse.NotExecuted(
                     CatgaError.Unavailable($"{member.Endpoint} did not respond in time."));
             }
 
             ForwardedCommand attempt = command with { Age = age, Timeout = left, BegunTerm = loss is null ? null : 0 };
             TimeSpan limit = left < _attemptTimeout ? left : _attemptTimeout;
-            ForwardedAnswer latest =
+            ForwardedCommandResponse latest =
                 await transport.SendAsync(member.Endpoint, attempt, limit, cancellationToken).ConfigureAwait(false);
             if (latest.Outcome == ForwardedOutcome.Unknown)
                 loss = latest.Failure ?? "An earlier attempt may have run.";

@@ -137,11 +137,11 @@ internal sealed class RequestBatcher(
     private static void FailRemaining(WaitingCommand[] batch, NodeFailure failure)
     {
         foreach (WaitingCommand each in batch.Where(each => each.Answer is null))
-            Answer(each, ForwardedAnswer.Missing(each.Command, failure.Reason, failure.MayHaveRun, failure.IsLate));
+            Answer(each, ForwardedCommandResponse.Missing(each.Command, failure.Reason, failure.MayHaveRun, failure.IsLate));
     }
 
     // Each sender continues in its own thread pool work item, so that no sender delays the others.
-    private static void Answer(WaitingCommand command, ForwardedAnswer answer)
+    private static void Answer(WaitingCommand command, ForwardedCommandResponse answer)
     {
         command.Answer = answer;
         ThreadPool.UnsafeQueueUserWorkItem(command, preferLocal: false);
@@ -174,7 +174,7 @@ internal sealed class RequestBatcher(
         foreach (WaitingCommand each in batch.Where(
             each => status == HttpStatusCode.RequestEntityTooLarge && each.Command.Body.Length >= EnoughBytes))
         {
-            Answer(each, ForwardedAnswer.NotExecuted(ClusterErrors.TooLarge(
+            Answer(each, ForwardedCommandResponse.NotExecuted(ClusterErrors.TooLarge(
                 each.Command.Message,
                 each.Command.Body.Length - 1,
                 "Cluster:Forwarding:MaxRequestBytes of the leader")));
@@ -201,7 +201,7 @@ internal sealed class RequestBatcher(
             while (rest.Slice(searched).PositionOf((byte)'\n') is { } end)
             {
                 ReadOnlySequence<byte> line = rest.Slice(0, end);
-                ForwardedAnswer answer =
+                ForwardedCommandResponse answer =
                     ReadAnswer(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), requestProof);
                 if (batch.Length > 1)
                     Answer(batch[answer.Index], answer);
@@ -220,22 +220,22 @@ internal sealed class RequestBatcher(
     }
 
     // ReadFromJsonAsync cannot be used: each line has a signature of its raw bytes, which is verified first.
-    private ForwardedAnswer ReadAnswer(ReadOnlySpan<byte> line, string requestProof)
+    private ForwardedCommandResponse ReadAnswer(ReadOnlySpan<byte> line, string requestProof)
     {
         if (line.Length <= RequestSigner.Length)
             throw new IOException("A response has no signature.");
         ReadOnlySpan<byte> json = line[(RequestSigner.Length + 1)..];
         return signer.VerifyResponse(requestProof, json, line[..RequestSigner.Length])
-            ? JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedAnswer)!
+            ? JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedCommandResponse)!
             : throw new IOException("A response has an invalid signature.");
     }
 }
 
 /// <summary>A command that waits for its response.</summary>
 internal sealed class WaitingCommand(ForwardedCommand command, TimeSpan limit)
-    : TaskCompletionSource<ForwardedAnswer>, IThreadPoolWorkItem
+    : TaskCompletionSource<ForwardedCommandResponse>, IThreadPoolWorkItem
 {
-    public ForwardedAnswer? Answer { get; set; }
+    public ForwardedCommandResponse? Answer { get; set; }
 
     /// <summary>Completes the waiting call. Its continuation runs on this thread.</summary>
     public void Execute() => TrySetResult(Answer!);

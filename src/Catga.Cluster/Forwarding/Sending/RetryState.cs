@@ -34,7 +34,7 @@ internal sealed class RetryState(
     public IOwnerRoute? Route { get; init; }
 
     /// <summary>The response to the most recent attempt that did not merely time out.</summary>
-    public ForwardedAnswer? Last { get; private set; }
+    public ForwardedCommandResponse? Last { get; private set; }
 
     /// <summary>The only node that can know the command's outcome; null if any node can run the command.</summary>
     public string? PinnedEndpoint => Command.RecordedSince is null ? _begunAt : null;
@@ -88,7 +88,7 @@ internal sealed class RetryState(
     /// <param name="answer">The response.</param>
     /// <param name="isLast">Whether the attempt had only the rest of the command's time.</param>
     /// <returns>The response as the sender sees it.</returns>
-    public ForwardedAnswer RecordAttempt(ForwardedAnswer answer, bool isLast)
+    public ForwardedCommandResponse RecordAttempt(ForwardedCommandResponse answer, bool isLast)
     {
         if (!answer.IsLate || !isLast)
             Last = answer;
@@ -129,11 +129,11 @@ internal sealed class RetryState(
     }
 
     /// <summary>Ends the attempts, because no further one is possible.</summary>
-    public ForwardedAnswer GiveUp(string reason) =>
-        ForwardedAnswer.NotExecuted(AddCause(ClusterErrors.NoLeader(reason)));
+    public ForwardedCommandResponse GiveUp(string reason) =>
+        ForwardedCommandResponse.NotExecuted(AddCause(ClusterErrors.NoLeader(reason)));
 
     /// <summary>Converts the response to the last attempt into the command's final response.</summary>
-    public ForwardedAnswer Conclude(ForwardedAnswer last)
+    public ForwardedCommandResponse Conclude(ForwardedCommandResponse last)
     {
         // A node that has not run the command cannot know why the earlier attempt got no response.
         if (_loss is not null && last is { Outcome: ForwardedOutcome.Unknown, Node: null, Failure: null })
@@ -144,7 +144,7 @@ internal sealed class RetryState(
         string reason = Left <= TimeSpan.Zero
             ? $"No response arrived within {Command.Limit}."
             : _loss ?? "An earlier attempt may have run.";
-        ForwardedAnswer unknown = ForwardedAnswer.Unknown(Command, reason);
+        ForwardedCommandResponse unknown = ForwardedCommandResponse.Unknown(Command, reason);
 
         // "Nothing was done" is true only of the last attempt, so it is removed from the message.
         _cause = _cause is null ? null : ClusterErrors.ReasonIn(_cause);

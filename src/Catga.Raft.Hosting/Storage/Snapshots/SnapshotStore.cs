@@ -13,7 +13,7 @@ internal sealed class SnapshotStore : IDisposable
 
     private readonly IFileSystem _files;
     private SnapshotReader? _newest;
-    private OwnSnapshotStream? _own;
+    private LocalSnapshotWriteStream? _own;
     private SnapshotWriter? _incoming;
 
     /// <summary>Opens the newest snapshot, and deletes older and incomplete ones.</summary>
@@ -49,7 +49,7 @@ internal sealed class SnapshotStore : IDisposable
     public Stream CreateOwn(SnapshotPoint point)
     {
         _own?.Dispose();
-        return _own = new OwnSnapshotStream(Begin(OwnName, point));
+        return _own = new LocalSnapshotWriteStream(Begin(OwnName, point));
     }
 
     public bool PublishOwn(SnapshotPoint point)

@@ -77,7 +77,7 @@ internal sealed class SnapshotWriter : OneWayStream
 /// A snapshot of this node's state that is being written. Any thread can write it, but only one at a time. Disposing it
 /// makes the content durable. Errors during that are reported when the snapshot is published.
 /// </summary>
-internal sealed class OwnSnapshotStream(SnapshotWriter writer) : OneWayStream(isRead: false)
+internal sealed class LocalSnapshotWriteStream(SnapshotWriter writer) : OneWayStream(isRead: false)
 {
     private Exception? _failure;
 

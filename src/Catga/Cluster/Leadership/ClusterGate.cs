@@ -23,7 +23,7 @@ public sealed class ClusterGate
 
     private readonly IClusterCoordinator _coordinator;
     private readonly IClusterForwarder _forwarder;
-    private readonly IForwardingCheck? _check;
+    private readonly IForwardabilityValidator? _check;
     private readonly CommandExecutor _executor;
     private readonly CommandScope _commands;
     private readonly CommandCallerResolver _caller;
@@ -47,7 +47,7 @@ public sealed class ClusterGate
     {
         (_coordinator, _forwarder, _executor, _commands) = (coordinator, forwarder, executor, commands);
         (_caller, _queue, _nodes, _timeout, _clock, _logger) = (caller, queue, nodes, timeout, clock, logger);
-        _check = (forwarder as IHasForwardingCheck)?.Check;
+        _check = (forwarder as IHasForwardabilityValidator)?.Check;
     }
 
     /// <summary>The requests that run on the owner of a key, even if their assembly asks for the leader.</summary>
@@ -111,7 +111,7 @@ public sealed class ClusterGate
         _commands.Running?.Reach(CommandProgress.MayHaveChangedData);
 
         // Requests that leader-only work sends are never forwarded, regardless of the cluster size.
-        IForwardingCheck? check = canForward && _commands.Leadership is null ? _check : null;
+        IForwardabilityValidator? check = canForward && _commands.Leadership is null ? _check : null;
         if (check?.CheckRequest(request) is { } refusal)
             return refusal;
         if (canForward && FormerLeaderCommandCheck is { } late && request is not IQuery<TResponse>)

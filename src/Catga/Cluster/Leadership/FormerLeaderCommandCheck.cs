@@ -1,10 +1,10 @@
 using Catga.Dispatch;
-using Catga.Starting;
+using Catga.Startup;
 
 namespace Catga.Cluster.Leadership;
 
 /// <summary>Reports the commands that the work of a former leader sends to the next one.</summary>
-internal sealed class FormerLeaderCommandCheck(CommandScope commands, RouteCatalog catalog, Pitfalls pitfalls)
+internal sealed class FormerLeaderCommandCheck(CommandScope commands, RouteCatalog catalog, RuntimeWarnings runtimeWarnings)
 {
     /// <summary>Whether the running code belongs to a leadership term.</summary>
     public bool Applies => commands.LeaderWork is not null;
@@ -21,7 +21,7 @@ internal sealed class FormerLeaderCommandCheck(CommandScope commands, RouteCatal
         if (commands.LeaderWork is not { } work || await work.Term.IsHeldAsync().ConfigureAwait(false))
             return;
 
-        pitfalls.Warn(
+        runtimeWarnings.Warn(
             WarningCode.LateLeaderCommand,
             $"The leadership term of {work.Name} had ended when it sent {command}, and the next leader cannot "
             + "tell that the command is late. Stop the work when its token is canceled.");

@@ -1,7 +1,7 @@
 namespace Catga.Jobs.Entries;
 
 /// <summary>Stores jobs and runs as entries with ordered keys: in the replicated store, or in memory.</summary>
-internal abstract class OrderedJobStore : IRunStore, IHandlerStore
+internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
 {
     private const int LargeCommand = 16 * 1024;
 
@@ -12,7 +12,7 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerStore
 
     public string? WhyNoQueues => null;
 
-    public virtual IHandlerStore? Handlers => this;
+    public virtual IHandlerDescriptorStore? Handlers => this;
 
     public IQueueStore Queues => field ??= new OrderedQueueStore(this);
 
@@ -92,21 +92,21 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerStore
 
     /// <summary>Reads from one snapshot, or in the caller's transaction.</summary>
     internal abstract ValueTask<IReadOnlyList<T>> ReadAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken);
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken);
 
     /// <summary>Reads outside the transaction of the caller, so that other writers cause no conflict for it.</summary>
     internal virtual ValueTask<IReadOnlyList<T>> ReadCommittedAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken) =>
         ReadAsync(query, cancellationToken);
 
-    private static IEnumerable<JobRun> History(IJobEntries entries, string job, DateTimeOffset? until, bool isQueued)
+    private static IEnumerable<JobRun> History(IOrderedKeyValueView entries, string job, DateTimeOffset? until, bool isQueued)
     {
         string prefix = JobKeys.OfHistory(job, isQueued);
         return entries.Scan<string>(prefix, until is { } last ? prefix + JobKeys.OfDue(last) : null)
             .Select(entry => entries.RunOf(entry.Key, isQueued));
     }
 
-    private static IEnumerable<JobRun> Search(IJobEntries entries, RunSearch search, bool isNewestFirst)
+    private static IEnumerable<JobRun> Search(IOrderedKeyValueView entries, RunSearch search, bool isNewestFirst)
     {
         JobRunState state = search.State!.Value;
         IEnumerable<JobRun> Find(string prefix, bool isQueued)
@@ -127,7 +127,7 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerStore
         return found;
     }
 
-    private static IEnumerable<RunCount> Count(IJobEntries entries, JobRunState state, DateTimeOffset now)
+    private static IEnumerable<RunCount> Count(IOrderedKeyValueView entries, JobRunState state, DateTimeOffset now)
     {
         foreach ((string key, _) in entries.Scan<string>(JobKeys.OfState(state)))
         {

@@ -52,7 +52,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         CancellationToken cancellationToken) => store.ReadAsync(
         entries => entries.Scan<string>(JobKeys.CoordinationRecords)
             .Select(entry =>
-                JobEntries.ParseCoordinationRecord(entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)),
+                IndexedJobRepository.ParseCoordinationRecord(entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)),
         cancellationToken);
 
     public async ValueTask RemoveAsync(RunQuery line, int kept, CancellationToken cancellationToken)
@@ -73,10 +73,10 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         await store.ReadAsync<bool>(entries => [IsPaused(entries, queue)], CancellationToken.None).ConfigureAwait(false)
             is [true];
 
-    private static bool IsPaused(IJobEntries entries, string queue) =>
+    private static bool IsPaused(IOrderedKeyValueView entries, string queue) =>
         entries.Get<string>(JobKeys.CoordinationRecords + CoordinationRecord.PauseOf(queue)) is not null;
 
-    private static IEnumerable<JobRun> FindSuccessor(IJobEntries entries, JobRun ended) =>
+    private static IEnumerable<JobRun> FindSuccessor(IOrderedKeyValueView entries, JobRun ended) =>
         from key in KeysOf(entries, new(ended.Queue!, RunStage.Blocked, 1) { Keys = [ended.Key!], IsForWorker = true })
             .Take(1)
         let before = JobKeys.TimeIn(key).AddTicks(-1)
@@ -84,7 +84,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
             .Any(stage => KeysOf(entries, new(ended.Queue!, stage, 1) { Until = before }).Any())
         select entries.RunOf(key, isQueued: true);
 
-    private static IEnumerable<string> KeysOf(IJobEntries entries, RunQuery line)
+    private static IEnumerable<string> KeysOf(IOrderedKeyValueView entries, RunQuery line)
     {
         if (line.IsForWorker && IsPaused(entries, line.Queue))
             return [];

@@ -14,7 +14,7 @@ public sealed class SigningRequests
         new("POST", "/cluster-consensus/raft", [("X-Raft-Message-Type", "Resign")], SHA256.HashData([]));
 
     private readonly FakeTimeProvider _clock = new();
-    private readonly PeerSignature _signature;
+    private readonly PeerSignatureService _signature;
 
     public SigningRequests() => _signature = Create("a secret of many letters");
 
@@ -55,15 +55,15 @@ public sealed class SigningRequests
     {
         string signature = _signature.Sign(Resign);
 
-        _clock.Advance(PeerSignature.Tolerance + TimeSpan.FromMilliseconds(1));
+        _clock.Advance(PeerSignatureService.Tolerance + TimeSpan.FromMilliseconds(1));
 
         Assert.False(_signature.Accepts(Resign, signature));
     }
 
-    private PeerSignature Create(string secret)
+    private PeerSignatureService Create(string secret)
     {
         RaftClusterConfiguration cluster = new() { Secret = secret };
-        return new PeerSignature(
+        return new PeerSignatureService(
             new ClusterSecret(Options.Create(cluster), Options.Create(new RaftHostOptions())), _clock);
     }
 }

@@ -14,7 +14,7 @@ public sealed partial class CompletenessTests
         ["ClusterGate"] = [Origin.DirectSend, Origin.MappedEndpoint],
         ["ForwardedCommandRunner"] = [Origin.ForwardedSend, Origin.SendToOwner, Origin.BusCommandOnTheLeader],
         ["LocalCommandReceiver"] = [Origin.BusCommand, Origin.CustomSource],
-        ["EventDeliveries"] = [Origin.OutboxEvent, Origin.BusEvent],
+        ["EventDeliveryDispatcher"] = [Origin.OutboxEvent, Origin.BusEvent],
         ["RunCommandSender"] = [.. Enum.GetValues<Origin>().Where(origin => origin.IsRun())],
 
         // ExecuteIfLeaderAsync runs a delegate, which is not a command.

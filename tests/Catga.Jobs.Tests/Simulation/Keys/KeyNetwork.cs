@@ -51,7 +51,7 @@ internal sealed class KeyNetwork(KeyScenario scenario, KeyNode sender)
     {
         CatgaResult<Unit> answer = await CallAsync(
             scenario.Alive.FirstOrDefault(node => node.Name == nodeId),
-            node => node.Services.GetRequiredService<KeyLocks>().HandleAsync(new KeysReleased(), CancellationToken.None),
+            node => node.Services.GetRequiredService<BatchedLockClient>().HandleAsync(new KeysReleased(), CancellationToken.None),
             cancellationToken);
         return new(nodeId, MessageOutcome.Executed, (CatgaResult<TResponse>)(object)answer);
     }

@@ -37,8 +37,8 @@ internal sealed class KeyNode : ClusterNode
             .AddSingleton<NodeLocks>()
             .AddSingleton<NodeReports>()
             .AddSingleton<DrainedNodes>()
-            .AddSingleton<KeyChanges>()
-            .AddSingleton<ThreadPoolWatch>()
+            .AddSingleton<KeyMoveAndPauseHandler>()
+            .AddSingleton<ThreadPoolStarvationMonitor>()
             .AddSingleton<OwnLeadershipTracker>()
             .AddSingleton<LockService>()
             .AddRequestHandler<LockBatch, LockBatchReply, KeyNetwork>()
@@ -89,7 +89,7 @@ internal sealed class KeyNode : ClusterNode
     internal void Claim(string key)
     {
         World.Note($"{Name} asks for {key}");
-        _ = Services.GetRequiredService<KeyChanges>().HandleAsync(new ClaimKey(nameof(Worker), key, IsClaimed: true), CancellationToken.None).AsTask();
+        _ = Services.GetRequiredService<KeyMoveAndPauseHandler>().HandleAsync(new ClaimKey(nameof(Worker), key, IsClaimed: true), CancellationToken.None).AsTask();
     }
 
     /// <summary>Pauses or resumes some keys of this node.</summary>
@@ -98,7 +98,7 @@ internal sealed class KeyNode : ClusterNode
         foreach (KeyedTaskRunner run in _host?.Tasks[0].Runs.Where(run => run.IsPaused != isPaused).Take(most) ?? [])
         {
             World.Note($"{Name} {(isPaused ? "pauses" : "resumes")} {run.Key}");
-            _ = Services.GetRequiredService<KeyChanges>().HandleAsync(new PauseKey(nameof(Worker), run.Key, isPaused), CancellationToken.None).AsTask();
+            _ = Services.GetRequiredService<KeyMoveAndPauseHandler>().HandleAsync(new PauseKey(nameof(Worker), run.Key, isPaused), CancellationToken.None).AsTask();
         }
     }
 

@@ -4,7 +4,7 @@ using Catga.Jobs.Queues;
 using Catga.Jobs.Tests.Simulation.Applications;
 using Catga.Jobs.Tests.Simulation.Worlds;
 using Catga.Messaging;
-using Catga.Starting;
+using Catga.Startup;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -57,7 +57,7 @@ internal sealed class MemoryDeployment(World world) : Deployment
             await Task.Yield();
         foreach (Replica replica in _database.Replicas)
         {
-            replica.Services.GetRequiredService<WorkMonitor>().Dispose();
+            replica.Services.GetRequiredService<StalledWorkMonitor>().Dispose();
             replica.Services.GetRequiredService<QueueMetrics>().Dispose();
         }
     }
@@ -68,7 +68,7 @@ internal sealed class MemoryDeployment(World world) : Deployment
     {
         IServiceCollection services = new ServiceCollection()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
-            .AddSingleton(new ServiceSetup("UseDatabase"))
+            .AddSingleton(new OneCallServiceRegistration("UseDatabase"))
             .AddSingleton<ReplicaAccessor>()
             .AddSingleton(static provider => provider.GetRequiredService<ReplicaAccessor>().Value.Replica)
             .AddSingleton(static provider => provider.GetRequiredService<ReplicaAccessor>().Value.Database)
@@ -82,7 +82,7 @@ internal sealed class MemoryDeployment(World world) : Deployment
             .AddInProcessMessageBus()
             .AddHostedService<MemoryRelay>()
             .AddWorkshop(release);
-        services.Remove(services.Single(service => service.ImplementationType == typeof(StartCheck)));
+        services.Remove(services.Single(service => service.ImplementationType == typeof(StartupCheckRunner)));
         using ServiceProvider first = services.BuildServiceProvider();
         return services
             .AddSingleton(Options.Create(first.GetRequiredService<IOptions<MessageSerializerOptions>>().Value))

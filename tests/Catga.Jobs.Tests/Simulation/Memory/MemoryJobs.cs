@@ -60,6 +60,6 @@ internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, Comma
     }
 
     internal override ValueTask<IReadOnlyList<T>> ReadAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken) =>
         replica.CallAsync(() => database.Jobs.ReadAsync(query, cancellationToken), cancellationToken);
 }

@@ -53,7 +53,7 @@ internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, Com
 internal sealed class MemoryRelay(Replica replica, MemoryDatabase database, OutboxRelay relay) : BackgroundService
 {
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new WorkRunner(TimeSpan.FromSeconds(1), static (_, _) => { }, replica.Clock, relay.Progress).RunAsync(
+        new RestartingTaskRunner(TimeSpan.FromSeconds(1), static (_, _) => { }, replica.Clock, relay.Progress).RunAsync(
             token => database.RelayLease.TakeAsync(replica, token),
             (permit, token) => relay.RunAsync(permit.Token, token).AsTask(),
             stoppingToken);

@@ -9,7 +9,7 @@ internal sealed class OwnerJobs(OwnerScenario scenario, OwnerNode node) : Ordere
 {
     public override bool IsInTransaction => false;
 
-    public override IHandlerStore? Handlers => null;
+    public override IHandlerDescriptorStore? Handlers => null;
 
     private World World => scenario.World;
 
@@ -22,7 +22,7 @@ internal sealed class OwnerJobs(OwnerScenario scenario, OwnerNode node) : Ordere
     public override void Announce(string queue) => node.Services.GetRequiredService<JobSignals>().Wake(queue);
 
     internal override ValueTask<IReadOnlyList<T>> ReadAsync<T>(
-        Func<IJobEntries, IEnumerable<T>> query, CancellationToken cancellationToken) =>
+        Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken) =>
         CallAsync(() => scenario.Runs.Store.ReadAsync(query, cancellationToken), cancellationToken);
 
     private async ValueTask<T> CallAsync<T>(Func<ValueTask<T>> effect, CancellationToken cancellationToken)

@@ -16,7 +16,7 @@ internal sealed class OwnerNetwork(OwnerScenario scenario, OwnerNode sender) : I
 
     private World World => scenario.World;
 
-    public async Task<ForwardedAnswer> SendAsync(
+    public async Task<ForwardedCommandResponse> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         if (command.Message == Lookup)
@@ -25,24 +25,24 @@ internal sealed class OwnerNetwork(OwnerScenario scenario, OwnerNode sender) : I
             scenario.Tally.Add(OwnerCoverageCounter.QuestionsToWitnesses);
 
         // A request in flight still arrives after its sender has stopped waiting.
-        Task<ForwardedAnswer> exchange = ExchangeAsync(scenario.Alive.FirstOrDefault(node => node.Endpoint == endpoint), command);
+        Task<ForwardedCommandResponse> exchange = ExchangeAsync(scenario.Alive.FirstOrDefault(node => node.Endpoint == endpoint), command);
         await ((Task)exchange).WaitAsync(limit, sender.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return exchange.IsCompleted
             ? await exchange
-            : ForwardedAnswer.Missing(command, $"{endpoint} did not respond in time.", mayHaveRun: true, isLate: true);
+            : ForwardedCommandResponse.Missing(command, $"{endpoint} did not respond in time.", mayHaveRun: true, isLate: true);
     }
 
     private static T Copy<T>(T message, JsonTypeInfo<T> contract) =>
         JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(message, contract), contract)!;
 
-    private static Task<ForwardedAnswer> RunAsync(OwnerNode receiver, ForwardedCommand command)
+    private static Task<ForwardedCommandResponse> RunAsync(OwnerNode receiver, ForwardedCommand command)
     {
         ForwardedCommand received = Copy(command.AsSent(), ForwardingJson.Default.ForwardedCommand);
         using (ExecutionContext.SuppressFlow())
             return Task.Run(() => receiver.Services.GetRequiredService<IncomingCommandDispatcher>().RunAsync(received, CancellationToken.None));
     }
 
-    private async Task<ForwardedAnswer> ExchangeAsync(OwnerNode? receiver, ForwardedCommand command)
+    private async Task<ForwardedCommandResponse> ExchangeAsync(OwnerNode? receiver, ForwardedCommand command)
     {
         if (receiver is null || !sender.IsConnectedTo(receiver))
             return await FailAsync("No connection was made.", mayHaveRun: false);
@@ -50,28 +50,28 @@ internal sealed class OwnerNetwork(OwnerScenario scenario, OwnerNode sender) : I
             return await FailAsync("The request is lost.", mayHaveRun: true);
 
         await receiver.ReachAsync();
-        Task<ForwardedAnswer> running = RunAsync(receiver, command);
+        Task<ForwardedCommandResponse> running = RunAsync(receiver, command);
         if (World.Chance(World.Failures))
             _ = DuplicateAsync(receiver, command, running);
         if (World.Chance(World.Failures))
             return await FailAsync("The connection is closed.", mayHaveRun: true);
 
-        ForwardedAnswer answer = await running;
+        ForwardedCommandResponse answer = await running;
         if (World.Chance(World.Failures) || !sender.IsConnectedTo(receiver))
             return await FailAsync("The answer is lost.", mayHaveRun: true);
 
         await sender.ReachAsync();
-        return Copy(answer, ForwardingJson.Default.ForwardedAnswer);
+        return Copy(answer, ForwardingJson.Default.ForwardedCommandResponse);
 
-        async Task<ForwardedAnswer> FailAsync(string reason, bool mayHaveRun)
+        async Task<ForwardedCommandResponse> FailAsync(string reason, bool mayHaveRun)
         {
             await sender.ReachAsync();
-            return ForwardedAnswer.Missing(command, reason, mayHaveRun, isLate: false);
+            return ForwardedCommandResponse.Missing(command, reason, mayHaveRun, isLate: false);
         }
     }
 
     // The real endpoint rejects every replayed request. Only the "not executed" response relies on that.
-    private async Task DuplicateAsync(OwnerNode receiver, ForwardedCommand command, Task<ForwardedAnswer> original)
+    private async Task DuplicateAsync(OwnerNode receiver, ForwardedCommand command, Task<ForwardedCommandResponse> original)
     {
         await receiver.Clock.PassAsync(World.UpTo(World.Choose(0.01, 5)), CancellationToken.None);
         if (original.IsCompleted && (await original).Outcome == ForwardedOutcome.NotExecuted)

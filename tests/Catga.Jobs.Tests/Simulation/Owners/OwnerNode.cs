@@ -70,7 +70,7 @@ internal sealed class OwnerNode : ClusterNode
     internal void RemoveMeters()
     {
         Services.GetRequiredService<KeyedTaskHost>().Dispose();
-        Services.GetRequiredService<WorkMonitor>().Dispose();
+        Services.GetRequiredService<StalledWorkMonitor>().Dispose();
         Services.GetRequiredService<QueueMetrics>().Dispose();
     }
 

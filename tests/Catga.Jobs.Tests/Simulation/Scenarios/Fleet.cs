@@ -99,7 +99,7 @@ internal sealed class Fleet
             await _deployment.StartAsync(replica);
 
             // A process that cannot record its handlers logs a warning, and tries again.
-            HandlerRegistration handlers = replica.Services.GetServices<IHostedService>().OfType<HandlerRegistration>().Single();
+            HandlerRegistrationService handlers = replica.Services.GetServices<IHostedService>().OfType<HandlerRegistrationService>().Single();
             while (handlers is { IsComplete: false, ExecuteTask: not null })
                 await replica.WaitAsync(TimeSpan.FromMilliseconds(100), CancellationToken.None);
             _world.Note($"{replica} has started with {replica.Release}");

@@ -217,7 +217,7 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
 
     internal static async Task<string> ReadHealthAsync(Replica replica)
     {
-        WorkMonitor monitor = replica.Services.GetRequiredService<WorkMonitor>();
+        StalledWorkMonitor monitor = replica.Services.GetRequiredService<StalledWorkMonitor>();
         return (await monitor.CheckHealthAsync(new() { Registration = new("work", monitor, HealthStatus.Degraded, []) })).Description!;
     }
 

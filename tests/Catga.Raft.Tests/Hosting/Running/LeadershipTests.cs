@@ -137,7 +137,7 @@ public sealed class LeadershipTests
     public void A_lease_renewed_after_its_expiry_was_observed_starts_a_new_leadership_term()
     {
         TimeSpan now = TimeSpan.FromSeconds(1);
-        Subscribers<RaftLeadership?> nobody = new(keepsAll: true, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        SubscriberNotifier<RaftLeadership?> nobody = new(keepsAll: true, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
         LeadershipLease keeper = new(() => now, nobody, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
         keeper.Renew(new Term(3), TimeSpan.FromSeconds(2));
         RaftLeadership first = keeper.Current!;
@@ -156,7 +156,7 @@ public sealed class LeadershipTests
     public void A_lease_expires_during_a_pause_even_if_no_timer_has_fired()
     {
         TimeSpan now = TimeSpan.FromSeconds(1);
-        Subscribers<RaftLeadership?> nobody = new(keepsAll: true, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+        SubscriberNotifier<RaftLeadership?> nobody = new(keepsAll: true, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
         LeadershipLease keeper = new(() => now, nobody, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
         keeper.Renew(new Term(3), TimeSpan.FromSeconds(2));
         RaftLeadership first = keeper.Current!;

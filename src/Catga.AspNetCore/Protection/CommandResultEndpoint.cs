@@ -1,0 +1,53 @@
+using Catga.AspNetCore.Binding;
+using Microsoft.AspNetCore.Authorization;
+
+namespace Catga.AspNetCore.Protection;
+
+/// <summary>A second endpoint in the group of a mapped command, which returns the result of that command.</summary>
+/// <param name="builder">The endpoint.</param>
+/// <param name="read">Reads the stored command, for policies that need it as their resource.</param>
+internal sealed class CommandResultEndpoint(RouteHandlerBuilder builder, Func<HttpContext, Task<object>> read)
+{
+    /// <summary>Rejects the same callers as the command's endpoint.</summary>
+    /// <param name="attributes">The attributes of the command and of its handler.</param>
+    /// <param name="binder">The binder of the command, which can require claims.</param>
+    /// <param name="services">The services of the application.</param>
+    internal void Protect(EndpointAttributeSelector attributes, RequestBinder binder, IServiceProvider services)
+    {
+        builder.Finally(endpoint =>
+        {
+            EndpointRequirements demands = new([.. endpoint.Metadata], services) { HasOwnAuthorization = false };
+            foreach (object item in attributes.For(demands, read).Where(CanControlAccess))
+                endpoint.Metadata.Add(item);
+        });
+        if (binder is MemberBinder members && members.Sources.OfType<UserClaimSource>().Any())
+            builder.AddEndpointFilter((invocation, next) => RequireClaimsAsync(members, invocation, next));
+    }
+
+    // The other attributes of ASP.NET Core describe or limit the command: polling must not use up its rate limit, for
+    // example. An attribute of the application may be checked by a middleware.
+    private static bool CanControlAccess(object item) =>
+        EndpointRequirements.IsAuthorization(item) || item is IAllowAnonymous or IHostMetadata
+        || !IsOfAspNetCore(item.GetType());
+
+    private static bool IsOfAspNetCore(Type? type) => type is not null
+        && (type.Namespace?.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal) == true
+            || IsOfAspNetCore(type.BaseType));
+
+    private static async ValueTask<object?> RequireClaimsAsync(
+        MemberBinder binder, EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    {
+        RequestInput input = new(invocation.HttpContext, binder.Sources, binder.Ambiguous);
+        try
+        {
+            foreach (UserClaimSource claim in binder.Sources.OfType<UserClaimSource>())
+                await claim.ReadAsync(input).ConfigureAwait(false);
+        }
+        catch (BadHttpRequestException refused)
+        {
+            return BadRequestResult.Of(refused);
+        }
+
+        return await next(invocation).ConfigureAwait(false);
+    }
+}

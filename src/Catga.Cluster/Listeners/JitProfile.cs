@@ -1,0 +1,47 @@
+using System.Runtime;
+using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Formation;
+
+namespace Catga.Cluster.Listeners;
+
+/// <summary>
+/// Records which methods the JIT compiles. At the node's next startup, a background thread compiles them in advance.
+/// </summary>
+/// <remarks>
+/// Otherwise, the first clients of the node and the first commands after it is elected would wait for the compiler.
+/// </remarks>
+internal sealed class JitProfile(IRaftHost host, IOptions<RaftClusterConfiguration> cluster)
+    : IHostedLifecycleService
+{
+    // The suffix cannot collide with a node's folder name, which never contains it.
+    private const string Suffix = "%methods";
+
+    private readonly string? _path = cluster.Value.IsAlone ? null : cluster.Value.PersistentStatePath;
+
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        if (_path is not null)
+        {
+            ProfileOptimization.SetProfileRoot(Path.GetFullPath(_path));
+            ProfileOptimization.StartProfile(FolderName.Of(host.Status.Node) + Suffix);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Writes the profile. A node that is killed keeps the previous one.</summary>
+    public Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        if (_path is not null)
+            ProfileOptimization.StartProfile(null);
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,117 @@
+using System.Collections.Concurrent;
+using Catga.Background;
+using Catga.Cluster.Engines;
+using Catga.Cluster.Leadership;
+
+namespace Catga.Cluster.Locks;
+
+/// <summary>Renews overdue locks without the thread pool of this process.</summary>
+/// <remarks>
+/// The usual renewal is a command, which waits while the thread pool of the holder or of the leader is starved, and
+/// while leadership is handed over. A node can call another one from its own thread, but its server needs the pool. So
+/// a holder calls the leader, and a starved leader calls the other nodes to collect their renewals. If the leader is
+/// silent, the holder follows <see cref="IExtendsLocksDuringElection"/>.
+/// </remarks>
+internal sealed class FallbackLockRenewer
+{
+    private readonly IClusterEngine _engine;
+    private readonly LockService _service;
+    private readonly ThreadPoolStarvationMonitor _pool;
+    private readonly BlockingSender _sender;
+    private readonly TimeProvider _clock;
+    private readonly ILogger _logger;
+    private readonly ConcurrentDictionary<string, bool> _called = new(StringComparer.Ordinal);
+    private string? _leader;
+    private Task _watching = Task.CompletedTask;
+
+    public FallbackLockRenewer(
+        IClusterEngine engine,
+        LockService service,
+        NodeLocks locks,
+        ThreadPoolStarvationMonitor pool,
+        BlockingSender sender,
+        TimeProvider clock,
+        ILogger<LockKeeper> logger)
+    {
+        (_engine, _service, Locks, _pool, _sender, _logger) = (engine, service, locks, pool, sender, logger);
+        _clock = clock;
+        pool.Ticked += OnTick;
+    }
+
+    /// <summary>The locks that this node holds.</summary>
+    public NodeLocks Locks { get; }
+
+    private void OnTick()
+    {
+        bool hasOverdue = Locks.HasOverdue;
+        if (_pool.IsStuck || (!hasOverdue && !_pool.IsBusy))
+            return;
+
+        EngineStatus status = _engine.Status;
+        if (_engine.Leadership is not null)
+        {
+            Locks.Extend(_service.Renew(Locks.FindOverdue()));
+            foreach (ClusterMember member in status.Members)
+            {
+                bool hasServer = member.Endpoint != RaftClusterConfiguration.NoEndpoint;
+                if (_pool.IsBusy && hasServer && member.Endpoint != status.Endpoint)
+                    Call(member.Endpoint, Collect);
+            }
+        }
+        else if ((_leader = status.LeaderEndpoint ?? _leader) is { } leader && hasOverdue)
+        {
+            Call(leader, Renew);
+            if (_engine is IExtendsLocksDuringElection watcher && _watching.IsCompleted)
+                _watching = Task.Run(() => WatchAsync(watcher), CancellationToken.None);
+        }
+    }
+
+    private async Task WatchAsync(IExtendsLocksDuringElection watcher)
+    {
+        long askedAt = _clock.GetTimestamp();
+        try
+        {
+            if (await watcher.ConfirmSilenceAsync().ConfigureAwait(false) is { } renewedWithin)
+                Locks.ExtendDuringSilence(askedAt, renewedWithin);
+        }
+        catch (Exception failure)
+        {
+            LockLog.WatchFailed(_logger, failure);
+        }
+    }
+
+    private void Renew(string leader)
+    {
+        if (_sender.Send(leader, Locks.FindOverdue()) is { } answer)
+            Locks.Extend(answer);
+    }
+
+    private void Collect(string node)
+    {
+        if (_sender.Send(node, new CollectRenewals(Answer: null)) is { Locks.Length: > 0 } overdue)
+            _sender.Send(node, new CollectRenewals(_service.Renew(overdue)));
+    }
+
+    // Each call has its own thread, so that an unresponsive node does not delay the others.
+    private void Call(string node, Action<string> call)
+    {
+        if (!_called.TryAdd(node, true))
+            return;
+
+        _ = DedicatedThread.RunAsync("catga locks", () =>
+        {
+            try
+            {
+                call(node);
+            }
+            catch (Exception failure)
+            {
+                LockLog.CallFailed(_logger, failure, node);
+            }
+            finally
+            {
+                _called.TryRemove(node, out _);
+            }
+        });
+    }
+}

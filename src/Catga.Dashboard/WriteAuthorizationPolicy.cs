@@ -1,0 +1,79 @@
+using Catga.Startup;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
+using Microsoft.AspNetCore.Authorization.Policy;
+
+namespace Catga.Dashboard;
+
+/// <summary>A policy for the endpoints that change something. The authorization middleware enforces it.</summary>
+internal sealed class WriteAuthorizationPolicy(string name)
+{
+    private readonly AuthorizeAttribute _attribute = new(name);
+
+    public static bool IsReading(string method) => HttpMethods.IsGet(method) || HttpMethods.IsHead(method);
+
+    /// <summary>Returns whether the page should show its buttons to the user of a request.</summary>
+    public static async Task<bool> AllowsAsync(HttpContext context)
+    {
+        if (context.GetEndpoint()?.Metadata.GetOrderedMetadata<WriteAuthorizationPolicy>() is not { Count: > 0 } all)
+            return true;
+
+        AuthorizationPolicy policy = (await AuthorizationPolicy.CombineAsync(
+            context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>(),
+            all.Select(each => each._attribute)).ConfigureAwait(false))!;
+        IPolicyEvaluator evaluator = context.RequestServices.GetRequiredService<IPolicyEvaluator>();
+        AuthenticateResult user = await evaluator.AuthenticateAsync(policy, context).ConfigureAwait(false);
+        return (await evaluator.AuthorizeAsync(policy, user, context, context).ConfigureAwait(false)).Succeeded;
+    }
+
+    /// <summary>Warns if the actions require only a login, including through an enclosing route group.</summary>
+    public static async Task CheckAsync(IServiceProvider services, ActionEndpoints buttons)
+    {
+        ILogger logger = services.GetRequiredService<ILogger<ChangePolicy>>();
+        WarningFilter warnings = new(services);
+        try
+        {
+            if (await AsksOnlyForLoginAsync(services, buttons).ConfigureAwait(false)
+                && warnings.Allows(WarningCode.DashboardOpenToUsers))
+            {
+                DashboardLog.AnyUserMayChange(logger);
+            }
+        }
+        catch (Exception failure)
+        {
+            if (warnings.Allows(WarningCode.DashboardPolicyNotChecked))
+                DashboardLog.PolicyNotChecked(logger, failure);
+        }
+    }
+
+    private static async Task<bool> AsksOnlyForLoginAsync(IServiceProvider services, ActionEndpoints buttons)
+    {
+        // The provider of the application can be scoped.
+        AsyncServiceScope scope = services.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            if (scope.ServiceProvider.GetService<IAuthorizationPolicyProvider>() is not { } provider
+                || services.GetService<EndpointDataSource>()?.Endpoints.Select(endpoint => endpoint.Metadata)
+                    .FirstOrDefault(each => each.Contains(buttons)) is not { } metadata
+                || !DashboardGuard.HasPolicy(metadata)
+                || metadata.GetMetadata<IAuthorizationRequirementData>() is not null)
+            {
+                return false;
+            }
+
+            AuthorizationPolicy? policy = await AuthorizationPolicy.CombineAsync(
+                provider,
+                metadata.GetOrderedMetadata<IAuthorizeData>(),
+                metadata.GetOrderedMetadata<AuthorizationPolicy>()).ConfigureAwait(false);
+            return policy?.Requirements.All(each => each is DenyAnonymousAuthorizationRequirement) == true;
+        }
+    }
+
+    public void Apply(EndpointBuilder endpoint)
+    {
+        bool onlyReads = endpoint.Metadata.OfType<IHttpMethodMetadata>().LastOrDefault()?.HttpMethods
+            is { Count: > 0 } methods && methods.All(IsReading);
+        endpoint.Metadata.Add(onlyReads ? this : _attribute);
+    }
+}

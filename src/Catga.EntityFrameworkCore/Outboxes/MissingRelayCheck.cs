@@ -1,0 +1,52 @@
+using Catga.Background;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.EntityFrameworkCore.Outboxes;
+
+/// <summary>Warns when this process stores messages and no process publishes them.</summary>
+/// <remarks>A relay claims the oldest message at once. If it is still there after a while, no relay runs.</remarks>
+internal sealed class MissingRelayCheck(
+    ApplicationDatabase database, OutboxPoller poller, TimeProvider clock, ILogger<RelayCheck> logger)
+    : BackgroundService
+{
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
+
+    // A message can be stored before the service runs.
+    private Task _stored = poller.StoredForOthers.Next;
+
+    // The services that need the database already report that it is down.
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new RestartingTaskRunner(GracePeriod, logFailure: static (_, _) => { }, clock).RunAsync(CheckAsync, stoppingToken);
+
+    private async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        while (!poller.RelayStarted.IsCompleted)
+        {
+            await Task.WhenAny(_stored, poller.RelayStarted).WaitAsync(cancellationToken).ConfigureAwait(false);
+            _stored = poller.StoredForOthers.Next;
+            if (await FindOldestAsync(cancellationToken).ConfigureAwait(false) is not { } oldest)
+                continue;
+
+            await Task.Delay(GracePeriod, clock, cancellationToken).ConfigureAwait(false);
+            bool hasNoRelay = await FindOldestAsync(cancellationToken).ConfigureAwait(false) == oldest;
+            if (hasNoRelay && !poller.HasNoRelay)
+                DatabaseOutboxLog.HasNoRelay(logger);
+            poller.HasNoRelay = hasNoRelay;
+        }
+
+        poller.HasNoRelay = false;
+    }
+
+    private async Task<long?> FindOldestAsync(CancellationToken cancellationToken) => poller.RelayStarted.IsCompleted
+        ? null
+        : await database.RunAsync(
+            static (context, token) => context.Set<OutboxRow>()
+                .Where(row => row.State == OutboxState.Ready && !row.IsClaimed)
+                .OrderBy(row => row.Position)
+                .Select(row => (long?)row.Position)
+                .FirstOrDefaultAsync(token),
+            cancellationToken).ConfigureAwait(false);
+}

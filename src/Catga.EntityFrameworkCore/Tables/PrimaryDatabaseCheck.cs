@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Dialects;
+using Catga.Startup;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.EntityFrameworkCore.Tables;
+
+/// <summary>Checks whether a handler uses the tables that the relay and the jobs of this process read.</summary>
+/// <remarks>
+/// An application can give each tenant a database or a schema. Different connection strings can also lead to the same
+/// tables, so a temporary probe row is used to compare them.
+/// </remarks>
+internal sealed class PrimaryDatabaseCheck(
+    ApplicationDatabase database,
+    IEnumerable<ProcessRole> parts,
+    IOptions<EntityFrameworkOptions> options,
+    DatabaseDefaults defaults,
+    IServiceProvider services,
+    ILogger<ServedDatabase> logger)
+{
+    // The cache is bounded, because a rotating password produces ever new connection strings.
+    private const int MaxCacheEntries = 10_000;
+
+    private readonly ConcurrentDictionary<(string?, IModel), bool> _known = new();
+    private readonly bool _hasJobs = parts.Any(part => part.Kind == ProcessRoleKind.Jobs);
+    private volatile bool _hasWarned;
+
+    /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
+    internal bool HasRelay { get; } = parts.Any(part => part.Kind == ProcessRoleKind.Relay);
+
+    private bool Refuses => defaults.NeedsOwnDatabase && !options.Value.TenantsHaveWorkers;
+
+    /// <summary>Whether a context uses different tables than the background work does.</summary>
+    internal async ValueTask<bool> IsOtherDatabaseAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        if (!HasRelay && !_hasJobs)
+            return false;
+
+        // A test without a host has no check at startup. With the individual calls, it may ignore transactions.
+        if (context.WhyUnusable() is { } reason)
+            return defaults.NeedsOwnDatabase ? throw new InvalidOperationException(reason) : false;
+
+        (string?, IModel) place = LocationOf(context);
+        if (_known.TryGetValue(place, out bool isElsewhere))
+            return isElsewhere;
+
+        // The application can find its tenant in an ambient value, such as the HTTP request. The relay has none.
+        Task<bool> comparing;
+        using (ExecutionContext.SuppressFlow())
+        {
+            comparing = Task.Run(
+                () => database.RunAsync(
+                    async (own, token) =>
+                        LocationOf(own) != place && !await SharesTablesAsync(context, own, token).ConfigureAwait(false),
+                    cancellationToken),
+                cancellationToken);
+        }
+
+        try
+        {
+            isElsewhere = await comparing.ConfigureAwait(false);
+        }
+        catch (Exception) when (!Refuses && !cancellationToken.IsCancellationRequested)
+        {
+            // The commands of a tenant must not depend on a database that they do not use.
+            return true;
+        }
+
+        if (_known.Count >= MaxCacheEntries)
+            _known.Clear();
+
+        return _known[place] = isElsewhere;
+    }
+
+    /// <summary>Throws an exception, or warns, if this process would never read what the caller stores.</summary>
+    /// <param name="isElsewhere">What the running transaction has found; null if there is none.</param>
+    /// <param name="what">What the caller wants to store.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    internal async ValueTask RequireAsync(bool? isElsewhere, string what, CancellationToken cancellationToken)
+    {
+        if (options.Value.TenantsHaveWorkers || _hasWarned || !(isElsewhere ?? await database.RunAsync(
+            (context, token) => IsOtherDatabaseAsync(context, token).AsTask(), cancellationToken)
+            .ConfigureAwait(false)))
+        {
+            return;
+        }
+
+        const string Remedy = "Keep the Catga tables in one place for all tenants, or run processes for each tenant "
+            + "and set Catga:Database:TenantsHaveWorkers to true.";
+        string problem = $"This request's {database.ContextType.Name} uses a different database or schema than a "
+            + "context outside a request, and Catga reads only the latter.";
+        if (Refuses)
+        {
+            throw new InvalidOperationException(WarningFilter.Format(
+                WarningCode.TenantDatabase,
+                $"{problem} Nothing was saved, because {what} would never be processed. {Remedy}"));
+        }
+
+        new WarningFilter(services).Warn(
+            logger, WarningCode.TenantDatabase, $"{problem} As a result, {what} wait for another process. {Remedy}");
+        _hasWarned = true;
+    }
+
+    private static (string?, IModel) LocationOf(DbContext context) =>
+        (context.Database.GetConnectionString(), context.Model);
+
+    // The result is cached, so an error from a database that is merely busy must not count as "different".
+    private static async Task<bool> SharesTablesAsync(
+        DbContext reader, DbContext writer, CancellationToken cancellationToken)
+    {
+        string probe = $"{FenceName.Probe}{Guid.NewGuid():N}";
+        await writer.TryInsertAsync(new FenceRow { Resource = probe, Token = 0 }, cancellationToken)
+            .ConfigureAwait(false);
+        try
+        {
+            return await FenceTable.FindAsync(reader, probe, cancellationToken).ConfigureAwait(false) is not null;
+        }
+        catch (DbException failure) when (reader.Dialect().Classify(failure) == DatabaseError.MissingTable)
+        {
+            // The database of a tenant need not have the tables of Catga, as long as nothing is stored in them.
+            return false;
+        }
+        finally
+        {
+            await writer.Set<FenceRow>().Where(row => row.Resource == probe)
+                .ExecuteDeleteAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using System.Transactions;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Finds the transactions that the application has begun, and learns when they end.</summary>
+internal sealed class CallerTransactionTracker(CurrentTransaction current, ApplicationDatabase database)
+{
+    private readonly ConditionalWeakTable<DbContext, PendingWakeUps> _waiting = [];
+    private readonly ConcurrentDictionary<Guid, Action> _afterRollback = new();
+
+    internal static bool ExistsIn(DbContext context) =>
+        context.Database.CurrentTransaction is not null || Transaction.Current is not null;
+
+    /// <summary>Finds the context of a scope that has such a transaction; null if there is none.</summary>
+    internal DbContext? Find(IServiceProvider scope)
+    {
+        try
+        {
+            return current.Transaction is not null
+                ? null
+                : scope.GetRequiredService<ScopeContexts>().All.FirstOrDefault(each =>
+                    database.ContextType.IsInstanceOfType(each) && ScopeContexts.IsAlive(each) && ExistsIn(each));
+        }
+        catch (ObjectDisposedException)
+        {
+            // A task can keep using the scheduler after its request scope is disposed.
+            return null;
+        }
+    }
+
+    /// <summary>Lets the stores use the transaction of a scope during one call.</summary>
+    internal async ValueTask<T> JoinAsync<T>(
+        IServiceProvider scope, Func<ValueTask<T>> call, CancellationToken cancellationToken)
+    {
+        if (Find(scope) is not { } context)
+            return await call().ConfigureAwait(false);
+
+        TransactionServices parts = scope.GetRequiredService<TransactionServices>();
+        UnitOfWork joined = new(new EnlistedBoundary(context, outer: null), parts, scope, context.GetType())
+        {
+            UsesOtherDatabase =
+                await parts.Served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
+        };
+        joined.Attach();
+        current.Enter(joined);
+        try
+        {
+            return await call().ConfigureAwait(false);
+        }
+        finally
+        {
+            await joined.DisposeAsync().ConfigureAwait(false);
+            joined.NotifyEnded(isCommitted: false);
+        }
+    }
+
+    /// <summary>Wakes the relay or the workers when they can see the rows of the context's transaction.</summary>
+    internal void AfterEnd(DbContext context, IServiceProvider scope, Action wake)
+    {
+        if (Transaction.Current is { } ambient)
+        {
+            ambient.TransactionCompleted += (_, _) => wake();
+            return;
+        }
+
+        PendingWakeUps pending = scope.GetRequiredService<PendingWakeUps>();
+        pending.Wake += wake;
+        _waiting.AddOrUpdate(context, pending);
+    }
+
+    /// <summary>Calls a function if the transaction that a context has begun ends without a commit.</summary>
+    internal void AfterRollback(DbContext context, IServiceProvider scope, Action call)
+    {
+        // No interceptor learns of a transaction that is only disposed.
+        if (context.Database.CurrentTransaction?.TransactionId is { } id && _afterRollback.TryAdd(id, call))
+            AfterEnd(context, scope, () => RecordRollback(id));
+    }
+
+    internal void RecordRollback(Guid transaction)
+    {
+        if (_afterRollback.TryRemove(transaction, out Action? call))
+            call();
+    }
+
+    internal void RecordCommit(DbContext? context, Guid transaction)
+    {
+        _afterRollback.TryRemove(transaction, out _);
+        if (context is not null && _waiting.TryGetValue(context, out PendingWakeUps? pending))
+            pending.Dispose();
+    }
+}
+
+/// <summary>Sends wake-ups when the scope ends at the latest, because a commit can bypass the interceptors.</summary>
+internal sealed class PendingWakeUps : IDisposable
+{
+    internal Action? Wake { get; set; }
+
+    public void Dispose()
+    {
+        (Action? wake, Wake) = (Wake, null);
+        wake?.Invoke();
+    }
+}

@@ -1,0 +1,132 @@
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Dialects;
+using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Keeps the statements of a handler inside its transaction, and records where it has changed rows.</summary>
+internal sealed class StatementEnlistmentInterceptor(CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy rules)
+    : DbCommandInterceptor, ISaveChangesInterceptor
+{
+    // This blocks only if a handler uses a context that its constructors do not show.
+    public override InterceptionResult<DbCommand> CommandCreating(
+        CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
+    {
+        RequireAsync(eventData, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public override DbCommand CommandInitialized(CommandEndEventData eventData, DbCommand result)
+    {
+        NonBlockingBulkChanges.AddHint(result, eventData);
+        return result;
+    }
+
+    public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
+    {
+        RequireAsync(eventData, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+    {
+        await RequireAsync(eventData, cancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
+    {
+        // The provider for SQL Server tells no interceptor that the savepoint of a save has ended.
+        if (result > 0 && Find(eventData) is { Messages.Savepoints: > 0 } own
+            && eventData.Context is { } context && context.Dialect() is SqlServerDialect
+            && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })
+        {
+            own.Messages.Savepoints--;
+        }
+
+        if (result == 0)
+            Find(eventData)?.Nested.RecordEmptySave();
+        return RecordRows(eventData, result);
+    }
+
+    public ValueTask<int> SavedChangesAsync(
+        SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default) =>
+        new(SavedChanges(eventData, result));
+
+    public override int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result) =>
+        RecordRows(eventData, result);
+
+    public override ValueTask<int> NonQueryExecutedAsync(
+        DbCommand command,
+        CommandExecutedEventData eventData,
+        int result,
+        CancellationToken cancellationToken = default) => new(RecordRows(eventData, result));
+
+    // A query can change rows too, with RETURNING.
+    public override InterceptionResult DataReaderDisposing(
+        DbCommand command, DataReaderDisposingEventData eventData, InterceptionResult result)
+    {
+        if (Find(eventData) is not null)
+            RecordRows(eventData, eventData.RecordsAffected);
+        return result;
+    }
+
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData)
+    {
+        if (Find(eventData) is not { } own)
+            return;
+
+        own.RecordError(eventData.Exception);
+        if (eventData.Exception is NotSupportedException or InvalidCastException
+            && own.Others.Contains(eventData.Context))
+        {
+            ContextLog.LacksMapping(rules.Warnings, eventData.Context!.GetType().Name, own.Context.GetType().Name);
+        }
+    }
+
+    public override Task CommandFailedAsync(
+        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        CommandFailed(command, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void SaveChangesFailed(DbContextErrorEventData eventData) =>
+        Find(eventData)?.RecordError(eventData.Exception);
+
+    public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        SaveChangesFailed(eventData);
+        return Task.CompletedTask;
+    }
+
+    private UnitOfWork? Find(DbContextEventData source) =>
+        current.Transaction is { } own && own.Contains(source.Context) ? own : null;
+
+    private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken) =>
+        Find(source)?.RequireAsync(cancellationToken) ?? Task.CompletedTask;
+
+    private int RecordRows(DbContextEventData source, int rows)
+    {
+        if (rows <= 0 || current.Transaction is not { State: not UnitOfWorkState.Committing } own
+            || source.Context is not { } context)
+        {
+            return rows;
+        }
+
+        if (own.Contains(context) || own.Others.IsJoinedByHand(context))
+        {
+            own.RecordWrite();
+        }
+        else if (!database.IsRunningOwnWork)
+        {
+            own.RecordWriteOutside(context.GetType());
+            ContextLog.SavesOutside(rules.Warnings, own.Request.Name, context.GetType().Name);
+        }
+
+        return rows;
+    }
+}

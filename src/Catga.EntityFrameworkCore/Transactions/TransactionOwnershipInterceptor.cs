@@ -1,0 +1,113 @@
+using System.Data.Common;
+using Catga.EntityFrameworkCore.Contexts;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Prevents a handler from ending its enclosing transaction, and tracks its savepoints.</summary>
+internal sealed class TransactionOwnershipInterceptor(
+    CurrentTransaction current,
+    CallerTransactionTracker callers,
+    AfterCommitActionRunner actions,
+    LostChangesPolicy rules,
+    CommitFenceInterceptor fences) : DbTransactionInterceptor
+{
+    public override InterceptionResult TransactionCommitting(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+    {
+        if (Find(eventData) is null)
+            return fences.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
+        if (Find(eventData) is not { State: not UnitOfWorkState.Committing } own)
+            return result;
+
+        throw own.Doom(new InvalidOperationException(
+            $"The {own.Request.Name} handler has tried to commit the transaction that Catga manages, so nothing is "
+            + "saved. Make your unit of work save without committing when it does not own the transaction, or add "
+            + "[NotTransactional] to the handler and remove any [Transactional]."));
+    }
+
+    public override ValueTask<InterceptionResult> TransactionCommittingAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default) =>
+        Find(eventData) is { State: UnitOfWorkState.Committing, Batch: { } batch }
+            ? batch.CommitAsync(transaction, cancellationToken)
+            : Find(eventData) is null ? fences.RequireAsync(eventData.Context, transaction, result)
+            : new(TransactionCommitting(transaction, eventData, result));
+
+    public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
+        TransactionCommittedAsync(transaction, eventData).GetAwaiter().GetResult();
+
+    public override async Task TransactionCommittedAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        callers.RecordCommit(eventData.Context, eventData.TransactionId);
+        await fences.ResetSessionAsync(eventData.Context).ConfigureAwait(false);
+        await actions.RunWaitingAsync(eventData.Context).ConfigureAwait(false);
+    }
+
+    public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)
+    {
+        callers.RecordRollback(eventData.TransactionId);
+        if (Find(eventData) is { } own)
+        {
+            own.Doom(new InvalidOperationException(
+                $"The {own.Request.Name} handler rolled back its transaction and then continued, so nothing is saved. "
+                + "Return an error instead, or roll back to a savepoint."));
+        }
+    }
+
+    public override Task TransactionRolledBackAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionRolledBack(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public override InterceptionResult CreatingSavepoint(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
+        CreatingSavepointAsync(transaction, eventData, result).AsTask().GetAwaiter().GetResult();
+
+    public override async ValueTask<InterceptionResult> CreatingSavepointAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default)
+    {
+        if (Find(eventData) is { } own)
+        {
+            await own.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
+            own.Messages.Savepoints++;
+        }
+
+        return result;
+    }
+
+    public override void ReleasedSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
+        Find(eventData)?.Messages.Savepoints -= 1;
+
+    public override Task ReleasedSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        ReleasedSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        Find(eventData)?.Others.Saves.Forget();
+        if (Find(eventData) is { } own && own.Messages.MayLoseSome && rules.DiscardsAtSavepoint(own.Request))
+            own.Messages.RollBack();
+    }
+
+    public override Task RolledBackToSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        RolledBackToSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    private UnitOfWork? Find(DbContextEventData source) =>
+        current.Transaction is { Boundary.HasBegun: true } own && own.Contains(source.Context) ? own : null;
+}

@@ -1,0 +1,46 @@
+namespace Catga.FromMediatR.Conversion;
+
+/// <summary>Writes a behavior that only awaits the rest of the pipeline.</summary>
+/// <remarks>
+/// MediatR's async behaviors for processors wrap every request, even one without a processor. They keep the AsyncLocal
+/// values of a handler that is not async from reaching the caller, and put its exceptions into the task.
+/// </remarks>
+internal static class AsyncBoundaryBehaviorWriter
+{
+    // HandlerList omits the behavior with this name.
+    internal const string Name = "MediatRAsyncBoundary";
+
+    private static readonly string[] Lines =
+    [
+        "// Keeps AsyncLocal values that a handler sets from reaching the caller, as MediatR's processor step did.",
+        $"private sealed class {Name}<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>",
+        "{",
+        "\tpublic async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(",
+        "\t\tTRequest request, TNext next, CancellationToken cancellationToken)",
+        "\t\twhere TNext : struct, INext<TRequest, TResponse> =>",
+        "\t\tawait next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);",
+        "}",
+    ];
+
+    /// <summary>Declares the behavior in the class of a call, or after the top-level statements.</summary>
+    internal static void Declare(FileConversion move, InvocationExpressionSyntax call)
+    {
+        TypeDeclarationSyntax? owner = call.Ancestors().OfType<TypeDeclarationSyntax>()
+            .LastOrDefault(type => type is { Arity: 0, CloseBraceToken.RawKind: > 0 });
+        if (!move.BoundaryOwners.Add(owner))
+            return;
+
+        move.Named("System.Threading", "CancellationToken", call);
+        move.Named("System.Threading.Tasks", "ValueTask", call);
+        if (owner is null)
+        {
+            string code = string.Join(move.NewLine, Lines).Replace("private ", "file ").Replace("\t", "    ");
+            move.Edits.Before(move.Text.Length, move.NewLine + code + move.NewLine);
+        }
+        else
+        {
+            int end = owner.CloseBraceToken.GetPreviousToken().FullSpan.End;
+            move.Edits.Before(end, move.Indent(owner.SpanStart, Lines) + move.NewLine);
+        }
+    }
+}

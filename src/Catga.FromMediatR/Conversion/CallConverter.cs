@@ -1,0 +1,158 @@
+namespace Catga.FromMediatR.Conversion;
+
+/// <summary>Converts the calls of the mediator and of handlers. Each one still returns a task.</summary>
+internal static class CallConverter
+{
+    internal static string NewNameOf(IMethodSymbol method) => method.Name switch
+    {
+        "Send" => "SendAsync",
+        "Publish" => "PublishAsync",
+        "CreateStream" => "StreamAsync",
+        _ => "HandleAsync",
+    };
+
+    internal static void Convert(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    {
+        SeparatedSyntaxList<ArgumentSyntax> arguments = call.ArgumentList.Arguments;
+        if (method.ContainingType.IsNext())
+        {
+            // The Func that replaces the delegate has no optional parameter.
+            if (method.Parameters.Length > arguments.Count && !move.Done.Contains(call.Expression))
+                move.Edits.Before(call.ArgumentList.CloseParenToken.SpanStart, "default");
+            return;
+        }
+
+        HandlerKind kind = MediatRSymbols.KindOf(method);
+        bool isOfMediator = method.ContainingType.IsOfMediatR() && method.Name is "Send" or "Publish" or "CreateStream";
+        if ((kind == HandlerKind.None && !isOfMediator) || call.NameOf() is not { } name)
+            return;
+
+        if (method.Name != "Publish" && isOfMediator && !method.IsGenericMethod)
+        {
+            move.Renamed.Add(name);
+            move.Flag(name, $"Cast the request to its interface, and call {NewNameOf(method)}.");
+            return;
+        }
+
+        if (IsInExpressionTree(move, call) && MockConverter.FindSetup(move, call) is null)
+        {
+            // The call stays as it is, so that the build fails until the user has changed it.
+            move.Renamed.Add(name);
+            move.Flag(name, "This call is in an expression tree, which a library such as Hangfire reads instead of "
+                + $"running it. Call {NewNameOf(method)} in your own method, and call that method here.");
+            return;
+        }
+
+        bool isEvent = method.Name == "Publish" || kind == HandlerKind.Notification;
+        ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
+        move.Edits.Replace(response is null && !isEvent ? name.Span : name.Identifier.Span, NewNameOf(method));
+        move.Renamed.Add(name);
+        if (!MockConverter.TryConvert(move, call, response, isEvent) && method.ReturnType.Name == "Task")
+            KeepTask(move, call, response, isEvent);
+        if (method.Name == "Publish" && !method.IsGenericMethod)
+            CastEvent(move, call, arguments[0].Expression);
+        if (kind is HandlerKind.Behavior or HandlerKind.StreamBehavior)
+            ConvertNext(move, call, method);
+    }
+
+    /// <summary>Flags the calls that compile after the conversion, but can behave differently.</summary>
+    internal static void Check(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    {
+        if (method is { Name: "GetMethod" or "InvokeMember", ContainingType.Name: "Type" }
+            && move.Model.GetConstantValue(call.ArgumentList.Arguments[0].Expression).Value
+                is "Handle" or "Send" or "Publish")
+        {
+            move.Flag(call, "If this method belongs to a handler or the mediator, its name and return type change.");
+        }
+
+        if (method.Is("CreateStream") && method.IsGenericMethod && call.Parent is not CommonForEachStatementSyntax
+            && MockConverter.FindSetup(move, call) is null)
+        {
+            move.Flag(call, "StreamAsync calls the handler immediately, with this token. MediatR called it at each "
+                + "enumeration, with the enumerator's token too. Check how this stream is enumerated.");
+        }
+
+        if (method.Is("Send") && !IsAwaited(call)
+            && call.Parent is not (ReturnStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax)
+            && call.ArgumentList.Arguments is [var request, ..] && MockConverter.FindSetup(move, call) is null
+            && move.Model.GetTypeInfo(request.Expression).Type is { } type
+            && move.Project.Solution.HandlersOf(type).Any(handler => ForwardsTask(move, handler, type)))
+        {
+            move.Flag(call, "This is no longer the task that the handler returned. It has only its first exception, "
+                + "and an OperationCanceledException makes it Canceled instead of Faulted. Check code that reads "
+                + "Exception or Status, or catches AggregateException.");
+        }
+    }
+
+    private static bool IsAwaited(InvocationExpressionSyntax call) =>
+        (call.NextCall()?.NameOf()?.ToString() == "ConfigureAwait" ? call.NextCall()! : call).Parent
+            is AwaitExpressionSyntax;
+
+    private static bool ForwardsTask(FileConversion move, INamedTypeSymbol handler, ITypeSymbol request) => (
+        from contract in MediatRSymbols.ContractsOf(handler)
+        where MediatRSymbols.KindOf(contract) == HandlerKind.Request && contract.TypeArguments[0].Name == request.Name
+        let handle = handler.FindImplementationForInterfaceMember(contract.GetMembers("Handle")[0]) as IMethodSymbol
+        where handle is { IsAsync: false }
+        from source in handle.DeclaringSyntaxReferences
+        let declaration = source.GetSyntax() as MethodDeclarationSyntax
+        let model = move.Project.Solution.FindOperation(declaration)?.SemanticModel
+        where model is not null
+        select new ReturnConverter(new(model, move.Project), declaration, handle, HandlerKind.Request, next: null))
+        .Any(returns => returns.ForwardsTask);
+
+    private static bool IsInExpressionTree(FileConversion move, SyntaxNode call) => call.Ancestors().Any(each =>
+        each is LambdaExpressionSyntax or QueryExpressionSyntax
+        && move.Model.GetTypeInfo(each).ConvertedType?.Name
+            is "Expression" or "LambdaExpression" or "IQueryable" or "IOrderedQueryable");
+
+    private static void KeepTask(
+        FileConversion move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
+    {
+        move.Edits.After(call.Span.End, isEvent
+            ? IsAwaited(call) ? "" : ".AsTask()"
+            : move.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
+    }
+
+    private static void CastEvent(FileConversion move, InvocationExpressionSyntax call, ExpressionSyntax notification)
+    {
+        ITypeSymbol? type = move.Model.GetTypeInfo((notification as CastExpressionSyntax)?.Expression ?? notification)
+            .Type;
+        if (MockConverter.FindSetup(move, call) is null && !type.Is("INotification")
+            && type?.AllInterfaces.Any(each => each.Is("INotification")) != true)
+        {
+            move.Flag(call, "If this object is not a notification, the cast throws InvalidCastException. MediatR "
+                + "threw ArgumentException. Check your catch blocks.");
+        }
+
+        bool isTight = ResponseExpressionConverter.IsPrimary(notification);
+        move.Edits.Wrap(notification, move.OfCatga("(INotification)") + (isTight ? "" : "("), isTight ? "" : ")");
+    }
+
+    // A test calls a behavior with a delegate in place of the handler.
+    private static void ConvertNext(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    {
+        if (call.ArgumentList.Arguments is not [_, { NameColon: null, Expression: var next }, { NameColon: null }]
+            || !method.Parameters[1].Type.Is("RequestHandlerDelegate"))
+        {
+            move.Flag(call, "Pass the request, a DelegateNext and the token to this behavior.");
+            return;
+        }
+
+        if (move.SymbolOf(next) is IParameterSymbol { ContainingSymbol: IMethodSymbol caller }
+            && MediatRSymbols.KindOf(caller) == HandlerKind.Behavior)
+        {
+            move.Flag(call, "Pass next to this behavior unchanged.");
+            return;
+        }
+
+        string response = move.Display(MediatRSymbols.ResponseOf(method)!, call);
+        (string open, string close) = next is SimpleNameSyntax or MemberAccessExpressionSyntax
+            ? ("", "")
+            : ($"new {RemainingTypeNameConverter.FuncOf(move, call)}Task<{response}>>(", ")");
+        move.Edits.Wrap(
+            next,
+            $"new DelegateNext<{move.Display(method.Parameters[0].Type, call)}, {response}>(async (_, token) => "
+                + $"CatgaResult.Success(await {open}",
+            $"{close}({(move.Project.NextTakesToken ? "token" : "")})))");
+    }
+}

@@ -1,0 +1,59 @@
+namespace Catga.FromMediatR.Conversion;
+
+/// <summary>Finds what a method returns, and adds code to the end of its body.</summary>
+internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax declaration)
+{
+    internal ReturnStatementSyntax[] Statements { get; } =
+    [
+        .. declaration.Body?
+            .DescendantNodes(node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax))
+            .OfType<ReturnStatementSyntax>() ?? [],
+    ];
+
+    internal ExpressionSyntax[] Returned =>
+    [
+        .. Statements.Select(statement => statement.Expression).Append(declaration.ExpressionBody?.Expression)
+            .OfType<ExpressionSyntax>(),
+    ];
+
+    /// <summary>The returned expressions, with each conditional expression split into its branches.</summary>
+    internal ExpressionSyntax[] Choices => [.. Returned.SelectMany(ChoicesOf)];
+
+    internal bool Assigns(IParameterSymbol parameter) =>
+        move.Model.AnalyzeDataFlow(declaration.Body ?? (SyntaxNode)declaration.ExpressionBody!.Expression)?
+            .WrittenInside.Contains(parameter, SymbolEqualityComparer.Default) == true;
+
+    /// <summary>Returns a name for a local function that hides nothing that the method uses.</summary>
+    internal string FindFreeName(string name) =>
+        declaration.DescendantTokens().Any(token => token.ValueText == name) ? FindFreeName($"Local{name}") : name;
+
+    /// <summary>Adds lines, in which a tab is one level of indentation. An expression body becomes a block.</summary>
+    /// <param name="isReturned">Whether that block returns the expression.</param>
+    /// <param name="lines">The new lines.</param>
+    internal void Append(bool isReturned, params string[] lines)
+    {
+        string code = move.Indent(declaration.SpanStart, lines);
+        if (declaration.ExpressionBody is not { } arrow)
+        {
+            SyntaxToken last = declaration.Body!.CloseBraceToken.GetPreviousToken();
+            int end = last.TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
+                ? move.Text.Lines.GetLineFromPosition(last.Span.End).End
+                : last.Span.End;
+            bool needsGap = last.IsKind(SyntaxKind.CloseBraceToken) && lines[0].Length > 0;
+            move.Edits.Before(end, (needsGap ? move.NewLine : "") + code);
+            return;
+        }
+
+        (string outer, string inner) = (move.Break(declaration.SpanStart), move.Break(declaration.SpanStart, 1));
+        var gap = TextSpan.FromBounds(declaration.ParameterList.Span.End, arrow.Expression.SpanStart);
+        bool hasComment = move.Text.ToString(gap).Trim() != "=>";
+        move.Edits.Replace(hasComment ? arrow.ArrowToken.Span : gap, hasComment ? "{" : $"{outer}{{{inner}");
+        move.Edits.Before(arrow.Expression.SpanStart, isReturned ? "return " : "");
+        move.Edits.After(declaration.Span.End, $"{code}{outer}}}");
+    }
+
+    private static IEnumerable<ExpressionSyntax> ChoicesOf(ExpressionSyntax value) =>
+        value is ConditionalExpressionSyntax choice
+            ? ChoicesOf(choice.WhenTrue).Concat(ChoicesOf(choice.WhenFalse))
+            : [value];
+}

@@ -1,0 +1,165 @@
+namespace Catga.FromMediatR.Conversion;
+
+/// <summary>Converts the names of MediatR that no other conversion has dealt with.</summary>
+internal static class RemainingTypeNameConverter
+{
+    private static readonly HashSet<string> Shared = new(StringComparer.Ordinal)
+    {
+        "IMediator", "ISender", "IPublisher", "IRequest", "IRequestHandler", "INotification", "INotificationHandler",
+        "IStreamRequest", "IStreamRequestHandler", "IPipelineBehavior", "IStreamPipelineBehavior", "Unit",
+    };
+
+    internal static void Convert(FileConversion move, SimpleNameSyntax name)
+    {
+        if (name.IsVar || move.Renamed.Contains(name)
+            || name.FirstAncestorOrSelf<UsingDirectiveSyntax>() is { Alias: null })
+            return;
+
+        SymbolInfo found = move.Model.GetSymbolInfo(name);
+        switch (found.Symbol ?? found.CandidateSymbols.FirstOrDefault())
+        {
+            case INamedTypeSymbol type when type.IsOfMediatR() && type.Name == name.Identifier.ValueText:
+                ConvertType(move, name, type);
+                break;
+            case { IsStatic: true, Name: "Task" } task when task.ContainingType.Is("Unit"):
+                move.Edits.Replace(name.Parent!.Span, $"Task.FromResult({move.Unit(name)}.Value)");
+                break;
+            case IMethodSymbol method when MediatRSymbols.KindOf(method) != HandlerKind.None
+                || method.ContainingType.Is("ISender") || method.ContainingType.Is("IPublisher"):
+                ConvertMethod(move, name, CallConverter.NewNameOf(method));
+                break;
+            case null when name is
+            {
+                Identifier.Text: "Handle" or "Send" or "Publish" or "CreateStream",
+                Parent: MemberAccessExpressionSyntax access,
+            } && move.Model.GetTypeInfo(access.Expression).Type is IDynamicTypeSymbol:
+                move.Flag(name, "If this dynamic call reaches a handler or the mediator, use a typed call instead.");
+                break;
+        }
+    }
+
+    /// <summary>Flags code that <c>#if</c> excludes, because the compiler has no symbols for it.</summary>
+    internal static void CheckExcludedCode(FileConversion move, DirectiveTriviaSyntax branch)
+    {
+        int end = branch.GetRelatedDirectives().Find(each => each.SpanStart > branch.SpanStart)?.SpanStart
+            ?? move.Text.Length;
+        if (SyntaxFactory.ParseTokens(move.Text.ToString(TextSpan.FromBounds(branch.Span.End, end))).Any(token =>
+            Shared.Contains(token.Text) || token.Text is "MediatR" or "AddMediatR" or "Send" or "Publish"))
+        {
+            move.Flag(branch, "The converter skipped this conditional code. If it uses MediatR, convert it manually.");
+        }
+    }
+
+    internal static string AdviceForContainer(INamedTypeSymbol type) => type.Name switch
+    {
+        "IMediator" or "ISender" or "IPublisher" =>
+            "In Catga, ISender and IPublisher do not forward to IMediator. Replace each interface that you use, "
+                + "after AddCatga().",
+        "INotificationHandler" =>
+            "Catga does not register handlers under this interface in the container. Use AddNotificationHandler or "
+                + "RemoveNotificationHandler. Each handler runs once per notification.",
+        _ => "Catga does not register this interface in the container. Use AddPipelineBehavior for a behavior or a "
+            + "decorator, and AddRequestHandler for a handler.",
+    };
+
+    /// <summary>The delegate of a behavior, as a test declares it.</summary>
+    internal static string FuncOf(FileConversion move, SyntaxNode place) => $"{move.Named("System", "Func", place)}<"
+        + (move.Project.NextTakesToken ? $"{move.Named("System.Threading", "CancellationToken", place)}, " : "");
+
+    private static bool IsInNameOf(SyntaxNode name) =>
+        name.FirstAncestorOrSelf<InvocationExpressionSyntax>()?.Expression.ToString() == "nameof";
+
+    private static void ConvertMethod(FileConversion move, SimpleNameSyntax name, string newName)
+    {
+        if (name.IsPartOfStructuredTrivia() || IsInNameOf(name))
+            move.Edits.Replace(name.Identifier.Span, newName);
+        else
+            move.Flag(name, $"Call {newName} here, with arguments that are not dynamic.");
+
+        if (IsInNameOf(name))
+            move.Flag(name, $"This name is now {newName}. Write \"{name.Identifier.Text}\" if you need the old one.");
+    }
+
+    // Declarations mean the same in both libraries. Other uses can reach the container or reflection.
+    private static void CheckUse(FileConversion move, SimpleNameSyntax name, INamedTypeSymbol type)
+    {
+        SyntaxNode use = name.Ancestors().First(each => each is not (NameSyntax or NullableTypeSyntax));
+        if (MediatRSymbols.KindOf(type) != HandlerKind.None)
+        {
+            if (name.IsPartOfStructuredTrivia() || IsInNameOf(name) || use is BaseTypeSyntax or TypeConstraintSyntax
+                or ExplicitInterfaceSpecifierSyntax or VariableDeclarationSyntax or CastExpressionSyntax)
+            {
+                return;
+            }
+
+            bool isResolved = name.FirstAncestorOrSelf<ParameterSyntax>() is not null || name.Ancestors()
+                .OfType<GenericNameSyntax>().Any(call => call.Identifier.Text is "GetService" or "GetRequiredService");
+            if (name.FirstAncestorOrSelf<VariableDeclarationSyntax>()?.Type.Span.Contains(name.Span) != true)
+            {
+                move.Flag(name, isResolved
+                    ? "Catga registers a handler or behavior only under its class. Resolve that class instead."
+                    : AdviceForContainer(type));
+            }
+        }
+        else if (type.IsMediator() && use is TypeOfExpressionSyntax)
+        {
+            move.Flag(name, AdviceForContainer(type));
+        }
+        else if (type.Name is "IMediator" or "ISender")
+        {
+            MockConverter.CheckCreation(move, name);
+        }
+        else if (type.MetadataName == "IRequest`1"
+            && use is TypeOfExpressionSyntax or PatternSyntax or BinaryExpressionSyntax)
+        {
+            move.Flag(name, "In Catga, IRequest<T> is not covariant, and a request without a response is an "
+                + "IRequest<Unit>. Check this type test.");
+        }
+    }
+
+    private static void ConvertType(FileConversion move, SimpleNameSyntax name, INamedTypeSymbol type)
+    {
+        int start = name.IsQualified() ? name.Parent!.SpanStart : name.SpanStart;
+        if (Shared.Contains(type.Name))
+        {
+            if (name.IsQualified())
+                move.Edits.Replace(start, name.SpanStart, "Catga.");
+            else
+                move.Imports.Add("Catga");
+            CheckUse(move, name, type);
+        }
+        else if (type.Name == "RequestHandlerDelegate" && name is GenericNameSyntax { TypeArgumentList: var response })
+        {
+            move.Edits.Replace(start, response.LessThanToken.Span.End, $"{FuncOf(move, name)}Task<");
+            move.Edits.After(name.Span.End, ">");
+        }
+        else if (type.Name == "IBaseRequest"
+            && name.Parent?.Parent is TypeParameterConstraintClauseSyntax { Constraints: [var first, ..] }
+            && first == name.Parent)
+        {
+            move.Edits.Replace(name.Span, "notnull");
+        }
+        else if (!name.IsPartOfStructuredTrivia())
+        {
+            // With its namespace, the type still compiles, and is reported until the user removes it.
+            if (!name.IsQualified())
+                move.Edits.Before(start, $"{type.ContainingNamespace.ToDisplayString()}.");
+            move.Flag(name, AdviceFor(type.Name));
+        }
+    }
+
+    private static string AdviceFor(string type) => type switch
+    {
+        "IRequestExceptionHandler" or "IRequestExceptionAction" or "RequestExceptionHandlerState" =>
+            "Catga does not call this class. Write a behavior that catches the exception.",
+        ProcessorConverter.Before or ProcessorConverter.After => "Catga has no processors. Remove this interface. If MediatR ran "
+            + "this processor, call it from a behavior, and register that with AddPipelineBehavior.",
+        "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or your own interface.",
+        "INotificationPublisher" or "NotificationHandlerExecutor" =>
+            "Implement Catga's INotificationPublisher, and register it with AddNotificationPublisher.",
+        "AsyncRequestHandler" or "RequestHandler" or "NotificationHandler" =>
+            "Catga has no base class for handlers. Implement the interface instead, with a public HandleAsync.",
+        "Mediator" => "Catga's mediator has no public class. Resolve IMediator from the container.",
+        _ => $"Catga has no equivalent of {type}.",
+    };
+}

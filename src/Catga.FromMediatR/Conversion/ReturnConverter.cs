@@ -1,0 +1,149 @@
+namespace Catga.FromMediatR.Conversion;
+
+/// <summary>Converts what one request handler, notification handler or behavior returns.</summary>
+/// <remarks>
+/// Making a method async changes when it throws, when it leaves a try or using statement, and who sees the AsyncLocal
+/// values that it sets. Only a handler without a response becomes async, because MediatR awaits it in an async method.
+/// </remarks>
+internal sealed class ReturnConverter(
+    FileConversion move, MethodDeclarationSyntax declaration, IMethodSymbol method, HandlerKind kind,
+    NextDelegateConverter? next)
+{
+    private readonly ITypeSymbol? _response = MediatRSymbols.ResponseOf(method);
+    private readonly MethodBody _body = new(move, declaration);
+
+    /// <summary>Whether a method with a response returns a task that another method created.</summary>
+    internal bool ForwardsTask => !method.IsAsync && _response is not null && !_body.Choices.All(IsReady);
+
+    private string Nothing => $"{move.Unit(declaration)}.Value";
+
+    private bool DoesNothing =>
+        declaration.Body?.Statements.Count is null or 1 && _body.Returned is [var one] && ResponseExpressionConverter.IsCompleted(move, one);
+
+    internal void Convert()
+    {
+        if (declaration is { Body: null, ExpressionBody: null })
+            return;
+
+        if (kind == HandlerKind.VoidRequest && !DoesNothing)
+        {
+            ReturnNothing();
+        }
+        else if (!method.IsAsync)
+        {
+            ConvertTasks();
+        }
+        else if (_response is not null)
+        {
+            foreach (ExpressionSyntax value in _body.Returned)
+            {
+                if (value is not AwaitExpressionSyntax awaited || next?.PassesOn(awaited.Expression) != true)
+                    ResponseExpressionConverter.ToResult(move, value, _response);
+            }
+        }
+    }
+
+    private static bool IsProtected(SyntaxNode task) => task.Ancestors().Any(each =>
+        each is TryStatementSyntax or UsingStatementSyntax or LockStatementSyntax or FixedStatementSyntax
+        || (each is BlockSyntax block && block.Statements.OfType<LocalDeclarationStatementSyntax>()
+            .Any(local => local.UsingKeyword.RawKind > 0 && local.SpanStart < task.SpanStart)));
+
+    private bool IsReady(ExpressionSyntax task) => task is ThrowExpressionSyntax || ResponseExpressionConverter.IsCompleted(move, task)
+        || (_response is not null && ResponseExpressionConverter.ResultOf(move, task) is not null) || next?.IsCall(task) == true;
+
+    private void ConvertTasks()
+    {
+        string function = _body.FindFreeName("ToResultAsync");
+        if (ForwardsTask)
+        {
+            string type = move.Display(_response!, declaration);
+            const string Awaited = "await task.ConfigureAwait(false)";
+            _body.Append(
+                isReturned: true,
+                "",
+                $"static async ValueTask<CatgaResult<{type}>> {function}(Task<{type}> task) =>",
+                ResponseExpressionConverter.IsPlain(_response) ? $"\t{Awaited};" : $"\tCatgaResult.Success<{type}>({Awaited});");
+        }
+
+        foreach (ExpressionSyntax task in _body.Choices)
+        {
+            if (_response is null || IsReady(task))
+                ConvertTask(task);
+            else
+                move.Edits.Wrap(task, $"{function}(", ")");
+        }
+    }
+
+    private void ConvertTask(ExpressionSyntax task)
+    {
+        if (task is ThrowExpressionSyntax || next?.PassesOn(task) == true)
+            return;
+
+        if (ResponseExpressionConverter.IsCompleted(move, task))
+        {
+            string completed = kind == HandlerKind.Notification ? "ValueTask.CompletedTask" : $"new({Nothing})";
+            move.Edits.Replace(task.Span, completed);
+        }
+        else if (kind == HandlerKind.Notification)
+        {
+            move.Edits.Wrap(task, "new ValueTask(", ")");
+        }
+        else
+        {
+            move.Edits.Replace(((InvocationExpressionSyntax)task).Expression.Span, "new");
+            ResponseExpressionConverter.ToResult(move, ResponseExpressionConverter.ResultOf(move, task)!, _response!);
+        }
+    }
+
+    private void Await(ExpressionSyntax task)
+    {
+        bool isTight = ResponseExpressionConverter.IsPrimary(task);
+        move.Edits.Wrap(task, isTight ? "await " : "await (", isTight ? "" : ")");
+    }
+
+    private void ReturnNothing()
+    {
+        if (!method.IsAsync)
+            move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
+        foreach (ReturnStatementSyntax statement in _body.Statements)
+            ReturnNothing(statement);
+
+        if (declaration.Body is { } body && move.Model.AnalyzeControlFlow(body) is { EndPointIsReachable: true })
+        {
+            _body.Append(isReturned: false, $"return {Nothing};");
+        }
+        else if (declaration.ExpressionBody is { Expression: not ThrowExpressionSyntax and var work })
+        {
+            _body.Append(isReturned: false, $"return {Nothing};");
+            if (!method.IsAsync)
+                Await(work);
+        }
+    }
+
+    private void ReturnNothing(ReturnStatementSyntax statement)
+    {
+        if (statement.Expression is not { } task)
+        {
+            move.Edits.Before(statement.SemicolonToken.SpanStart, $" {Nothing}");
+        }
+        else if (ResponseExpressionConverter.IsCompleted(move, task))
+        {
+            move.Edits.Replace(task.Span, Nothing);
+        }
+        else
+        {
+            if (IsProtected(task))
+            {
+                move.Flag(statement, "This method now awaits this task inside its try, using or lock statement. "
+                    + "Before, it left that statement first. To keep that order, await the task after the statement.");
+            }
+
+            bool isInBlock = statement.Parent is BlockSyntax or SwitchSectionSyntax;
+            move.Edits.Replace(statement.SpanStart, task.SpanStart, isInBlock ? "" : "{ ");
+            move.Edits.After(
+                statement.Span.End,
+                isInBlock ? $"{move.Break(statement.SpanStart)}return {Nothing};" : $" return {Nothing}; }}");
+            Await(task);
+        }
+    }
+}

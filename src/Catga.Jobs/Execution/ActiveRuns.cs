@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using Catga.Background;
+using Catga.Jobs.Planning;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>The runs that this process has claimed, until their outcomes are stored.</summary>
+internal sealed class ActiveRuns
+{
+    private static readonly TimeSpan TimeToForget = TimeSpan.FromMinutes(10);
+
+    private readonly ConcurrentDictionary<ActiveRun, long> _all = new();
+    private readonly ChangeSignal _removed = new();
+    private readonly FailureStreaks _givenUp;
+    private ActiveRun? _suspect;
+    private long _added;
+    private int _hasUsedQueue;
+    private volatile bool _isStopping;
+
+    public ActiveRuns(StalledWorkMonitor monitor, TimeProvider clock)
+    {
+        _givenUp = new(TimeToForget, clock);
+        monitor.ProblemSources.Enqueue(FindProblems);
+    }
+
+    /// <summary>Identifies this process instance in the store.</summary>
+    internal string Worker { get; } = Guid.NewGuid().ToString("N") + DetachedTimerRuns.WorkerSuffix;
+
+    /// <summary>Whether the process is stopping, and claims no more runs.</summary>
+    internal bool IsStopping => _isStopping;
+
+    /// <summary>The runs, in the order in which they were taken.</summary>
+    internal ICollection<ActiveRun> All =>
+        _all.IsEmpty ? [] : [.. _all.ToArray().OrderBy(each => each.Value).Select(each => each.Key)];
+
+    internal void Add(ActiveRun active)
+    {
+        _all[active] = Interlocked.Increment(ref _added);
+        if (active.Run.Queue is not null)
+            Volatile.Write(ref _hasUsedQueue, 1);
+    }
+
+    internal void Remove(ActiveRun active)
+    {
+        _all.TryRemove(active, out _);
+        if (_isStopping)
+            _removed.Fire();
+    }
+
+    /// <summary>Admits a run that may crash the process, unless another such run is active in any queue.</summary>
+    internal bool TryIsolate(ActiveRun suspect) => Interlocked.CompareExchange(ref _suspect, suspect, null) is null;
+
+    internal void EndIsolation(ActiveRun suspect) => Interlocked.CompareExchange(ref _suspect, null, suspect);
+
+    /// <summary>Returns whether a run of a queue has begun since the last call.</summary>
+    internal bool TakeHasUsedQueue() => Interlocked.Exchange(ref _hasUsedQueue, 0) == 1;
+
+    internal void Cancel(Func<JobRun, bool> isMeant)
+    {
+        foreach (ActiveRun active in All.Where(active => isMeant(active.Run)))
+            active.Cancel();
+    }
+
+    /// <summary>Cancels runs that may soon belong to another process, and counts that for their commands.</summary>
+    internal void GiveUp(ActiveRun[] runs)
+    {
+        foreach (string command in runs.Select(active => active.Run.Message).Distinct(StringComparer.Ordinal))
+            _givenUp.Extend(command);
+        Array.ForEach(runs, active => active.Cancel());
+    }
+
+    internal void RecordEnd(AttemptOutcome outcome)
+    {
+        if (outcome.End is not (AttemptOutcomeKind.Interrupted or AttemptOutcomeKind.Postponed))
+            _givenUp.End(outcome.Run.Message);
+    }
+
+    /// <summary>Stops claiming runs, and completes when the outcomes of the active ones are stored.</summary>
+    internal async Task DrainAsync(CancellationToken cancellationToken)
+    {
+        _isStopping = true;
+        for (Task removed = _removed.Next; !_all.IsEmpty; removed = _removed.Next)
+            await removed.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private IEnumerable<string> FindProblems() =>
+    [
+        .. All.Where(active => active.IsEndRefused)
+            .Select(active => $"The store rejects the result of a {active.Run.Message} run. See the log."),
+        .. _givenUp.Find(AttemptPolicy.MaxUnknownOutcomes, TimeSpan.Zero).Select(streak =>
+            $"Runs of {streak.Name} keep starting without finishing: they were canceled {streak.Count} times in a row, "
+            + "because this process could not store its heartbeat."),
+    ];
+}
+
+/// <summary>One attempt of a run in this process.</summary>
+/// <param name="run">The run, as it was stored when the attempt began.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
+internal sealed class ActiveRun(JobRun run)
+{
+    private readonly CancellationTokenSource _cancelled = new();
+
+    internal JobRun Run => run;
+
+    internal CancellationToken Cancelled => _cancelled.Token;
+
+    /// <summary>Completes when the handler has ended.</summary>
+    internal Task Attempt { get; set; } = Task.CompletedTask;
+
+    /// <summary>The token of the handler, which includes its time limit; null until it has begun.</summary>
+    internal CancellationToken? OfHandler { get; set; }
+
+    internal RunProgress? Progress { get; set; }
+
+    /// <summary>How long the handler wants its queue to pause; null if it has not asked for a pause.</summary>
+    internal TimeSpan? Hold { get; set; }
+
+    /// <summary>The key handover that the last commit requested; null if it did not offer the key.</summary>
+    internal NextRunClaimRequest? Handover { get; set; }
+
+    /// <summary>
+    /// Whether the transaction of the handler has changed the run, so that it looks lost to a heartbeat.
+    /// </summary>
+    internal bool IsCommitting { get; set; }
+
+    /// <summary>Whether the handler has ended, but storing its outcome has failed.</summary>
+    internal bool WaitsForStore { get; set; }
+
+    /// <summary>Whether the store keeps rejecting the outcome, although it accepts other changes.</summary>
+    internal bool IsEndRefused { get; set; }
+
+    internal void ShowHang() =>
+        Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was canceled, but has not returned.");
+
+    // The callbacks of a handler must not run on the thread of the heartbeat.
+    internal void Cancel() => _ = _cancelled.CancelAsync();
+}

@@ -1,0 +1,170 @@
+using System.Reflection;
+using Catga.Background;
+using Catga.Delivery;
+using Catga.Dispatch;
+using Catga.Execution;
+using Catga.Jobs.Planning;
+using Catga.KeyedLocks;
+using Catga.Redelivery;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>Knows how each command, and each event handler, runs in the background.</summary>
+internal sealed class BackgroundHandlerRegistry(
+    CommandTargets targets,
+    RouteCatalog catalog,
+    IRunStore store,
+    JobDefaults defaults,
+    IServiceProvider services,
+    OnlyLeaderWrites? onlyLeaderWrites = null)
+{
+    private const int MaxQueueNameLength = 50;
+
+    private static readonly BackgroundAttribute Defaults = new();
+
+    internal IEnumerable<BackgroundHandlerDescriptor> All =>
+        Commands.Values.Concat(Events.Values).DistinctBy(rule => rule.Target.Name);
+
+    /// <summary>The rules by each name that a stored run can have.</summary>
+    internal IEnumerable<KeyValuePair<string, BackgroundHandlerDescriptor>> ByName => Commands.Concat(Events);
+
+    internal IEnumerable<string> Queues =>
+        All.Select(rule => rule.Settings.Queue).Append(BackgroundAttribute.DefaultQueue)
+            .Distinct(StringComparer.Ordinal);
+
+    private Dictionary<string, BackgroundHandlerDescriptor> Commands => field ??= Index(
+        targets.All.Where(target => !target.IsInternal), target => target.FormerNames.Prepend(target.Name));
+
+    // The event handlers are known when the mediator exists, and its creation needs this class.
+    private Dictionary<string, BackgroundHandlerDescriptor> Events => field ??= Index(
+        services.GetRequiredService<EventTargetResolver>().All.Where(target => target.IsSeparate),
+        target => MessageNames.FormerOf(target.Type).Append(MessageNames.Of(target.Type))
+            .SelectMany(_ => target.HandlerNames, (message, handler) => message + EventTarget.Separator + handler));
+
+    internal static string? FindMistake(BackgroundAttribute settings) => settings switch
+    {
+        _ when !IsQueueName(settings.Queue) => "a queue name must have 1 to 50 lowercase letters, digits, hyphens, "
+            + $"underscores or dots, but is \"{settings.Queue}\"",
+        { MaxAttempts: < 1 } => "MaxAttempts must be at least 1",
+        { FirstPauseSeconds: < 0 } or { LongestPauseSeconds: < 0 } or { TimeLimitSeconds: < 0 } =>
+            "a number of seconds must not be negative",
+        _ => null,
+    };
+
+    // Databases and the configuration compare names in different ways, unless they are as plain as this.
+    internal static bool IsQueueName(string? name) => name is { Length: > 0 and <= MaxQueueNameLength }
+        && name.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_' or '.');
+
+    internal BackgroundHandlerDescriptor? Find(string message) =>
+        Commands.GetValueOrDefault(message) ?? Events.GetValueOrDefault(message);
+
+    /// <summary>The attempts and backoff of a run in a queue. A leader can lack the handler of a newer node.</summary>
+    internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;
+
+    internal RedeliveryPolicy RedeliveryOf(JobRun run, CommandTarget target)
+    {
+        RedeliveryPolicy queued = run.IsDelivery ? RedeliveryPolicy.QueuedMessage
+            : target.NeedsOwner ? RedeliveryPolicy.QueueForOwner
+            : RedeliveryPolicy.Queue;
+        return run.Queue is null ? queued.OutsideQueue(defaults.TreatsRunsAlike) : queued;
+    }
+
+    /// <summary>Whether an operator may retry a failed run.</summary>
+    internal bool MayRetry(JobRun run) => !run.HasFailureEvent || SettingsOf(run).AllowsRetryAfterFailureEvent;
+
+    internal AttemptPolicy PolicyOf(JobRun run)
+    {
+        BackgroundAttribute settings = SettingsOf(run);
+        return run.Queue is null && !defaults.TreatsRunsAlike
+            ? JobPlanner.SchedulerPolicy
+            : AttemptPolicy.Exponential(
+                settings.MaxAttempts,
+                TimeSpan.FromSeconds(settings.FirstPauseSeconds),
+                TimeSpan.FromSeconds(settings.LongestPauseSeconds),
+                factor: 3) with { HasJitter = defaults.HasJitter };
+    }
+
+    /// <summary>Creates a job. Unless its schedule specifies a number of attempts, its handler decides.</summary>
+    internal JobRecord CreateJob(string name, string message, string content, JobSchedule schedule)
+    {
+        int attempts = int.Clamp(
+            (Find(message)?.Settings ?? Defaults).MaxAttempts,
+            1,
+            defaults.TreatsRunsAlike ? int.MaxValue : JobSchedule.DefaultAttempts);
+        return JobRecordFactory.Create(
+            name, message, content, schedule with { MaxAttempts = schedule.ChosenAttempts ?? attempts });
+    }
+
+    private Dictionary<string, BackgroundHandlerDescriptor> Index<T>(
+        IEnumerable<T> all, Func<T, IEnumerable<string>> findNames)
+        where T : CommandTarget
+    {
+        Dictionary<string, BackgroundHandlerDescriptor> rules = new(StringComparer.Ordinal);
+        foreach (T target in all.OrderBy(each => each.Name, StringComparer.Ordinal))
+        {
+            BackgroundHandlerDescriptor rule = rules[target.Name] = Create(target);
+            foreach (string name in findNames(target))
+                rules.TryAdd(name, rule);
+        }
+
+        return rules;
+    }
+
+    private BackgroundHandlerDescriptor Create(CommandTarget target)
+    {
+        BackgroundAttribute? own = target is EventTarget { IsBackground: false }
+            ? null
+            : target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
+
+        // The attribute on an event handler was once ignored, so its mistakes must not stop an existing application.
+        if (own is not null && target.IsEvent && !defaults.ChecksMarkedEvents
+            && (store.WhyNoQueues ?? FindMistake(own)) is not null)
+            own = null;
+        return new(target, own ?? Defaults)
+        {
+            IsMarked = own is not null,
+            IsQueued = own is not null || defaults.QueuesAllRuns,
+            BeginsOnce = defaults.KeepsSingleAttempt && own?.MaxAttempts == 1 && !target.IsTransactional,
+            NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
+            Member = new(() => target switch
+            {
+                _ when !target.HandlerType.IsDefined(typeof(OneAtATimeAttribute)) => null,
+                EventTarget { Subscriptions: [var only] } => LockKeyReader.Of(only.Handler!, only.NotificationType),
+                _ => LockKeyReader.OfRequest(catalog, target.Type),
+            }),
+        };
+    }
+}
+
+/// <summary>How one command runs in the background.</summary>
+/// <param name="Target">The command.</param>
+/// <param name="Settings">The attribute of its handler, or the defaults.</param>
+internal sealed record BackgroundHandlerDescriptor(CommandTarget Target, BackgroundAttribute Settings)
+{
+    /// <summary>Whether the handler has the attribute.</summary>
+    internal required bool IsMarked { get; init; }
+
+    /// <summary>Whether its jobs and delayed commands go through its queue too.</summary>
+    internal required bool IsQueued { get; init; }
+
+    /// <summary>Whether even an interrupted attempt is not retried, because no rollback has undone it.</summary>
+    internal required bool BeginsOnce { get; init; }
+
+    internal required bool NeedsLeader { get; init; }
+
+    /// <summary>Reads the key of <see cref="OneAtATimeAttribute"/>; the value is null without that attribute.</summary>
+    internal required Lazy<LockKeyReader?> Member { get; init; }
+
+    /// <summary>Puts a new run into the queue of the command, with its key.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="command">The command; null for the run of a job, which waits for the one before it instead.</param>
+    internal JobRun Enqueue(JobRun run, object? command) => run with
+    {
+        Queue = Settings.Queue,
+        Key = command is null ? RunKeys.OfJob(Settings.Queue, run.Job)
+            : Member.Value is { } member ? RunKeys.OfMember(Settings.Queue, member.Read(command))
+            : Settings.SkipsDuplicates ? RunKeys.OfContent(Settings.Queue, run)
+            : null,
+    };
+}

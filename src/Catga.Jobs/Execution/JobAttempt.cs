@@ -1,0 +1,154 @@
+using System.Diagnostics;
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Execution;
+using Catga.Jobs.Planning;
+using Catga.Messaging;
+using Catga.Telemetry;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>The steps of one attempt of a run, in order.</summary>
+/// <remarks>
+/// Before step 1, <see cref="RunLoop"/> has claimed the run. After step 9, <see cref="RunCompleter"/> stores the
+/// outcome, unless the handler's transaction has done so in step 6.
+/// </remarks>
+internal sealed class JobAttempt(
+    BackgroundHandlerRegistry rules,
+    RunCommandSender sender,
+    QueueRateLimiters rates,
+    IQueueHolds holds,
+    ActiveRuns process,
+    IOptions<JobOptions> options,
+    TimeProvider clock,
+    ILogger<Running.JobAttempt> logger,
+    BackgroundConnections? connections = null)
+{
+    private const int MaxErrorLength = RunCommandSender.MaxErrorLength;
+    private const string NotRepeated =
+        "The only attempt was interrupted, and may have done its work. Check that, and retry or discard the run.";
+
+    private static readonly TimeSpan TimeToIsolate = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrencyLimit _replica = new(() => options.Value.MaxConcurrency, servesEachOrigin: false);
+
+    /// <summary>Makes one attempt, under the leadership that the run needs, if any. It never throws.</summary>
+    internal async Task<AttemptOutcome> RunAsync(ActiveRun active, Func<JobRun, LeadershipTerm?> findLeadership)
+    {
+        // 1. Find the handler, and reject a second start if the handler allows only one.
+        JobRun run = active.Run;
+        if (rules.Find(run.Message) is not { } rule)
+            return new(run, AttemptOutcomeKind.Interrupted);
+        if (rule.BeginsOnce && run.Starts - run.Failures > 1)
+            return new(run, AttemptOutcomeKind.PermanentFailure, NotRepeated);
+
+        // 2. Isolate a run during which processes have crashed twice, because it may be the cause. A process runs one
+        // such run at a time, and starts it after the others have been released, so that only that run fails.
+        bool isSuspect = run.Starts - run.Failures >= AttemptPolicy.MaxUnknownOutcomes;
+        if (isSuspect && !process.TryIsolate(active))
+            return new(run, AttemptOutcomeKind.Postponed);
+
+        try
+        {
+            await Task.Delay(isSuspect ? TimeToIsolate : TimeSpan.Zero, clock.Real(), active.Cancelled)
+                .ConfigureAwait(false);
+
+            // 3. Wait until the run is due.
+            await WaitForTimeAsync(run, active.Cancelled).ConfigureAwait(false);
+
+            // 4. Wait for the replica's concurrency limit, a database connection, and the queue's rate limit.
+            string origin = $"runs {run.Queue}";
+            using IDisposable? slot = await _replica.EnterAsync(origin, active.Cancelled).ConfigureAwait(false);
+            using IDisposable? connection = rule.Target.IsTransactional && connections is not null
+                ? await connections.EnterAsync(origin, active.Cancelled).ConfigureAwait(false)
+                : null;
+            await rates.SpaceStartAsync(run.Queue, active.Cancelled).ConfigureAwait(false);
+            return process.IsStopping
+                ? new(run, AttemptOutcomeKind.Interrupted)
+                : await ExecuteAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            return new(run, AttemptOutcomeKind.Interrupted);
+        }
+        catch (Exception failure)
+        {
+            JobLog.Failed(logger, failure, run.Message, run.Id);
+            return new(run, AttemptOutcomeKind.Failed, TextTruncation.Cut(Failures.Describe(failure), MaxErrorLength));
+        }
+        finally
+        {
+            process.EndIsolation(active);
+        }
+    }
+
+    private async Task<AttemptOutcome> ExecuteAsync(
+        ActiveRun active, BackgroundHandlerDescriptor rule, LeadershipTerm? leadership)
+    {
+        // 5. Start the metrics and the trace.
+        JobRun run = active.Run;
+        long start = clock.GetTimestamp();
+        RunMetrics.RecordStart(run, clock.GetUtcNow());
+        using Activity? activity = StartActivity(run);
+        AttemptOutcome outcome;
+        try
+        {
+            // 6. Send the command through the mediator. The handler's transaction completes the run.
+            outcome = await sender.SendAsync(active, rule, leadership).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            outcome = new(run, AttemptOutcomeKind.Interrupted);
+        }
+
+        // 7. Fail an interrupted run whose handler has started, and must not start again.
+        if (rule.BeginsOnce && outcome.End == AttemptOutcomeKind.Interrupted && active.OfHandler is not null)
+            outcome = new(run, AttemptOutcomeKind.PermanentFailure, NotRepeated);
+
+        // 8. Hold the queue if the handler has requested that.
+        if (active.Hold is { } hold)
+        {
+            // The run goes behind those that wait, or one that is always rejected would block its queue forever.
+            await holds.HoldAsync(run, hold).ConfigureAwait(false);
+            if (outcome.End is AttemptOutcomeKind.Failed or AttemptOutcomeKind.PermanentFailure)
+                outcome = new(run, AttemptOutcomeKind.Postponed) { Delay = hold };
+        }
+
+        // 9. Record the outcome in the metrics and the trace.
+        RunMetrics.RecordEnd(outcome, clock.GetElapsedTime(start));
+        if (outcome.Error is not { } error)
+            return outcome;
+
+        activity?.SetStatus(ActivityStatusCode.Error, error);
+        return outcome with { Error = TextTruncation.Cut(error, MaxErrorLength), TraceParent = activity?.Id };
+    }
+
+    // A run of the scheduler is stored as running shortly before its time, and a timer can fire a little too early.
+    private async Task WaitForTimeAsync(JobRun run, CancellationToken cancellationToken)
+    {
+        while (run.Queue is null && run.StartAt - clock.GetUtcNow() is { Ticks: > 0 } remaining)
+        {
+            Task timer = Task.Delay(
+                TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)), clock, cancellationToken);
+
+            // The clock of an application's test can pass the time before the timer exists, and then stop.
+            if (clock.GetUtcNow() < run.StartAt)
+                await timer.ConfigureAwait(false);
+        }
+    }
+
+    private static Activity? StartActivity(JobRun run)
+    {
+        if (!CatgaInstruments.Source.HasListeners())
+            return MessageTrace.PassOn(run.TraceParent, traceState: null);
+
+        _ = ActivityContext.TryParse(run.TraceParent, traceState: null, isRemote: true, out ActivityContext cause);
+        return CatgaInstruments.Source.StartActivity(
+            $"run {run.Message}",
+            ActivityKind.Consumer,
+            cause,
+            [RunMetrics.QueueTag(run.Queue), KeyValuePair.Create<string, object?>(CatgaTelemetry.MessageId, run.Id)]);
+    }
+}

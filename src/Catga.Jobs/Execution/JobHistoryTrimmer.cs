@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using Catga.Jobs.Planning;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>Removes old runs. Failed runs stay until an operator retries or discards them.</summary>
+internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> options)
+{
+    /// <summary>A job that fails every second would otherwise fill the store.</summary>
+    internal const int MaxFailuresOfJob = 1_000;
+
+    private const int MaxRemovedAtOnce = 200;
+
+    private readonly ConcurrentDictionary<(string Job, string Queue), int> _grown = new();
+    private readonly ConcurrentDictionary<string, bool> _endedJobs = new(StringComparer.Ordinal);
+
+    /// <summary>Records that a history has grown. The first call for it in a process triggers a trim.</summary>
+    internal void RecordGrowth(JobRun run)
+    {
+        (string Job, string Queue) history = run.Job.Length > 0 ? (run.Job, "") : ("", run.Queue ?? "");
+        _grown.AddOrUpdate(history, int.MaxValue / 2, static (_, count) => count + 1);
+        if (run.Job.Length > 0)
+            _endedJobs[run.Job] = true;
+    }
+
+    /// <summary>Removes the runs that have ended after their job was removed.</summary>
+    internal async Task RemoveOrphansAsync(CancellationToken cancellationToken)
+    {
+        string[] names = [.. _endedJobs.Keys.Where(name => _endedJobs.TryRemove(name, out _))];
+        IReadOnlyList<JobRecord> jobs =
+            names.Length == 0 ? [] : await store.FindJobsAsync(names, cancellationToken).ConfigureAwait(false);
+        foreach (string gone in names.Except(jobs.Select(job => job.Name), StringComparer.Ordinal))
+        {
+            _grown.TryRemove((gone, ""), out _);
+            IReadOnlyList<JobRun> runs = await store
+                .ReadHistoryAsync(gone, int.MaxValue, cancellationToken: cancellationToken).ConfigureAwait(false);
+            await RemoveAsync([.. runs.Where(run => run.EndedAt is not null)], cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Trims the histories that have grown by about a half.</summary>
+    internal async Task TrimGrownAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        foreach (((string job, string queue), int count) in _grown.ToArray().OrderBy(each => each.Key))
+        {
+            if (count <= (job.Length > 0 ? options.Value.KeptRuns : options.Value.KeptDelayedCommands) / 2)
+                continue;
+
+            _grown[(job, queue)] = 0;
+            if (job.Length > 0)
+                await TrimJobAsync(job, now, cancellationToken).ConfigureAwait(false);
+            else
+                await TrimQueueAsync(queue, now, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Trims the commands of a queue, or the delayed commands of the scheduler if the name is empty.</summary>
+    internal async Task TrimQueueAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        int kept = options.Value.KeptDelayedCommands;
+        if (queue.Length > 0)
+        {
+            RunQuery forgotten = new(queue, RunStage.Remembered, int.MaxValue) { Until = now - options.Value.IdWindow };
+            await store.Queues.RemoveAsync(forgotten, kept: 0, cancellationToken).ConfigureAwait(false);
+            await store.Queues.RemoveAsync(new(queue, RunStage.History, int.MaxValue), kept, cancellationToken)
+                .ConfigureAwait(false);
+            return;
+        }
+
+        foreach (JobRunState state in (JobRunState[])[JobRunState.Succeeded, JobRunState.Cancelled])
+        {
+            RunSearch search =
+                new() { State = state, Queue = "", IsOfJob = false, Skip = kept, Max = int.Max(kept, 1_000) };
+            if (await store.SearchAsync(search with { Max = 1 }, cancellationToken).ConfigureAwait(false)
+                is not [var newest])
+            {
+                continue;
+            }
+
+            // Runs still in the ID window lie between those that just exceeded the count limit and the expired ones.
+            DateTimeOffset expired = now - options.Value.IdWindow;
+            await TrimDelayedAsync(search, expired, cancellationToken).ConfigureAwait(false);
+            if (expired < newest.StartAt)
+            {
+                await TrimDelayedAsync(search with { Skip = 0, Until = expired }, expired, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task TrimDelayedAsync(RunSearch search, DateTimeOffset expired, CancellationToken cancellationToken)
+    {
+        for (bool hasMore = true; hasMore;)
+        {
+            IReadOnlyList<JobRun> old = await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
+            int removed = await RemoveAsync(
+                [.. old.Where(run => RunIds.IsGenerated(run.Id) || run.EndedAt <= expired)], cancellationToken)
+                .ConfigureAwait(false);
+            hasMore = old.Count == search.Max && removed > 0;
+            search = search with { Skip = search.Skip + old.Count - removed };
+        }
+    }
+
+    private async Task TrimJobAsync(string job, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<JobRun> runs =
+            await store.ReadHistoryAsync(job, int.MaxValue, until: now, cancellationToken).ConfigureAwait(false);
+        ILookup<bool, JobRun> ended =
+            runs.Where(run => run.EndedAt is not null && !run.HoldsKey)
+                .ToLookup(run => run.State == JobRunState.Failed);
+        await RemoveAsync(
+            [.. ended[false].Skip(options.Value.KeptRuns), .. ended[true].Skip(MaxFailuresOfJob)], cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private async Task<int> RemoveAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
+    {
+        int removed = 0;
+        foreach (JobRun[] some in runs.Chunk(MaxRemovedAtOnce))
+        {
+            if (await store.SaveAsync(new() { RemovedRuns = some }, cancellationToken).ConfigureAwait(false))
+                removed += some.Length;
+        }
+
+        return removed;
+    }
+}

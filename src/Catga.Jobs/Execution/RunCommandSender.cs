@@ -1,0 +1,133 @@
+using System.Text;
+using System.Text.Json;
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Execution;
+using Catga.Jobs.Planning;
+using Catga.Redelivery;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>Sends the command of a run to its handler, and converts the result to an outcome.</summary>
+/// <remarks>
+/// The transaction of a handler ends its run, so that both are committed or neither. For a run of the scheduler and for
+/// a message, it also stores the reply, by which earlier releases and other deliveries detect a duplicate.
+/// </remarks>
+internal sealed class RunCommandSender(
+    BackgroundHandlerRegistry rules, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
+    RunResultSerializer results, NextRunClaimPolicy successors, HungHandlers hung, JobDefaults defaults, TimeProvider clock,
+    ILogger<Running.JobAttempt> logger)
+{
+    internal const int MaxErrorLength = 2_000;
+    private const int MaxStackTraceLength = 6_000;
+
+    internal async Task<AttemptOutcome> SendAsync(
+        ActiveRun active, BackgroundHandlerDescriptor rule, LeadershipTerm? leadership)
+    {
+        (JobRun run, CommandTarget target) = (active.Run, rule.Target);
+        byte[] content = Encoding.UTF8.GetBytes(run.Content);
+        RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
+        (CatgaResult<object?>? answer, object? command) = (null, null);
+        CommandOutcome<object?> outcome = await executor.ExecuteAsync(
+            new(target, commands.Describe(run, rule, policy, content), content)
+            {
+                Leadership = leadership,
+                Policy = policy,
+                History = run.IsDelivery ? ReplyLookupRange.Retained : new ReplyLookupRange(run.CommitIndex),
+                MayHaveRun = !run.IsDelivery && run.Starts - run.Failures > 1,
+                Run = active,
+                EndRun = run.Queue is not null || store.CanEndInTransaction(run)
+                    ? response => EndAsync(active, rule, response)
+                    : null,
+            },
+            async (services, token) =>
+            {
+                active.OfHandler = token;
+                using IDisposable watch = hung.Watch(target.HandlerType, run.Id, active.ShowHang, token);
+                command = commands.Read(run, target, content);
+                CatgaResult<object?> result = await target.SendAsync(services, command, token).ConfigureAwait(false);
+                answer = result;
+                if (!active.IsCommitting)
+                    RequireFinished(active, target, isCommitting: false);
+                return result;
+            },
+            active.Cancelled).ConfigureAwait(false);
+        bool isHeld = active.Hold is not null
+            && CurrentRun.IsHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
+        if (outcome.Exception is { } failure && !isHeld)
+            JobLog.Failed(logger, failure, run.Message, run.Id);
+
+        // An error after the commit, such as in the disposal of a service, must not cause another attempt.
+        if (outcome.Result.Error is not { } error || (answer is { IsSuccess: true } && outcome.IsCertain))
+        {
+            return active.IsCommitting && outcome.IsCertain
+                ? new(run, AttemptOutcomeKind.Committed) { Successor = active.Handover?.Successor }
+                : new(run, AttemptOutcomeKind.Succeeded)
+                    { Result = results.Write(run, rule, answer ?? outcome.Result) };
+        }
+
+        bool isWithdrawn = outcome.End == CommandOutcomeKind.NothingDone
+            && (run.Queue is not null || active.IsCommitting || leadership?.Ending.IsCancellationRequested == true);
+        active.IsCommitting = false;
+        return isWithdrawn || active.Cancelled.IsCancellationRequested
+            || leadership?.Lost.IsCancellationRequested == true
+            ? new(run, AttemptOutcomeKind.Interrupted)
+            : isHeld && !outcome.IsCertain ? new(run, AttemptOutcomeKind.Failed)
+            : Describe(run, target, outcome, error) with
+            {
+                Result = results.Write(run, rule, error),
+                IsUnreadable = command is null && outcome.Exception is JsonException,
+            };
+    }
+
+    // A handler can leave its loop when it is cancelled, and return a success for half of its work.
+    private void RequireFinished(ActiveRun active, CommandTarget target, bool isCommitting)
+    {
+        // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
+        bool isStopped = active.Cancelled.IsCancellationRequested;
+        CancellationToken token = isStopped ? active.Cancelled : active.OfHandler!.Value;
+        LateSuccess success = new(target.IsTransactional, isCommitting, isStopped);
+        if (token.IsCancellationRequested && CancellationTokenUsage.MayRead(target)
+            && !rules.RedeliveryOf(active.Run, target).Accepts(success, defaults.RefusesLateSuccesses))
+        {
+            throw new OperationCanceledException(token);
+        }
+    }
+
+    private AttemptOutcome Describe(JobRun run, CommandTarget target, CommandOutcome<object?> outcome, CatgaError error)
+    {
+        RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
+        if (outcome.Exception is { } failure)
+        {
+            AttemptOutcomeKind thrown =
+                policy.IsFinal(failure) ? AttemptOutcomeKind.PermanentFailure : AttemptOutcomeKind.Failed;
+
+            // If a behavior has thrown after the commit, only an attempt with the same id gets the stored reply.
+            return new(run, outcome.IsCertain ? AttemptOutcomeKind.Unknown : thrown, error.Message)
+            {
+                StackTrace = TextTruncation.Cut(failure.ToString(), MaxStackTraceLength),
+            };
+        }
+
+        JobLog.ReturnedError(logger, run.Message, run.Id, TextTruncation.Cut(error.ToString(), MaxErrorLength));
+        AttemptOutcomeKind end = outcome.End switch
+        {
+            CommandOutcomeKind.Answered when policy.IsFinal(error) => AttemptOutcomeKind.PermanentFailure,
+            CommandOutcomeKind.TimedOut when outcome.IsCertain => AttemptOutcomeKind.Unknown,
+            CommandOutcomeKind.Answered or CommandOutcomeKind.TimedOut => AttemptOutcomeKind.Failed,
+
+            // A device that disconnects is an ordinary failure, and the next attempt has the same ID.
+            _ => target.NeedsOwner ? AttemptOutcomeKind.Failed : AttemptOutcomeKind.Unknown,
+        };
+        return new(run, end, error.ToString()) { ReturnedError = RunResultSerializer.Shorten(error, MaxStackTraceLength) };
+    }
+
+    private ValueTask<bool> EndAsync(ActiveRun active, BackgroundHandlerDescriptor rule, object? response)
+    {
+        RequireFinished(active, rule.Target, isCommitting: true);
+        string? result = results.Write(active.Run, rule, CatgaResult<object?>.Success(response));
+        (active.IsCommitting, active.Handover) = (true, successors.Offer(active, rule));
+        return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow(), result), active.Handover);
+    }
+}

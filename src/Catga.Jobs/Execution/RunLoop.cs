@@ -1,0 +1,199 @@
+using System.Collections.Concurrent;
+using Catga.Background;
+using Catga.Jobs.Planning;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>Starts the runs of one source, and reports their outcomes to it. All kinds of runs use this loop.</summary>
+/// <remarks>
+/// A run is stored as running before its command is sent. If the process ends in the middle, another one therefore
+/// finds the run and repeats it. The loop makes many changes together, and goes on after a failure of the store.
+/// </remarks>
+internal sealed class RunLoop(
+    IRunSource source, JobAttempt attempt, ActiveRuns process, JobHistoryTrimmer history, TimeProvider clock,
+    ILogger logger)
+{
+    private static readonly TimeSpan LastSaveLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimeToGather = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);
+
+    private readonly HashSet<ActiveRun> _running = [];
+    private readonly ConcurrentQueue<(ActiveRun Active, AttemptOutcome Outcome)> _justEnded = new();
+    private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsaved = [];
+    private readonly CompletionRetryQueue _refused = new(source, process, clock, logger);
+
+    /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource handlers = new(Timeout.InfiniteTimeSpan, clock.Real());
+        CancellationTokenRegistration ending =
+            cancellationToken.Register(() => handlers.CancelAfter(source.TimeToFinish));
+        try
+        {
+            for (int failures = 0; ;)
+            {
+                try
+                {
+                    await RunIterationAsync(handlers, cancellationToken).ConfigureAwait(false);
+                    failures = 0;
+                }
+                catch (Exception failure) when (_running.Count + _unsaved.Count + _refused.Count > 0
+                    && !cancellationToken.IsCancellationRequested)
+                {
+                    foreach ((ActiveRun active, AttemptOutcome end) in _unsaved.Where(IsUnsaved))
+                        _refused.Add(active, end);
+                    _unsaved.RemoveAll(IsUnsaved);
+
+                    TimeSpan pause = ExponentialBackoff.After(++failures, InitialBackoff, MaxBackoff);
+                    source.Progress.Fail(failure);
+                    JobLog.StoreFailed(logger, failure, pause);
+                    await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+        finally
+        {
+            await WaitForHandlersAsync().ConfigureAwait(false);
+            await ending.DisposeAsync().ConfigureAwait(false);
+            await SaveLastEndsAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task RunIterationAsync(CancellationTokenSource handlers, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        source.Progress.Begin();
+        await _refused.SaveDueAsync(handlers.Token).ConfigureAwait(false);
+        Task change = source.Signal.Changed.Next;
+        CancellationToken ofHandlers = handlers.Token;
+        AttemptOutcome[] ended = TakeEnded(successor => Start(successor, ofHandlers));
+        JobRun[] others = [.. _running.Select(each => each.Run), .. _refused.Runs];
+        TakenRuns taken = new([], clock.GetUtcNow() + MaxBackoff);
+        if (process.IsStopping)
+            await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
+        else
+            taken = await source.ExchangeAsync(ended, others, handlers.Token).ConfigureAwait(false);
+
+        foreach (JobRun run in taken.Runs)
+            Start(run, ofHandlers);
+
+        ForgetSaved();
+        _refused.Report();
+        if (!taken.HasBacklog)
+            source.Progress.MarkIdle();
+        else if (ended.Length > 0)
+            source.Progress.RecordProgress();
+
+        // Timers count whole milliseconds. Rounding up prevents a wake-up just before the time.
+        DateTimeOffset next = taken.Next < _refused.Next ? taken.Next : _refused.Next;
+        double pause = Math.Ceiling((next - clock.GetUtcNow()).TotalMilliseconds);
+        if (pause > 0)
+        {
+            await change.WaitAsync(TimeSpan.FromMilliseconds(pause), clock, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await GatherAsync().ConfigureAwait(false);
+    }
+
+    // Claiming one run costs the store nearly as much as claiming five. The delay uses real time, because a test clock
+    // may not advance.
+    private async Task GatherAsync()
+    {
+        for (Task? limit = null; limit?.IsCompleted != true;)
+        {
+            Task change = source.Signal.Changed.Next;
+            if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _running.Count
+                || _justEnded.Any(static each => each.Outcome.Successor is not null))
+            {
+                return;
+            }
+
+            limit ??= Task.Delay(TimeToGather, clock.Real());
+            await Task.WhenAny(change, limit).ConfigureAwait(false);
+        }
+    }
+
+    private void Start(JobRun run, CancellationToken cancellationToken)
+    {
+        ActiveRun active = new(run);
+        process.Add(active);
+        _running.Add(active);
+        active.Attempt = Task.Run(() => AttemptAsync(active, cancellationToken), CancellationToken.None);
+    }
+
+    private async Task AttemptAsync(ActiveRun active, CancellationToken cancellationToken)
+    {
+        using (cancellationToken.Register(active.Cancel))
+            _justEnded.Enqueue((active, await attempt.RunAsync(active, source.FindLeadership).ConfigureAwait(false)));
+        source.Signal.Changed.Fire();
+    }
+
+    private static bool IsUnsaved((ActiveRun Active, AttemptOutcome Outcome) each) =>
+        RunCompleter.IsUnsaved(each.Outcome);
+
+    private AttemptOutcome[] TakeEnded(Action<JobRun> start)
+    {
+        while (_justEnded.TryDequeue(out (ActiveRun Active, AttemptOutcome Outcome) ended))
+        {
+            _running.Remove(ended.Active);
+            process.RecordEnd(ended.Outcome);
+            if (ended.Outcome.End == AttemptOutcomeKind.Committed)
+                history.RecordGrowth(ended.Active.Run);
+            if (ended.Outcome.Successor is not { } successor)
+            {
+                _unsaved.Add(ended);
+                continue;
+            }
+
+            // The successor takes the place of this run, so the source has nothing to do.
+            start(successor);
+            process.Remove(ended.Active);
+        }
+
+        return [.. _unsaved.Select(each => each.Outcome)];
+    }
+
+    private void ForgetSaved()
+    {
+        _unsaved.ForEach(each => process.Remove(each.Active));
+        _unsaved.Clear();
+    }
+
+    // A hung handler must not keep this process from becoming the scheduler again. The next call still tracks it.
+    private async Task WaitForHandlersAsync()
+    {
+        TimeSpan longest = process.IsStopping ? Timeout.InfiniteTimeSpan : source.TimeToFinish + TimeToCancel;
+        await Task.WhenAll(_running.Select(active => active.Attempt)).WaitAsync(longest, clock.Real())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (ActiveRun hung in _running.Where(active => !active.Attempt.IsCompleted))
+        {
+            hung.Cancel();
+            process.Remove(hung);
+        }
+    }
+
+    private async Task SaveLastEndsAsync()
+    {
+        using CancellationTokenSource limit = new(LastSaveLimit, clock.Real());
+        Exception? lost = null;
+        try
+        {
+            AttemptOutcome[] ended =
+                TakeEnded(successor => _unsaved.Add((new(successor), new(successor, AttemptOutcomeKind.Interrupted))));
+            await source.EndAsync(ended, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            lost = failure;
+        }
+
+        // Another process finds these runs and repeats them.
+        if ((await _refused.SaveLastAsync(limit.Token).ConfigureAwait(false) ?? lost) is { } cause)
+            JobLog.OutcomesNotStored(logger, cause);
+        ForgetSaved();
+    }
+}

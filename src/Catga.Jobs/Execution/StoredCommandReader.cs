@@ -1,0 +1,127 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Cluster;
+using Catga.Cluster.Receiving;
+using Catga.Dispatch;
+using Catga.Execution;
+using Catga.Jobs.Planning;
+using Catga.Messaging;
+using Catga.Redelivery;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Execution;
+
+/// <summary>Reads the command of a run.</summary>
+internal sealed class StoredCommandReader(
+    MessageSerializer serializer,
+    IOptions<MessageSerializerOptions> options,
+    IOptions<JobOptions> jobs,
+    JobDefaults defaults,
+    IMessageRegistry registry,
+    MessageReader reader,
+    ContextHeaders headers,
+    ILogger<Running.StoredCommands> logger,
+    IdentifiedMessageReader? ofBus = null)
+{
+    private readonly WarningDeduplicator _warnings = new();
+
+    /// <summary>Creates the command context for the handler. A delivered message keeps its original ID.</summary>
+    internal CommandContext Describe(
+        JobRun run, BackgroundHandlerDescriptor rule, RedeliveryPolicy policy, byte[] content)
+    {
+        MessageEnvelope? envelope = run.IsDelivery ? MessageRunConverter.Read(run, content) : null;
+        return new()
+        {
+            CommandId = policy.IdOf(envelope?.Id ?? RunIds.OfWork(run), run.Failures, rule.Target.IsTransactional),
+            Timeout = rule.Settings.TimeLimitSeconds > 0
+                ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
+                : Timeout.InfiniteTimeSpan,
+            Origin = run switch
+            {
+                { IsDelivery: true } => MessageRunConverter.OriginOf(run),
+                { Job: not "" } => $"job {run.Job}",
+                _ => run.Queue is null ? "delayed command" : "enqueued command",
+            },
+            Caller = run.Caller,
+            Envelope = envelope,
+            Attempt = run.Failures + 1,
+            Headers = envelope is not null ? headers.Choose(envelope)
+                : run.WithResult(null).Headers is { } own ? ContextHeaders.Join(own)
+                : null,
+        };
+    }
+
+    /// <summary>Reads the content, and gives the run of a job its own id for the inbox.</summary>
+    /// <exception cref="JsonException">The deserialized command would differ from the stored one.</exception>
+    internal object Read(JobRun run, CommandTarget target, byte[] content)
+    {
+        if (run.IsDelivery)
+        {
+            // A later release can have sent the message under a name that this one does not know.
+            MessageEnvelope envelope = MessageRunConverter.Read(run, content);
+            if (!registry.TryGetType(envelope.Name, out _))
+                envelope = envelope with { Name = MessageNames.Of(target.Type) };
+
+            // A failure event must not compensate for a command whose members have lost their values.
+            if (FailureEventNames.FindCommand(target.Type) is { } failed)
+            {
+                JsonElement original = JsonElement.Parse(content).GetProperty(FailureEventNames.Command);
+                _ = Deserialize(MessageNames.Of(failed), failed, Encoding.UTF8.GetBytes(original.GetRawText()));
+            }
+
+            return ofBus is null || MessageRunConverter.OriginOf(run) == CommandContext.OutboxOrigin
+                ? reader.Read(envelope)
+                : ofBus.Read(envelope);
+        }
+
+        object command = Deserialize(target.Name, target.Type, content);
+        return run.Job.Length > 0 && target.IsHandledOnce
+            ? WithOwnId(run, command, options.Value.Json.GetTypeInfo(target.Type))
+            : command;
+    }
+
+    private object Deserialize(string name, Type type, byte[] content)
+    {
+        object command = serializer.Deserialize(content, type);
+        JsonTypeInfo contract = options.Value.Json.GetTypeInfo(type);
+        byte[] again = "{}"u8.SequenceEqual(content) ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
+        if (jobs.Value.RefusesRenamedMembers != false && !again.AsSpan().SequenceEqual(content)
+            && RenamedMemberDetector.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
+        {
+            if (jobs.Value.RefusesRenamedMembers
+                ?? (defaults.RefusesRenamedMembers
+                    || RenamedMemberDetector.LacksRequired(JsonElement.Parse(content), contract)))
+            {
+                throw new JsonException(renamed);
+            }
+
+            if (_warnings.IsNew($"{name} {renamed}"))
+                JobLog.MayBeRenamed(logger, name, renamed);
+        }
+
+        return command;
+    }
+
+    // All runs of a job have the same content, so the inbox would treat all but the first as duplicates.
+    private object WithOwnId(JobRun run, object command, JsonTypeInfo contract)
+    {
+        Guid id = RunIds.OfMessage(run);
+        if (JsonSerializer.SerializeToNode(command, contract) is JsonObject members
+            && members.Select(member => member.Key).FirstOrDefault(IsId) is { } name)
+        {
+            members[name] = id.ToString();
+            if (members.Deserialize(contract) is IIdentified changed && changed.MessageId == id)
+                return changed;
+        }
+
+        if (_warnings.IsNew(run.Job))
+            JobLog.KeepsItsId(logger, run.Job);
+        return command;
+    }
+
+    private static bool IsId(string name) => name.Replace("_", "", StringComparison.Ordinal)
+        .Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,144 @@
+using Catga.Background;
+using Catga.Delivery;
+using Catga.Dispatch;
+using Catga.Jobs.Execution;
+using Catga.Jobs.Handlers;
+using Catga.Jobs.Queues;
+using Catga.Messaging;
+using Catga.Startup;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Records the handlers of this process. With a database, startup waits for that.</summary>
+/// <remarks>Only an operator removes a record, because its handler may come back, or may have moved.</remarks>
+internal sealed class HandlerRegistrationService(
+    HandlerDirectory directory,
+    RunningProcessRegistry processes,
+    BackgroundHandlerRegistry rules,
+    IRunStore store,
+    DeclaredJobs jobs,
+    StoreAccessRouter access,
+    IHandlerRetirement retirement,
+    JobDefaults defaults,
+    TimeProvider clock,
+    ILogger<HandlerRegistration> logger,
+    IHostEnvironment? environment = null,
+    IBusQueueIdentity? bus = null) : BackgroundService
+{
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TimeToLeave = TimeSpan.FromSeconds(3);
+
+    private readonly string _application = environment?.ApplicationName ?? "";
+    private readonly IHandlerRetirement? _retirement = defaults.KeepsRecordsOfHandlers ? null : retirement;
+
+    internal bool IsComplete { get; private set; }
+
+    private RecordedHandler[] Own => field ??= [.. rules.All.Select(Describe).OfType<RecordedHandler>()];
+
+    // After a failure, the loop tries again and logs the reason.
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!directory.IsUsed)
+            return;
+
+        if (!access.NeedsLeader)
+            await RecordAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // If the database does not respond, the lease expires. SQLite can block the thread despite cancellation.
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        using TimeLimit limit = new(TimeToLeave, clock.Real(), cancellationToken);
+        CancellationToken late = limit.Token;
+        await Task.Run(() => processes.LeaveAsync(late), late).WaitAsync(late)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new RestartingTaskRunner(InitialBackoff, (failure, pause) => JobLog.HandlersNotRecorded(logger, failure, pause), clock)
+            .RunAsync(KeepAsync, stoppingToken);
+
+    private async Task KeepAsync(CancellationToken cancellationToken)
+    {
+        while (access.NeedsLeader && !access.KnowsLeader)
+            await Task.Delay(InitialBackoff, clock, cancellationToken).ConfigureAwait(false);
+        if (!IsComplete)
+            await RecordAsync(cancellationToken).ConfigureAwait(false);
+
+        while (processes.IsUsed
+            ? Own.Length + jobs.Names.Count > 0 || _retirement?.IsPending == true
+            : _retirement is null && Own.Length > 0)
+        {
+            TimeSpan pause = processes.IsUsed ? RunningProcessRegistry.RenewalInterval : CheckInterval;
+            await Task.Delay(pause, clock.Real(), cancellationToken).ConfigureAwait(false);
+            HandlerList list = await processes.RenewAsync(Own, jobs.Names, cancellationToken).ConfigureAwait(false);
+            await (_retirement?.RetireAsync(list, cancellationToken) ?? RestoreAsync(list, cancellationToken))
+                .ConfigureAwait(false);
+        }
+    }
+
+    // A stopped process may have left another schedule, and an operator may have retired this process's handlers.
+    private async Task RestoreAsync(HandlerList list, CancellationToken cancellationToken)
+    {
+        if (defaults.EachProcessPlans)
+        {
+            await jobs.SaveAsync(store, processes.ExceptThoseOfLater(list, jobs.Names), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        RecordedHandler[] lost = [.. Own.Where(own => !list.Handlers.Any(each => own.IsSameAs(each.Handler)))];
+        await directory.ChangeAsync([.. lost.Select(HandlerList.Write)], [], cancellationToken).ConfigureAwait(false);
+        Array.ForEach(lost, handler => JobLog.RetiredTooEarly(logger, handler.Name));
+    }
+
+    private async Task RecordAsync(CancellationToken cancellationToken)
+    {
+        HandlerList list = await processes.RenewAsync(Own, jobs.Names, cancellationToken).ConfigureAwait(false);
+        RecordedHandler[] before =
+            [.. list.Handlers.Select(each => each.Handler).Where(each => each.Application == _application)];
+        RecordedHandler[] gone = Array.FindAll(before, old => !Own.Any(old.IsSameAs));
+        if (_retirement is null && gone.Length > 0)
+            JobLog.HandlersAreGone(logger, StartupReport.List(gone.Select(handler => handler.Name)));
+
+        (RecordedHandler[] own, IEnumerable<RecordedHandler> kept) =
+            _retirement?.Begin(list, Own, before, gone) ?? (Own, gone);
+        string[] current = Array.ConvertAll(own, HandlerList.Write);
+        IEnumerable<string> outdated = list.Handlers
+            .Where(each => before.Contains(each.Handler) && !kept.Contains(each.Handler)).Select(each => each.Entry);
+        await directory.ChangeAsync([.. current.Except(list.Entries)], [.. outdated.Except(current)], cancellationToken)
+            .ConfigureAwait(false);
+        IsComplete = true;
+    }
+
+    private RecordedHandler? Describe(BackgroundHandlerDescriptor rule)
+    {
+        var handler = rule.Target as EventTarget;
+        FromBusAttribute? fromBus = handler is null ? MessageReceiver.FindFromBus(rule.Target) : handler.FromBus;
+        string? busQueue = fromBus is null ? null : bus?.Describe(fromBus.Queue);
+        return handler is null && busQueue is null ? null : new(
+            _application,
+            rule.Target.RecordedName,
+            [.. MessageNames.FormerOf(rule.Target.Type).Append(MessageNames.Of(rule.Target.Type)).Distinct()],
+            handler?.HandlerNames ?? [""],
+            rule.Settings.Queue,
+            busQueue,
+            rule.Target.IsTransactional);
+    }
+}
+
+/// <summary>Removes the records of handlers that an application no longer has. Version 1 defaults only.</summary>
+internal interface IHandlerRetirement
+{
+    bool IsPending { get; }
+
+    /// <summary>Returns the records to write at startup, and those of former handlers that stay for now.</summary>
+    (RecordedHandler[] Own, IEnumerable<RecordedHandler> Kept) Begin(
+        HandlerList list, RecordedHandler[] own, RecordedHandler[] before, RecordedHandler[] gone);
+
+    Task RetireAsync(HandlerList list, CancellationToken cancellationToken);
+}

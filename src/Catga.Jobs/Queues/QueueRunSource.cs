@@ -1,0 +1,175 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Jobs.Execution;
+using Catga.Jobs.Planning;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Queues;
+
+/// <summary>Claims the runs of one queue for this process.</summary>
+internal sealed class QueueRunSource(
+    string queue,
+    int concurrencyLimit,
+    QueueCoordinator coordinator,
+    StoreAccessRouter access,
+    BackgroundHandlerRegistry rules,
+    ActiveRuns process,
+    JobSignals signals,
+    StalledWorkMonitor monitor,
+    IOptions<JobOptions> options,
+    TimeProvider clock,
+    ILogger<QueueSource> logger) : IRunSource
+{
+    private const int MaxTakenAtOnce = 100;
+
+    // A request to the leader is limited in size, and an outcome can include a stack trace.
+    private const int MaxOutcomesPerRequest = 15;
+
+    private static readonly TimeSpan PollingInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ComparingInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReconciliationWindow = TimeSpan.FromMinutes(2);
+
+    // Without the attribute, a follower would ask the leader for work in applications that never enqueue any.
+    private readonly string[] _ofLeader =
+    [
+        .. rules.ByName.Where(rule => rule.Value.NeedsLeader || (access.NeedsLeader && !rule.Value.IsMarked))
+            .Select(rule => rule.Key),
+    ];
+
+    private readonly int _commands = rules.ByName.Count();
+    private readonly List<string> _unknown = [];
+    private DateTimeOffset _nextCheck;
+    private DateTimeOffset _nextPoll;
+    private DateTimeOffset _nextComparison;
+    private DateTimeOffset _reconcileUntil;
+    private bool _hasKeys;
+
+    /// <summary>Whether a claim has taken all due runs, so that a free slot is no reason to poll again.</summary>
+    private bool _isDrained;
+
+    public JobSignal Signal { get; } = signals.Of(queue);
+
+    public StallTracker Progress { get; } = monitor.Watch($"queue {queue}");
+
+    public TimeSpan TimeToFinish => TimeSpan.Zero;
+
+    // An expired leadership term rejects the command, and the run returns to its queue.
+    public LeadershipTerm? FindLeadership(JobRun run) =>
+        rules.Find(run.Message)!.NeedsLeader ? access.Leadership ?? new(0, new(canceled: true)) : null;
+
+    public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
+    {
+        await SendEndsAsync(ended, mustRead: false, cancellationToken).ConfigureAwait(false);
+
+        // A run can be detached until its outcome is stored, so the copies are completed last. Most runs have no copy.
+        IEnumerable<AttemptOutcome> ofCopies = ended.Where(end => DetachedTimerRuns.CanDetach(end.Run, rules))
+            .Select(end => end with { Run = DetachedTimerRuns.Of(end.Run) });
+        await SendEndsAsync(ofCopies, mustRead: true, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<TakenRuns> ExchangeAsync(
+        IReadOnlyList<AttemptOutcome> ended, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
+    {
+        await EndAsync(ended, cancellationToken).ConfigureAwait(false);
+        DateTimeOffset now = clock.GetUtcNow();
+
+        // The response to a commit that has claimed the next run can get lost too.
+        if (ended.Any(each => each.Run.HoldsKey))
+            _reconcileUntil = now + ReconciliationWindow;
+        string[] except = access.Leadership is null ? _ofLeader : [];
+        int free = CountFree(running.Count, ended.Count);
+        _isDrained &= free > 0
+            && ended.All(each =>
+                each is { End: AttemptOutcomeKind.Committed or AttemptOutcomeKind.Succeeded, Run.HoldsKey: false });
+        bool isWoken = Signal.TakeStoreChanged() || (ended.Count > 0 && !_isDrained);
+        if (free <= 0 || except.Length == _commands || (access.NeedsLeader && !access.KnowsLeader))
+            return new([], now + PollingInterval);
+        if (!isWoken && now < _nextCheck)
+            return new([], _nextCheck);
+
+        _hasKeys |= ended.Any(outcome => outcome.Run.HoldsKey);
+        ExchangeRuns request = new(process.Worker, access.Node, queue, [])
+        {
+            Free = free,
+            IsSure = (isWoken || _isDrained) && !_hasKeys && now < _nextPoll,
+            Except = [.. except, .. _unknown],
+            Known = (running.Count + ended.Count > 0 || _isDrained || now < _reconcileUntil) && now >= _nextComparison
+                ? [.. running.SelectMany(DetachedTimerRuns.FormsOf).Select(run => run.Id)]
+                : null,
+        };
+        if (request.Known is not null && running.Any(run => run.HoldsKey))
+            request = request with { KnownKeys = [.. running.Select(run => run.Key).OfType<string>()] };
+        _nextPoll = request.IsSure ? _nextPoll : now + PollingInterval;
+        _nextComparison = request.Known is null ? _nextComparison : now + ComparingInterval;
+
+        // A failed request may still claim runs for this worker without its knowledge, even somewhat later.
+        DateTimeOffset previousDeadline = _reconcileUntil;
+        (_reconcileUntil, _isDrained) = (now + ReconciliationWindow, false);
+        ExchangedRuns answer = await SendAsync(request, mustRead: false, cancellationToken).ConfigureAwait(false);
+        List<JobRun> chosen = await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false);
+        _reconcileUntil = previousDeadline;
+        _hasKeys |= answer.HasKeys;
+        _nextCheck = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
+        _isDrained = answer.Pause != TimeSpan.Zero && (request.IsSure || answer.Runs.Count > 0);
+        if (_isDrained && _nextPoll < _nextCheck)
+            _nextCheck = _nextPoll;
+        return new(chosen, _nextCheck);
+    }
+
+    private int CountFree(int running, int ended)
+    {
+        // A run whose outcome cannot be stored uses no slot, unless the store rejects nearly all outcomes.
+        ICollection<ActiveRun> all = process.All;
+        int CountIdle(string? only) => int.Min(
+            all.Count(each => each.WaitsForStore && (only is null || each.Run.Queue == only)), MaxTakenAtOnce);
+        running -= CountIdle(queue);
+        int free = int.Min(concurrencyLimit - running, MaxTakenAtOnce);
+
+        // At the replica's concurrency limit, each queue can still claim one run, which waits for a slot.
+        return options.Value.MaxConcurrency is { } most
+            ? int.Min(free, int.Max(most - all.Count + CountIdle(only: null) + ended, 1 - running))
+            : free;
+    }
+
+    /// <summary>Releases the runs for which this process has no handler, and returns the others.</summary>
+    private async Task<List<JobRun>> ChooseAsync(IReadOnlyList<JobRun> taken, CancellationToken cancellationToken)
+    {
+        JobRun[] returned = [.. taken.Where(run => rules.Find(run.Message) is null)];
+        foreach (JobRun run in returned.Where(run => !_unknown.Contains(run.Message)))
+        {
+            _unknown.Add(run.Message);
+            if (run is { IsDelivery: false, Job: "" })
+                JobLog.UnknownCommand(logger, run.Message);
+        }
+
+        await EndAsync(
+            [.. returned.Select(run => new AttemptOutcome(run, AttemptOutcomeKind.Interrupted))], cancellationToken)
+            .ConfigureAwait(false);
+        return [.. taken.Where(run => rules.Find(run.Message) is not null)];
+    }
+
+    private async Task SendEndsAsync(
+        IEnumerable<AttemptOutcome> ended, bool mustRead, CancellationToken cancellationToken)
+    {
+        int most = access.IsHere ? MaxTakenAtOnce : MaxOutcomesPerRequest;
+        ILookup<bool, AttemptOutcome> isLarge =
+            ended.Where(RunCompleter.IsUnsaved).ToLookup(end => end.Result is not null);
+        foreach (AttemptOutcome[] some in isLarge[false].Chunk(most).Concat(isLarge[true].Chunk(1)))
+        {
+            await SendAsync(new(process.Worker, access.Node, queue, some), mustRead, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private Task<ExchangedRuns> SendAsync(
+        ExchangeRuns request, bool mustRead, CancellationToken cancellationToken) => access.IsHere
+        ? coordinator.ExchangeAsync(request, mustRead, cancellationToken)
+        : access.AskLeaderAsync(
+            request with
+            {
+                Ended =
+                    [.. request.Ended.Select(end => end with { Run = end.Run with { Content = "", Headers = null } })],
+            },
+            cancellationToken);
+}

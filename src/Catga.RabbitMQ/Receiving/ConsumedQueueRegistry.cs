@@ -1,0 +1,67 @@
+using Catga.Background;
+using Catga.Messaging;
+using Catga.Startup;
+using Microsoft.Extensions.Options;
+
+namespace Catga.RabbitMQ.Receiving;
+
+/// <summary>The queues that this process reads.</summary>
+internal sealed class ConsumedQueueRegistry(IMessageReceiver receiver, QueueTopology queues, IOptions<RabbitMqOptions> options)
+    : IDisposable
+{
+    private readonly SemaphoreSlim _sharedSlots = new(options.Value.MaxParallelMessages);
+    private Dictionary<string, ConsumedQueue>? _byQueue;
+
+    internal IEnumerable<ConsumedQueue> All => ByQueue.Values;
+
+    private Dictionary<string, ConsumedQueue> ByQueue => _byQueue ?? LazyInitializer.EnsureInitialized(ref _byQueue, Create);
+
+    internal ConsumedQueue? Find(string queue) => ByQueue.GetValueOrDefault(queue);
+
+    /// <summary>Applies a new name of the service's queue. No message may have arrived yet.</summary>
+    internal void Arrange() => _byQueue = Create();
+
+    public void Dispose()
+    {
+        foreach ((_, ConsumedQueue lane) in _byQueue ?? [])
+            lane.Dispose();
+        _sharedSlots.Dispose();
+    }
+
+    private Dictionary<string, ConsumedQueue> Create()
+    {
+        Dictionary<string, ConsumedQueue> lanes = new(StringComparer.Ordinal);
+        KeyedAsyncLock<string> sharedOrder = new();
+        foreach (string queue in queues.FindQueues(receiver.Messages))
+        {
+            ILookup<bool, IncomingMessage> messages = receiver.Messages.ToLookup(each => queues.QueueOf(each) == queue);
+
+            // A slow handler in a separate queue must not block the key for the other handlers of its event.
+            bool isApart = options.Value.Queues.ContainsKey(queue)
+                || messages[true].Any(message => messages[false].Any(other => other.Name == message.Name));
+            lanes[queue] = new(queue, options.Value, _sharedSlots)
+            {
+                Messages = [.. messages[true]], Order = isApart ? new() : sharedOrder,
+            };
+        }
+
+        return lanes;
+    }
+}
+
+/// <summary>Reports options for a queue that is not consumed, perhaps because it was renamed.</summary>
+internal sealed class UnusedQueueOptionsCheck(ConsumedQueueRegistry lanes, IOptions<RabbitMqOptions> options) : IStartupCheck
+{
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
+    {
+        foreach (string queue in options.Value.Queues.Keys.Where(queue => lanes.Find(queue) is null))
+        {
+            report.ErrorIfStrict(
+                WarningCode.UnreadQueue,
+                $"ForQueue(\"{queue}\") has no effect, because this process reads only the queues "
+                + $"{StartupReport.List(lanes.All.Select(lane => lane.Queue))}. Use the queue name from [FromBus].");
+        }
+
+        return default;
+    }
+}

@@ -1,0 +1,149 @@
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Dispatch;
+using Catga.Execution;
+using Catga.Outbox;
+using Catga.Startup;
+using Catga.Store.Machine;
+using Catga.Store.State;
+using Catga.Store.Transactions;
+
+namespace Catga.Store.Adapters;
+
+/// <summary>
+/// Runs transactions. After a conflict, it runs them again, but never if the transaction may have been committed.
+/// </summary>
+internal sealed class StoreTransactionRunner(
+    StoreLogClient log,
+    AmbientStoreTransaction current,
+    StoreCapacity capacity,
+    IStoreSerializer serializer,
+    CommandScope commands,
+    RouteCatalog catalog,
+    IOptions<StoreOptions> options,
+    RuntimeWarnings? runtimeWarnings = null,
+    FailedAttemptUndoPolicy? undo = null)
+{
+    internal ValueTask<CatgaResult<T>> RunAsync<T>(
+        Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
+        CancellationToken cancellationToken) => RunAsync(request: null, work, cancellationToken);
+
+    /// <summary>Runs the handler of a request, whose response can be a failure too.</summary>
+    internal async ValueTask<CatgaResult<T>> RunAsync<T>(
+        Type? request,
+        Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
+        CancellationToken cancellationToken)
+    {
+        CatgaError? error = null;
+        for (int attempt = 0; attempt < options.Value.MaxAttempts; attempt++)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (log.FindRefusal() is { } refusal)
+                return refusal;
+
+            StoreTransaction transaction = new(log.State, serializer, options.Value);
+            try
+            {
+                CatgaResult<T> result = await RunWorkAsync(work, transaction, cancellationToken).ConfigureAwait(false);
+                bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
+                if (!hasSucceeded)
+                    transaction.Undo();
+                using CommitGracePeriod finished = new(
+                    !hasSucceeded || !HasFinished(request, cancellationToken),
+                    commands.Leadership?.Lost,
+                    cancellationToken);
+                error = await EndAsync(transaction, hasSucceeded, finished, cancellationToken).ConfigureAwait(false);
+                if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)
+                    undo?.WarnOfUndoneWrites(undone);
+                if (error is null)
+                    return result;
+                if (error.Code == CatgaErrorCodes.Invalid)
+                    throw new InvalidOperationException(error.Message); // See StoreErrors.DuplicateMessage.
+                if (error.Code != CatgaErrorCodes.Conflict)
+                    return error;
+            }
+            catch (StoreException exception)
+            {
+                return exception.Error;
+            }
+            finally
+            {
+                transaction.End();
+            }
+        }
+
+        return error!;
+    }
+
+    // A handler that may have returned early because of its token is rolled back. A cancellation after this check comes
+    // too late, because the entry is already proposed.
+    private bool HasFinished(Type? request, CancellationToken cancellationToken)
+    {
+        if (!cancellationToken.IsCancellationRequested || request is null
+            || catalog.Find(request) is not HandlerRoute route)
+        {
+            return false;
+        }
+
+        if (!catalog.HandlersOf(route).Any(handler => CancellationTokenUsage.MayRead(handler.Type, request)))
+            return true;
+
+        runtimeWarnings?.Warn(
+            WarningCode.RolledBackAfterCancellation,
+            $"The handler of {request.Name} returned a success after it was canceled, and is rolled back because it "
+            + "uses its cancellation token. Choose the outcome with [CommitOnCancellation] or "
+            + "[RollBackOnCancellation].");
+        return false;
+    }
+
+    // This is a separate method because the value of AmbientStoreTransaction ends with the method that sets it.
+    private async ValueTask<CatgaResult<T>> RunWorkAsync<T>(
+        Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
+        StoreTransaction transaction,
+        CancellationToken cancellationToken)
+    {
+        current.Reader = transaction;
+        return await work(transaction, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<CatgaError?> EndAsync(
+        StoreTransaction transaction, bool hasSucceeded, CommitGracePeriod finished,
+        CancellationToken cancellationToken)
+    {
+        KeyFence? lost = commands.Context.Fence is { } fence ? StoreKeyFences.FindLost(transaction, fence) : null;
+        CommitCommand command = transaction.Close(capacity);
+        if (command.WritesNothing)
+            return await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false);
+
+        // Confirm before rejecting: a new leader may have read the fence before it applied the newest one.
+        return lost is null
+            ? await CommitAsync(command, finished.Token).ConfigureAwait(false)
+            : await ConfirmAsync(command, hasSucceeded: true, cancellationToken).ConfigureAwait(false) ?? lost.Refuse();
+    }
+
+    /// <summary>
+    /// Commits a transaction. If this node stops leading meanwhile, the next leader decides the outcome.
+    /// </summary>
+    private async ValueTask<CatgaError?> CommitAsync(CommitCommand command, CancellationToken cancellationToken)
+    {
+        RunningCommand? running = commands.Running;
+        CatgaError? error = (await log.ProposeAsync<Unit>(command, running, cancellationToken)
+            .ConfigureAwait(false)).Error;
+
+        // From here on, the command's handler must not run again. Its own transaction also makes the result certain.
+        if (error is null || error.Code == ClusterErrorCodes.OutcomeUnknown)
+            running?.Reach(CommandProgress.MayHaveChangedData);
+        return error;
+    }
+
+    /// <summary>Checks a transaction that writes nothing, without an entry in the log.</summary>
+    private async ValueTask<CatgaError?> ConfirmAsync(
+        CommitCommand command, bool hasSucceeded, CancellationToken cancellationToken)
+    {
+        // The caller of a failed transaction gets the error of the handler, which does not need a check.
+        if (!hasSucceeded || (command.Reads.Count == 0 && command.Ranges.Count == 0))
+            return null;
+        return await log.ConfirmReadAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)
+            ?? command.FindConflict(log.State[StoreTable.Entries]);
+    }
+}

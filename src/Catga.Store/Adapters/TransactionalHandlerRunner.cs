@@ -1,0 +1,200 @@
+using Catga.Cluster;
+using Catga.Execution;
+using Catga.Outbox;
+using Catga.Startup;
+using Catga.Store.Inboxes;
+using Catga.Store.Machine;
+using Catga.Store.State;
+using Catga.Store.Transactions;
+
+namespace Catga.Store.Adapters;
+
+/// <summary>Runs handlers with <c>[Transactional]</c> in transactions of the replicated store.</summary>
+/// <remarks>
+/// If another node has forwarded the command, its reply is recorded in the same transaction. If the command is sent
+/// again, the caller gets the recorded reply, even from another leader. If two attempts run at the same time, only one
+/// of them can commit.
+/// </remarks>
+internal sealed class TransactionalHandlerRunner(
+    StoreTransactionRunner runner,
+    AmbientStoreTransaction current,
+    CommandScope commands,
+    StoreLogClient log,
+    IStoreSerializer serializer,
+    IOptions<StoreOptions> options,
+    RuntimeWarnings? runtimeWarnings = null)
+    : ITransactionRunner, IAttemptRunner, IRecordsReplies
+{
+    public ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
+        Type requestType,
+        Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        TState state,
+        CancellationToken cancellationToken)
+    {
+        if (current.Transaction is not null && !requestType.IsAssignableTo(typeof(IIdentified)))
+        {
+            runtimeWarnings?.Warn(
+                WarningCode.NestedCommandCommits,
+                $"A handler sends {requestType.Name}, which commits on its own in the replicated store, so a retry of "
+                + "that handler runs the command again. Implement IIdentified on it with a stable ID, or enqueue it.");
+        }
+
+        return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
+            ? RunCommandAsync(command, handler, state, cancellationToken)
+            : runner.RunAsync(requestType, (_, token) => handler(state, token), cancellationToken);
+    }
+
+    public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
+        Attempt attempt,
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        CancellationToken cancellationToken)
+    {
+        Action? undo = current.Transaction?.CreateSavepoint(attempt.RequestType) + attempt.DiscardMessages;
+        try
+        {
+            CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
+            if (result.FindError(attempt.RequestType) is null)
+                undo = null;
+            return result;
+        }
+        finally
+        {
+            if (!attempt.Overlaps)
+                undo?.Invoke();
+        }
+    }
+
+    private async ValueTask<CatgaResult<TResponse>> RunCommandAsync<TState, TResponse>(
+        RunningCommand command,
+        Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        TState state,
+        CancellationToken cancellationToken)
+    {
+        command.Reach(CommandProgress.InTransaction);
+        bool mayHaveRun = RecordingOf(command) is { MayHaveRun: true };
+
+        // To find the reply of an earlier attempt, this node must first apply everything that earlier leaders have
+        // committed. After a quorum has confirmed this leader, earlier leaders can commit nothing else.
+        if (mayHaveRun
+            && await log.ConfirmReadAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)
+                is not null)
+        {
+            return command.Withdraw();
+        }
+
+        CatgaError? handlerError = null;
+        CatgaResult<TResponse> result = await runner.RunAsync(
+            command.MessageType,
+            async (transaction, token) =>
+            {
+                CatgaResult<TResponse> answer = await FindOrHandleAsync(command, handler, state, transaction, token)
+                    .ConfigureAwait(false);
+                handlerError = answer.Error;
+                return answer;
+            },
+            cancellationToken).ConfigureAwait(false);
+        if (ReferenceEquals(result.Error, handlerError))
+        {
+            if (IsFinal(command, result.FindError(command.MessageType)))
+                command.Reach(CommandProgress.Answered);
+            return result;
+        }
+
+        // The transaction was not committed, so nothing has changed. Another attempt is useful if another node leads,
+        // and necessary if an earlier one may have run.
+        return command.Progress == CommandProgress.InTransaction
+            && (mayHaveRun || result.Error?.Code is ClusterErrorCodes.NotLeader or ClusterErrorCodes.NoLeader)
+                ? command.Withdraw()
+                : result;
+    }
+
+    private async ValueTask<CatgaResult<TResponse>> FindOrHandleAsync<TState, TResponse>(
+        RunningCommand command,
+        Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        TState state,
+        StoreTransaction transaction,
+        CancellationToken cancellationToken)
+    {
+        async ValueTask<CatgaResult<TResponse>> HandleAsync()
+        {
+            CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
+            if (result.FindError(command.MessageType) is not null)
+                return result;
+
+            command.CheckSuccess?.Invoke();
+            return command.EndRun is not { } end || await end(result.Value).ConfigureAwait(false)
+                ? result
+                : command.Withdraw();
+        }
+
+        if (RecordingOf(command) is not { } recording)
+            return await HandleAsync().ConfigureAwait(false);
+
+        byte[] key = ReplyFormat.KeyOf(recording.Key);
+        if (ReplyTable.Commands.Find(key, transaction.State, log.Time) is { } reply)
+        {
+            command.Reach(CommandProgress.Answered);
+            return Read<TResponse>(recording, reply);
+        }
+
+        if (FindRefusal(command, recording, key, transaction.State) is { } refusal)
+            return refusal;
+
+        CatgaResult<TResponse> answer = await HandleAsync().ConfigureAwait(false);
+        if (IsFinal(command, answer.FindError(command.MessageType)))
+            transaction.RecordCommand(Write(recording, key, answer), recording.MayHaveRun || recording.IsOfEvent);
+        return answer;
+    }
+
+    private static DeduplicationContext? RecordingOf(RunningCommand command) =>
+        command.FindRecording(endsRun: command.EndRun is not null);
+
+    /// <summary>Whether every attempt must get this result.</summary>
+    private static bool IsFinal(RunningCommand command, CatgaError? error) =>
+        error is null || (RecordingOf(command) is not null && command.RecordsError(error));
+
+    /// <summary>
+    /// Returns an error if an earlier attempt may have run, and its reply may have been removed since.
+    /// </summary>
+    private CatgaError? FindRefusal(
+        RunningCommand command, DeduplicationContext recording, byte[] key, StoreState state)
+    {
+        if (!recording.History.MayBeIncomplete(ReplyTable.Commands.FindLastRemoval(state))
+            || ReplyTable.FindHandled(key, state, log.Time) is not null)
+        {
+            return null;
+        }
+
+        // If the command cannot have run, it was delayed for a long time, or its sender's commit index is stale.
+        return recording.MayHaveRun
+            ? ClusterErrors.OutcomeUnknown(
+                recording.Key.MessageId, "The responses from the time of the first attempt are no longer stored.")
+            : command.Withdraw();
+    }
+
+    private CatgaResult<TResponse> Read<TResponse>(DeduplicationContext recording, StoredReply reply)
+    {
+        if (!reply.Digest.Span.SequenceEqual(recording.Key.Digest.Span))
+            return ClusterErrors.IdReused(recording.Key.MessageName);
+        return reply.Reply.IsEmpty
+            ? ClusterErrors.OutcomeUnknown(
+                recording.Key.MessageId,
+                "The command was executed before, but its response was not stored, because it was larger than "
+                + "StoreOptions.MaxReplyBytes.")
+            : ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer);
+    }
+
+    private RecordedReply Write<TResponse>(DeduplicationContext recording, byte[] key, CatgaResult<TResponse> answer)
+    {
+        byte[] reply = ReplyFormat.Write(answer, serializer);
+        return new()
+        {
+            Kind = ReplyKind.Command,
+            Key = key,
+            Digest = recording.Key.Digest.ToArray(),
+            Reply = reply.Length <= options.Value.MaxReplyBytes ? reply : ReadOnlyMemory<byte>.Empty,
+            Window = options.Value.ReplyWindow,
+            MaxBytes = options.Value.InternalReplyBytes,
+        };
+    }
+}

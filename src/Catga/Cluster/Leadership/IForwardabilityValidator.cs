@@ -1,0 +1,21 @@
+namespace Catga.Cluster.Leadership;
+
+/// <summary>
+/// Reports commands that work on the leader, but would fail or lose a value if a follower forwarded them. A single-node
+/// cluster therefore reveals the problems of a larger one.
+/// </summary>
+internal interface IForwardabilityValidator
+{
+    /// <summary>Checks a request before it runs or is sent.</summary>
+    /// <returns>An error if the request would lose a value and opts in to rejection; otherwise null.</returns>
+    CatgaError? CheckRequest(object request);
+
+    /// <summary>Checks the result of a request that ran on its sender's node.</summary>
+    void CheckLocalRun<TResponse>(Type request, CatgaResult<TResponse> result, TimeSpan duration);
+}
+
+/// <summary>A forwarder that provides a forwarding check. The limits of a custom forwarder are unknown.</summary>
+internal interface IHasForwardabilityValidator
+{
+    IForwardabilityValidator Check { get; }
+}

@@ -1,0 +1,232 @@
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
+using Catga.Background;
+using Catga.Cluster;
+using Catga.Execution;
+using Catga.Messaging;
+using Catga.Outbox;
+using Catga.Redelivery;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Delivery;
+
+/// <summary>Delivers an event of the outbox or of a bus to each handler that has not succeeded with it yet.</summary>
+internal sealed class EventDeliveryDispatcher(
+    CommandExecutor executor,
+    CommandScope commands,
+    HandlerSuccessRecorder records,
+    HungHandlers hung,
+    IServiceProvider services,
+    IOptions<OutboxRelayOptions> relay,
+    CoreDefaults defaults,
+    TimeProvider clock,
+    BackgroundConnections? connections = null,
+    ILogger<Delivering.EventDeliveries>? logger = null)
+{
+    // Resolved lazily to break a cycle: the runs need the mediator, which can need a bus, which needs this class.
+    private IDeliveryQueue? Runs => field ??= services.GetService<IDeliveryQueue>();
+
+    /// <summary>Whether another process has a handler for a message that this one does not know.</summary>
+    internal async ValueTask<bool> IsForOthersAsync(
+        MessageEnvelope envelope, string origin, CancellationToken cancellationToken) =>
+        Runs is not null
+        && await Runs.FindAbsentAsync(envelope, origin, content: null, cancellationToken).ConfigureAwait(false)
+            is not [];
+
+    /// <summary>Waits for a connection slot, if any of the handlers needs a database connection.</summary>
+    internal ValueTask<IDisposable?> EnterAsync(
+        string origin, string? name, IReadOnlyList<CommandTarget> targets, CancellationToken cancellationToken) =>
+        connections is not null && !commands.Context.IsDelivery
+        && (targets.Count == 0
+            || targets.Any(each => each.IsTransactional || each is EventTarget { IsBackground: true }))
+            ? connections.EnterAsync(origin, name, cancellationToken)
+            : default;
+
+    /// <summary>Calls the handlers one after the other. One that fails does not keep the others from running.</summary>
+    /// <returns>A success, or a timeout error.</returns>
+    /// <exception cref="AggregateException">Some handlers have failed.</exception>
+    internal async ValueTask<CatgaResult<Unit>> DeliverAsync(
+        ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken)
+    {
+        MessageDelivery delivery = arrived.Delivery;
+        RecordedHandler[] absent = arrived.OutlivesProcess && Runs is not null
+            ? await Runs.FindAbsentAsync(arrived.Envelope, delivery.Origin, arrived.Event.GetType(), cancellationToken)
+                .ConfigureAwait(false)
+            : [];
+        IEnumerable<string> names = targets.Select(each => each.Name).Concat(absent.Select(each => each.Name));
+        bool usesRecords = delivery.Progress is null && targets.Length + absent.Length > 1;
+        HashSet<string> succeeded = delivery.Progress?.Succeeded
+            ?? (usesRecords ? await records.FindAsync(arrived, names, cancellationToken).ConfigureAwait(false) : []);
+        using TimeLimit limit = new(delivery.Timeout, clock, cancellationToken);
+        bool isComplete = false;
+        try
+        {
+            if (arrived.OutlivesProcess && Runs is not null)
+                await EnqueueRunsAsync(arrived, targets, absent, succeeded, limit.Token).ConfigureAwait(false);
+            await RunAllAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
+            if (Array.Find(absent, handler => !succeeded.Contains(handler.Name)) is { } owed)
+            {
+                throw new BusUnavailableException(
+                    $"The message waits for the handler {owed.Name} of {owed.Application}, which is not registered in "
+                    + "this process. With UseCatga(), it would wait in a queue. If the handler no longer exists, call "
+                    + "IJobScheduler.RetireHandlerAsync.");
+            }
+
+            isComplete = true;
+            return Unit.Value;
+        }
+        catch (OperationCanceledException) when (limit.HasPassed)
+        {
+            return limit.Error;
+        }
+        finally
+        {
+            if (usesRecords && !isComplete)
+                await records.RememberAsync(arrived, succeeded).ConfigureAwait(false);
+        }
+    }
+
+    // Each attempt starts with a different handler, so that one that uses up the timeout cannot starve the others.
+    private static EventTarget[] Arrange(EventTarget[] targets, int failedAttempts)
+    {
+        bool isFree = Array.TrueForAll(
+            targets, each => each.IsSeparate && each.Subscriptions[0].Order == targets[0].Subscriptions[0].Order);
+        int first = isFree && targets.Length > 0 ? failedAttempts % targets.Length : 0;
+        return first == 0 ? targets : [.. targets[first..], .. targets[..first]];
+    }
+
+    private async Task EnqueueRunsAsync(
+        ArrivedEvent arrived,
+        EventTarget[] targets,
+        RecordedHandler[] absent,
+        HashSet<string> succeeded,
+        CancellationToken cancellationToken)
+    {
+        foreach (RecordedHandler handler in absent.Where(each => !succeeded.Contains(each.Name)))
+        {
+            if (await Runs!.TryEnqueueAsync(arrived, handler, cancellationToken).ConfigureAwait(false))
+                succeeded.Add(handler.Name);
+        }
+
+        foreach (EventTarget target in targets.Where(each => each.IsSeparate && !succeeded.Contains(each.Name)))
+        {
+            if (await Runs!.TryEnqueueAsync(arrived, target, cancellationToken).ConfigureAwait(false))
+                succeeded.Add(target.Name);
+        }
+    }
+
+    private async Task RunAllAsync(
+        ArrivedEvent arrived, EventTarget[] targets, HashSet<string> succeeded, CancellationToken cancellationToken)
+    {
+        List<Exception> failures = [];
+        SharedScope shared = new(services, commands, arrived, succeeded);
+        await using (shared.ConfigureAwait(false))
+        {
+            foreach (EventTarget target in Arrange(targets, arrived.Delivery.FailedAttempts))
+            {
+                // A handler that has succeeded may be the one that saves the changes of those before it.
+                if (succeeded.Contains(target.Name) && (target.IsSeparate || !shared.HasUnsavedChanges))
+                    continue;
+
+                if (await TryAsync(arrived, target, shared, cancellationToken).ConfigureAwait(false) is not { } failure)
+                {
+                    if (target.IsSeparate)
+                        succeeded.Add(target.Name);
+
+                    continue;
+                }
+
+                bool isCancelled = failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
+                if ((isCancelled && failures.Count == 0) || (target.UsesPublisher && targets.Length == 1))
+                    ExceptionDispatchInfo.Throw(isCancelled ? Failures.Of(target.HandlerType, failure) : failure);
+
+                failures.Add(target.Route.Subscriptions.Count > 1 ? Failures.Of(target.HandlerType, failure) : failure);
+                if (isCancelled)
+                    break;
+            }
+
+            if (failures.Count > 0)
+                throw new AggregateException(failures);
+
+            shared.Complete();
+        }
+    }
+
+    private async ValueTask<Exception?> TryAsync(
+        ArrivedEvent arrived, EventTarget target, SharedScope shared, CancellationToken cancellationToken)
+    {
+        long start = Stopwatch.GetTimestamp();
+        Exception? failure = null;
+        using IDisposable watch =
+            hung.Watch(target.HandlerType, arrived.Envelope.Id, whenHung: null, cancellationToken);
+        try
+        {
+            bool isSent = target is { IsSeparate: true, BeginsTransaction: false };
+            if (isSent)
+                failure = await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false);
+            if (!isSent || GivesUpTransaction(target, failure))
+            {
+                failure = null;
+                await shared.CallAsync(target, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception thrown)
+        {
+            failure = thrown;
+        }
+
+        if (failure is not null && target.Subscriptions is [_])
+            FailureDetails.RecordHandler(target.HandlerType, failure);
+        DeliveryMetrics.Record(arrived.Envelope, arrived.Delivery, target, start, failure);
+        return failure;
+    }
+
+    // Before [Transactional] applied to events, an event handler had to begin its own transaction. This failure is
+    // recognized by its message text, because it can come from the leader.
+    private bool GivesUpTransaction(EventTarget target, Exception? failure)
+    {
+        if (failure is null || defaults.TrustsEventAttributes || target.Subscriptions[0].NeedsKeyLock
+            || !failure.Message.Contains(Failures.HasTransaction(target.Type), StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        if (!target.BeginsTransaction && logger is not null)
+            DeliveryLog.BeginsTransaction(logger, target.HandlerType.Name, target.Type.Name);
+        return target.BeginsTransaction = true;
+    }
+
+    private async ValueTask<Exception?> SendAsync(
+        ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
+    {
+        CommandContext context = arrived.Describe(RedeliveryPolicy.Event.IdOf(
+            arrived.Envelope.Id, arrived.Delivery.FailedAttempts, target.IsTransactional, clock.GetUtcNow()));
+        if (target.NeedsLeader)
+        {
+            TimeSpan timeout = context.Timeout == Timeout.InfiniteTimeSpan ? relay.Value.Timeout : context.Timeout;
+            CatgaResult<Unit> answer = await services.GetRequiredService<IEventForwarder>()
+                .SendAsync(target, arrived.Event, context with { Timeout = timeout }, cancellationToken)
+                .ConfigureAwait(false);
+            return answer.Error is { } refusal ? new CatgaException(refusal) : null;
+        }
+
+        // The timeout of the delivery covers all handlers.
+        CommandOutcome<object?> outcome = await executor.ExecuteAsync(
+            new(target, context, arrived.Envelope.Payload.Span) { History = ReplyLookupRange.Whole, HasOwnLimit = false },
+            (scope, token) => target.SendAsync(scope, arrived.Event, token),
+            cancellationToken).ConfigureAwait(false);
+        return outcome.Exception ?? (outcome.Result.Error is { } error ? new CatgaException(error) : null);
+    }
+}
+
+/// <summary>Event IDs 1500 to 1599.</summary>
+internal static partial class DeliveryLog
+{
+    [LoggerMessage(EventId = 1500, Level = LogLevel.Warning,
+        Message = "{Handler} has [Transactional], but begins its own transaction for {Event}. Catga rolled back the "
+            + "attempt and now calls the handler without a transaction. Remove the handler's own transaction, or set "
+            + "Catga:Events:UsesAttributes to false")]
+    internal static partial void BeginsTransaction(ILogger logger, string handler, string @event);
+}

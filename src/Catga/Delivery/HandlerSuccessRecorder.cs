@@ -1,0 +1,91 @@
+using Catga.Inbox;
+using Catga.Messaging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Delivery;
+
+/// <summary>Records in the inbox which event handlers have succeeded, when another one fails.</summary>
+/// <remarks>
+/// Nothing is written while all handlers succeed. A transaction has its own record, which also covers a crash.
+/// </remarks>
+internal sealed class HandlerSuccessRecorder(
+    IServiceScopeFactory scopes,
+    IOptions<MessageSerializerOptions> messages,
+    TimeProvider clock,
+    ILogger<Delivering.HandlerRecords>? logger = null)
+{
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly Lazy<IInboxStore> _memory =
+        new(() => new InMemoryInboxStore(Options.Create(new InMemoryInboxOptions()), messages, clock));
+
+    internal async ValueTask<HashSet<string>> FindAsync(
+        ArrivedEvent arrived, IEnumerable<string> handlers, CancellationToken cancellationToken)
+    {
+        HashSet<string> succeeded = new(StringComparer.Ordinal);
+        if (!arrived.MayBeRepeat)
+            return succeeded;
+
+        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            IInboxStore inbox = ChooseInbox(arrived, scope);
+            foreach (string handler in handlers)
+            {
+                InboxKey key = KeyOf(arrived, handler);
+                InboxTurn<Unit> turn = await inbox.BeginAsync<Unit>(key, cancellationToken).ConfigureAwait(false);
+                if (turn.IsFirst)
+                    await inbox.AbandonAsync(key, CancellationToken.None).ConfigureAwait(false);
+                else if (turn.Reply.IsSuccess)
+                    succeeded.Add(handler);
+            }
+        }
+
+        return succeeded;
+    }
+
+    /// <summary>Records the handlers that succeeded, even after cancellation. Logs instead of throwing.</summary>
+    internal async ValueTask RememberAsync(ArrivedEvent arrived, HashSet<string> succeeded)
+    {
+        using CancellationTokenSource limit = new(WriteTimeout, clock);
+        try
+        {
+            AsyncServiceScope scope = scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                IInboxStore inbox = ChooseInbox(arrived, scope);
+                foreach (string name in succeeded)
+                    await RecordAsync(inbox, KeyOf(arrived, name), limit.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure)
+        {
+            if (logger is not null)
+                MessagingLog.NotRemembered(logger, failure, arrived.Envelope.Name, arrived.Envelope.Id);
+        }
+    }
+
+    private static InboxKey KeyOf(ArrivedEvent arrived, string handler) =>
+        new($"succeeded {handler}", arrived.Envelope.Id) { Caller = arrived.Delivery.Sender };
+
+    private static async Task RecordAsync(IInboxStore inbox, InboxKey key, CancellationToken cancellationToken)
+    {
+        if (!(await inbox.BeginAsync<Unit>(key, cancellationToken).ConfigureAwait(false)).IsFirst)
+            return;
+
+        try
+        {
+            await inbox.RecordAsync(key, CatgaResult.Success(), cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            await inbox.AbandonAsync(key, CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private IInboxStore ChooseInbox(ArrivedEvent arrived, AsyncServiceScope scope) =>
+        (arrived.OutlivesProcess ? scope.ServiceProvider.GetService<IInboxStore>() : null) ?? _memory.Value;
+}

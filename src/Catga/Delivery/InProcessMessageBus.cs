@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using Catga.Cluster;
+using Catga.Messaging;
+using Catga.Outbox;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Delivery;
+
+/// <summary>A bus that delivers messages to the notification handlers of this process only.</summary>
+/// <remarks>
+/// The trace of a delivery continues that of the code that caused the message. Publishing completes when all handlers
+/// have run, and fails when one of them fails. There is no queue: the publisher must publish a failed message again,
+/// and then the handlers run that have not succeeded.
+/// </remarks>
+internal sealed class InProcessMessageBus(
+    MessageReader reader,
+    IMessageRegistry registry,
+    EventTargetResolver targets,
+    EventDeliveryDispatcher deliveries,
+    ContextHeaders headers,
+    CommandScope commands,
+    ILogger<Delivering.InProcessMessageBus>? logger = null) : IMessageBus, IDeliversInProcess
+{
+    /// <summary>Whether other nodes can get the same messages, and run their own handlers for them.</summary>
+    internal bool IsForEachNode { get; set; }
+
+    public ValueTask<IDisposable?> EnterAsync(MessageEnvelope envelope, CancellationToken cancellationToken) =>
+        deliveries.EnterAsync(CommandContext.OutboxOrigin, envelope.Name, targets.Of(envelope.Name), cancellationToken);
+
+    public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
+    {
+        using Activity? activity = MessageTrace.Start(envelope, "catga");
+        try
+        {
+            bool isUnread = envelope is OutboxMessage && !IsForEachNode && !registry.TryGetType(envelope.Name, out _)
+                && await deliveries.IsForOthersAsync(envelope, CommandContext.OutboxOrigin, cancellationToken)
+                    .ConfigureAwait(false);
+            INotification notification = isUnread ? new UnreadMessage() : reader.Read(envelope) as INotification
+                ?? throw new UndeliverableMessageException(
+                    envelope,
+                    "It is a request, but this bus delivers only notifications. "
+                    + "Send the request with IMediator.");
+            EventTarget[] own = isUnread ? [] : targets.Of(notification.GetType(), IsForEachNode);
+            _ = await deliveries.DeliverAsync(Describe(envelope, notification), own, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            MessageTrace.Fail(activity, failure);
+            throw;
+        }
+
+        if (logger is not null)
+            MessagingLog.Delivered(logger, envelope.Name, envelope.Id);
+    }
+
+    private ArrivedEvent Describe(MessageEnvelope envelope, INotification notification)
+    {
+        var stored = envelope as OutboxMessage;
+        MessageDelivery delivery = new()
+        {
+            Origin = CommandContext.OutboxOrigin,
+            IsFirst = stored is { IsFirst: true } && !IsForEachNode,
+            FailedAttempts = stored?.Attempts ?? 0,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+
+        // The headers of a message from another node arrive with the command that carries it.
+        Dictionary<string, string> chosen = headers.Choose(envelope);
+        bool isCarried = IsForEachNode && stored is null;
+        return new(envelope, delivery, isCarried ? ContextHeaders.Join(chosen, commands.Headers) : chosen, notification)
+        {
+            MayBeRepeat = stored is not { Attempts: 0 } || stored.Headers.ContainsKey(MessageHeaders.Replayed),
+            OutlivesProcess = stored is not null && !IsForEachNode,
+        };
+    }
+}

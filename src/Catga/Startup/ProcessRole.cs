@@ -1,0 +1,24 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Startup;
+
+/// <summary>A role of this process, such as the store or the relay. Catga logs all of them at startup.</summary>
+/// <param name="Kind">What the part is for. A process has at most one of each kind.</param>
+/// <param name="Describe">Says in a few words how the process does it.</param>
+internal sealed record ProcessRole(ProcessRoleKind Kind, Func<IServiceProvider, string> Describe)
+{
+    /// <summary>Registers a part. A later one of the same kind replaces it.</summary>
+    internal static void AddTo(
+        IServiceCollection services, ProcessRoleKind kind, Func<IServiceProvider, string> describe) =>
+        services.AddSingleton(new ProcessRole(kind, describe));
+}
+
+/// <summary>The parts that a process can have, in the order of the log.</summary>
+internal enum ProcessRoleKind
+{
+    Store,
+    Engine,
+    Relay,
+    Jobs,
+    Broker,
+}

@@ -1,0 +1,19 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Catga.Startup;
+
+/// <summary>Reports a likely mistake that shows only at run time. Each text is logged once.</summary>
+internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<Starting.Pitfalls>? logger = null)
+{
+    private readonly WarningDeduplicator _warnings = new();
+    private readonly WarningFilter _filter = new(services);
+
+    /// <summary>Logs a cause and its remedy. The text may contain type names, but no values.</summary>
+    /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
+    internal void Warn(WarningCode code, string text)
+    {
+        if (_filter.IsError(code) || _warnings.IsNew(text))
+            _filter.Warn(logger ?? NullLogger<Starting.Pitfalls>.Instance, code, text);
+    }
+}

@@ -1,0 +1,128 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Startup;
+
+/// <summary>Applies <c>Catga:NoWarn</c> and <c>Catga:WarningsAsErrors</c> to warnings.</summary>
+internal sealed class WarningFilter(IServiceProvider services)
+{
+    /// <summary>The warnings that Catga detects too late to stop the startup or to reject the operation.</summary>
+    private static readonly WarningCode[] LogOnly =
+    [
+        WarningCode.AttributeConflict,
+        WarningCode.EvenMemberCount,
+        WarningCode.CertificateExpires,
+        WarningCode.HealthPathTaken,
+        WarningCode.OneConnection,
+        WarningCode.TwoQueues,
+        WarningCode.TwoServices,
+        WarningCode.DashboardOpenToUsers,
+        WarningCode.DashboardPolicyNotChecked,
+        WarningCode.ReturnedAfterCancellation,
+        WarningCode.LateEnqueue,
+        WarningCode.IdleTransactionEnded,
+        WarningCode.SavedRowsUndone,
+        WarningCode.ResultStatusIgnored,
+        WarningCode.ResultWithoutRequest,
+        WarningCode.EnqueuedBeforeSave,
+        WarningCode.TimerAlreadyRunning,
+        WarningCode.FailureRepeated,
+        WarningCode.LeaderCommandChangesSenderContext,
+        WarningCode.RolledBackAfterCancellation,
+        WarningCode.DeadLettersFull,
+    ];
+
+    private readonly HashSet<string> _suppressed =
+        Read(services, nameof(CatgaOptions.NoWarn), static options => options.NoWarn);
+
+    private readonly HashSet<string> _errors =
+        Read(services, nameof(CatgaOptions.WarningsAsErrors), static options => options.WarningsAsErrors);
+
+    /// <summary>Puts the code in front of a message.</summary>
+    internal static string Format(WarningCode code, string text) => $"{NameOf(code)}: {text}";
+
+    /// <summary>Adds the reason for an error to the message of a warning.</summary>
+    internal static string AsError(string message) => message.TrimEnd('.')
+        + ". Catga stopped before this took effect, because Catga:WarningsAsErrors lists the code.";
+
+    /// <summary>Reports the listed codes that have no effect.</summary>
+    internal void CheckLists(StartupReport report)
+    {
+        CheckUnknown(report, _suppressed, nameof(CatgaOptions.NoWarn));
+        CheckUnknown(report, _errors, nameof(CatgaOptions.WarningsAsErrors));
+        if (LogOnly.Select(NameOf).Where(_errors.Contains).ToArray() is [_, ..] late)
+        {
+            report.Warn(
+                WarningCode.WarningCannotBeError,
+                "Catga:WarningsAsErrors contains codes that remain warnings, because Catga detects them too late to "
+                + $"refuse the operation: {string.Join(", ", late)}. Remove them, and monitor the log for them.");
+        }
+    }
+
+    /// <summary>Whether to log a warning that has its own event ID and can't be an error.</summary>
+    internal bool Allows(WarningCode code) => !_suppressed.Contains(NameOf(code));
+
+    /// <summary>Whether a warning must stop the startup or reject its operation, each time that it occurs.</summary>
+    internal bool IsError(WarningCode code) =>
+        _errors.Count > 0 && _errors.Contains(NameOf(code)) && Allows(code) && Array.IndexOf(LogOnly, code) < 0;
+
+    /// <summary>Returns a logger that discards a suppressed warning, and throws one that is an error.</summary>
+    internal ILogger For(WarningCode code, ILogger logger) =>
+        IsError(code) ? new ThrowingLogger() : Allows(code) ? logger : NullLogger.Instance;
+
+    /// <summary>Logs a warning as event 1401, unless it is suppressed.</summary>
+    /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
+    internal void Warn(ILogger logger, WarningCode code, string text) =>
+        StartupLog.Problem(For(code, logger), Format(code, text));
+
+    private static string NameOf(WarningCode code) => $"CATGA{code:D}";
+
+    private static void CheckUnknown(StartupReport report, HashSet<string> listed, string setting)
+    {
+        string[] unknown =
+            listed.Count == 0 ? [] : [.. listed.Except(Enum.GetValues<WarningCode>().Select(NameOf), listed.Comparer)];
+        if (unknown.Length > 0)
+        {
+            report.Warn(
+                WarningCode.UnknownWarningCode,
+                $"Catga:{setting} contains codes that this release does not have: {string.Join(", ", unknown)}. "
+                + $"Correct or remove them. For an analyzer diagnostic, use {setting} in the project file.");
+        }
+    }
+
+    // An environment variable can give the setting a value while a file gives it an array, so both count.
+    private static HashSet<string> Read(
+        IServiceProvider services, string name, Func<CatgaOptions, IList<string>> inCode)
+    {
+        IConfigurationSection? setting = services.GetService<IConfiguration>()?.GetSection($"Catga:{name}");
+        string?[] lists =
+        [
+            setting?.Value,
+            .. setting?.GetChildren().Select(item => item.Value) ?? [],
+            .. services.GetService<IOptions<CatgaOptions>>() is { } options ? inCode(options.Value) : [],
+        ];
+        return new(
+            string.Join(';', lists)
+                .Split([';', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
+            StringComparer.OrdinalIgnoreCase);
+    }
+
+    private sealed class ThrowingLogger : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter) =>
+            throw new InvalidOperationException(AsError(formatter(state, exception)), exception);
+    }
+}
