@@ -42,7 +42,8 @@ internal static class EndpointResponder
     private static EndpointResponder<TRequest> OfRequest<TRequest, TResponse>(IServiceProvider services)
         where TRequest : IRequest<TResponse>
     {
-        HttpResponseMapper<TResponse> rules = new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
+        HttpResponseMapper<TResponse> rules =
+            new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
         rules.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
         return new(
             async (request, context) => rules.Convert(await SenderOf(context)

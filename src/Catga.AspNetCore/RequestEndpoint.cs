@@ -65,7 +65,8 @@ internal sealed class RequestEndpoint<TRequest>
         WarnOfLostMembers(binder);
         plan.RefuseUnreadClaims(binder);
         if (Answer.Result is not null)
-            new RequestScopedMemberCheck(typeof(TRequest), services).Check(binder, isCompletedLater: _prepare is not null);
+            new RequestScopedMemberCheck(typeof(TRequest), services)
+                .Check(binder, isCompletedLater: _prepare is not null);
         Answer.Result?.Protect(Attributes, binder, services);
         if (TakesKey)
             _identity = new(typeof(TRequest), plan.Shape, services);

@@ -50,8 +50,9 @@ internal sealed class ResultTypeFailureResponse<TResponse>(TResponse response, C
         return error.ToHttpResult().ExecuteAsync(httpContext);
     }
 
-    private static void Warn(HttpContext context, string text) => context.RequestServices.GetService<RuntimeWarnings>()?.Warn(
-        WarningCode.ResultWithoutRequest, $"{context.GetEndpoint()?.DisplayName ?? "An endpoint"} {text}");
+    private static void Warn(HttpContext context, string text) =>
+        context.RequestServices.GetService<RuntimeWarnings>()?.Warn(
+            WarningCode.ResultWithoutRequest, $"{context.GetEndpoint()?.DisplayName ?? "An endpoint"} {text}");
 
     private static bool HasOptOutOfAssembly(Type request) => IsOptOut(ResultType.FindAttribute(request))
         && IsOptOut(AttributeReader.Find<RecognizeResultTypeAttribute>(request.Assembly));

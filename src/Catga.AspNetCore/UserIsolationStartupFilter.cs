@@ -51,7 +51,8 @@ internal sealed class UserIsolationStartupFilter(IOptions<CatgaHttpOptions> opti
     // ASP.NET Core does not know the attribute, and would take the value from the client.
     private static void RefuseOpenClaims(IEnumerable<Endpoint> endpoints)
     {
-        foreach (Endpoint endpoint in endpoints.Where(each => each.Metadata.GetMetadata<EndpointRequestPipeline>() is null))
+        foreach (Endpoint endpoint
+            in endpoints.Where(each => each.Metadata.GetMetadata<EndpointRequestPipeline>() is null))
         {
             MethodInfo? method = endpoint.Metadata.GetMetadata<ControllerActionDescriptor>()?.MethodInfo
                 ?? endpoint.Metadata.GetMetadata<MethodInfo>();

@@ -10,8 +10,8 @@ internal sealed class AuditLog(ILogger<AuditLog> logger)
     public void Watch(EndpointBuilder endpoint)
     {
         RequestDelegate next = endpoint.RequestDelegate!;
-        endpoint.RequestDelegate =
-            context => WriteAuthorizationPolicy.IsReading(context.Request.Method) ? next(context) : RecordAsync(context, next);
+        endpoint.RequestDelegate = context =>
+            WriteAuthorizationPolicy.IsReading(context.Request.Method) ? next(context) : RecordAsync(context, next);
     }
 
     private static string Describe(ClaimsPrincipal user) =>

@@ -34,7 +34,8 @@ internal sealed class SnapshotReader(
         Task<KeyedTasks?> keyedTasks = KeyedTaskReader.ReadAsync(keys, queries, status, members, cancellationToken);
         Task<IReadOnlyList<ClaimsOfNode>?> claims = ReadClaimsAsync(status, cancellationToken);
         Task<string[]> endedTasks = ReadEndedTasksAsync(status, members, cancellationToken);
-        Task<(RequestRateAndLatency All, RequestRateAndLatency Forwarded)> traffic = requests.ReadTrafficAsync(members, cancellationToken);
+        Task<(RequestRateAndLatency All, RequestRateAndLatency Forwarded)> traffic =
+            requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<RequestStatisticsByName>?> byName = requests.ReadNamesAsync(members, cancellationToken);
         var readings = (
             Jobs: GetAsync(work.Jobs, cancellationToken),

@@ -98,7 +98,9 @@ public static class RabbitMqRegistrationExtensions
         QueueTopology topology = services.GetRequiredService<QueueTopology>();
         string[] queues = [.. services.GetRequiredService<IMessageReceiver>().Messages.Select(topology.QueueOf)];
         string read = StartupReport.List(queues)
-            + (services.GetRequiredService<SharedServiceNameResolver>().MayShareQueue ? ", unless its tables name a queue" : "");
+            + (services.GetRequiredService<SharedServiceNameResolver>().MayShareQueue
+                ? ", unless its tables name a queue"
+                : "");
         return $"RabbitMQ at {services.GetRequiredService<IOptions<RabbitMqOptions>>().Value.Broker.Authority}; "
             + (queues.Length == 0 ? "this process only sends" : $"this process reads {read}");
     }

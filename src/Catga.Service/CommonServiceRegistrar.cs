@@ -21,8 +21,10 @@ namespace Catga.Service;
 /// <summary>Registers the services that are common to all stores.</summary>
 internal static class CommonServiceRegistrar
 {
-    internal static OneCallServiceRegistration? Find(IServiceCollection services) => (OneCallServiceRegistration?)services
-        .FirstOrDefault(service => service.ServiceType == typeof(OneCallServiceRegistration))?.ImplementationInstance;
+    internal static OneCallServiceRegistration? Find(IServiceCollection services) =>
+        (OneCallServiceRegistration?)services
+            .FirstOrDefault(service => service.ServiceType == typeof(OneCallServiceRegistration))
+            ?.ImplementationInstance;
 
     /// <summary>Marks the application as a service that one call sets up.</summary>
     internal static void Begin(IServiceCollection services, string call)

@@ -25,7 +25,8 @@ public static class RabbitMqServiceExtensions
         services.AddRabbitMq(configure);
         services.AddOptions<RabbitMqOptions>().Configure<IConfiguration>((options, configuration) =>
             options.Broker = FindBroker(configuration, connectionName) ?? options.Broker);
-        CommonServiceRegistrar.AddHealthCheckOnce(services, "rabbitmq", static health => health.AddRabbitMqHealthCheck());
+        CommonServiceRegistrar.AddHealthCheckOnce(
+            services, "rabbitmq", static health => health.AddRabbitMqHealthCheck());
         return services.IdleDuringBuild();
     }
 

@@ -51,7 +51,8 @@ internal sealed class StoreGauges(StoreLogClient log, IOptions<StoreOptions> opt
 /// Reports <see cref="HealthStatus.Degraded"/> when the store is almost full, or when nothing sends the messages of the
 /// outbox. The node can still serve requests, so it is never unhealthy.
 /// </summary>
-internal sealed class StoreHealthCheck(StoreLogClient log, MissingOutboxRelayDetector outbox, IOptions<StoreOptions> options)
+internal sealed class StoreHealthCheck(
+    StoreLogClient log, MissingOutboxRelayDetector outbox, IOptions<StoreOptions> options)
     : IHealthCheck
 {
     private const double WarningShare = 0.8;

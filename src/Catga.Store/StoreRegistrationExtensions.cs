@@ -97,7 +97,8 @@ public static class StoreRegistrationExtensions
             static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
         services.TryAddSingleton<IRecordsReplies>(
             static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
-        services.TryAddSingleton<IAttemptRunner>(static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
+        services.TryAddSingleton<IAttemptRunner>(
+            static provider => provider.GetRequiredService<TransactionalHandlerRunner>());
         AttemptBehavior.AddTo(RouteCatalog.Of(services));
     }
 

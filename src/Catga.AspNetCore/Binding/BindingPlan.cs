@@ -123,7 +123,8 @@ internal sealed class BindingPlan
         bool isWhole = HasBody && !HasOwnParameters;
         foreach (MemberInfo member in _shape.Ignored.Where(member => !isWhole || !IsPopulated(member)))
             Problems.CannotBeSet(member.Name, request.Name);
-        foreach (UnsupportedTypeSource source in (binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>() ?? [])
+        foreach (UnsupportedTypeSource source
+            in (binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>() ?? [])
             Problems.CannotBeRead(source.Member.Name, request.Name, source.Member.Type.Name);
     }
 

@@ -46,7 +46,8 @@ internal sealed class BodyBinder(Type request, RequestActivator shape, JsonContr
         // A cross-origin page can send an empty POST with the user's cookies. Only JSON triggers a preflight.
         HttpRequest sent = context.Request;
         return sent.Headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] && !sent.HasJsonContentType()
-            ? throw BindingErrorFactory.Of(CatgaError.Invalid("A cross-origin request must have a JSON body, such as {}."))
+            ? throw BindingErrorFactory.Of(
+                CatgaError.Invalid("A cross-origin request must have a JSON body, such as {}."))
             : shape.Create(new MemberValue[shape.Members.Count]);
     }
 }

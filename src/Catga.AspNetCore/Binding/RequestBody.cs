@@ -89,7 +89,8 @@ internal static class RequestBody
         catch (Exception failure) when (failure is InvalidDataException or NotSupportedException)
         {
             // The second exception is for an encoding that .NET has disabled, such as UTF-7.
-            throw BindingErrorFactory.Of(CatgaError.Invalid($"The form cannot be read: {BindingErrorFactory.Shorten(failure.Message)}"));
+            throw BindingErrorFactory.Of(
+                CatgaError.Invalid($"The form cannot be read: {BindingErrorFactory.Shorten(failure.Message)}"));
         }
         catch (IOException failure) when (failure is not BadHttpRequestException)
         {
@@ -114,9 +115,10 @@ internal static class RequestBody
     }
 
     // A small body cannot contain a name that is too long.
-    private static Stream JsonOf(HttpContext context) => context.Request.ContentLength <= JsonNameLengthLimitStream.MaxBytes
-        ? Utf8Of(context)
-        : new JsonNameLengthLimitStream(Utf8Of(context));
+    private static Stream JsonOf(HttpContext context) =>
+        context.Request.ContentLength <= JsonNameLengthLimitStream.MaxBytes
+            ? Utf8Of(context)
+            : new JsonNameLengthLimitStream(Utf8Of(context));
 
     private static Stream Utf8Of(HttpContext context)
     {

@@ -1,7 +1,8 @@
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>The content of one HTTP request, and its binding errors.</summary>
-internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources, AmbiguousValuePolicy ambiguous)
+internal sealed class RequestInput(
+    HttpContext context, IReadOnlyList<MemberSource> sources, AmbiguousValuePolicy ambiguous)
 {
     private readonly List<(string Field, string Sentence)> _problems = [];
 

@@ -78,7 +78,9 @@ internal sealed class TextValueParser
 
     // In a list of flags, Read,Write can be one item or two.
     private Ambiguity AmbiguityOf(string text, object? value) =>
-        IsList && text.Contains(',') && IsFlags(Single) ? Ambiguity.Slight : AmbiguousTextDetector.AmbiguityOf(text, value);
+        IsList && text.Contains(',') && IsFlags(Single)
+            ? Ambiguity.Slight
+            : AmbiguousTextDetector.AmbiguityOf(text, value);
 
     // Split records the positions of all commas, even with a limit. Text that keeps its commas is rejected later.
     private static string[] Divide(string text) => text.AsSpan().Count(',') < MaxItemsInText ? text.Split(',') : [text];

@@ -13,6 +13,6 @@ internal sealed class LocalAddress(IConfiguration settings)
     public ValidateOptionsResult Validate(string? name, RaftClusterConfiguration options) =>
         options.LocalNodeEndpoint.Length > 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(
             $"{RaftClusterConfiguration.SectionName}:{nameof(options.LocalNodeEndpoint)} is missing, and "
-            + $"{NodeAddressDetector.Find(settings, NodeAddressDetector.FindOwn()).Problem}. Set it to the address at which the other "
-            + "nodes reach this one, such as http://10.0.0.7:8080.");
+            + $"{NodeAddressDetector.Find(settings, NodeAddressDetector.FindOwn()).Problem}. Set it to the address "
+            + "at which the other nodes reach this one, such as http://10.0.0.7:8080.");
 }

@@ -12,7 +12,8 @@ namespace Catga.Cluster.Database.Leases;
 /// database, a renewal thus never waits for the thread pool. Callers of the engine return to the pool.
 /// </remarks>
 internal sealed class LeaseEngine
-    : IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership, IHostedLifecycleService, IDisposable
+    : IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership, IHostedLifecycleService,
+      IDisposable
 {
     private readonly ILeaseStore _store;
     private readonly LeaseLeaderElector _node;

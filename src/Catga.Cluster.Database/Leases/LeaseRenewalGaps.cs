@@ -2,7 +2,7 @@ using Catga.Cluster.Engines;
 
 namespace Catga.Cluster.Database.Leases;
 
-/// <summary>Measures the gaps between the writes of a leader, for <see cref="IExtendsLocksDuringElection"/>. Thread-safe.</summary>
+/// <summary>Measures gaps between leader writes for <see cref="IExtendsLocksDuringElection"/>. Thread-safe.</summary>
 /// <remarks>Nodes of different releases rely on each other's constants, so they must not change.</remarks>
 internal sealed class LeaseRenewalGaps(TimeSpan lease, TimeProvider clock)
 {

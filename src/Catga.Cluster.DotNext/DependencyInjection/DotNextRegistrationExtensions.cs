@@ -80,7 +80,8 @@ public static class DotNextRegistrationExtensions
                 provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value.LowerElectionTimeout))
             .UseSocketsHttpHandler(
                 static (handler, _) => handler.ConnectCallback ??= FailFastTcpConnector.Default.OpenStreamAsync)
-            .AddHttpMessageHandler(static provider => new PeerSigner(provider.GetRequiredService<PeerSignatureService>()))
+            .AddHttpMessageHandler(
+                static provider => new PeerSigner(provider.GetRequiredService<PeerSignatureService>()))
             .AddHttpMessageHandler(static provider => new PreVoteDelayHandler(
                 provider.GetRequiredService<CampaignGate>(),
                 provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value))

@@ -88,7 +88,8 @@ internal sealed class BroadcastMessageBus(
         string reason = "This node is not connected to it.";
         if (nodes.IsConnected(endpoint))
         {
-            ForwardedCommandResponse answer = await nodes.SendAsync(member, command, cancellationToken).ConfigureAwait(false);
+            ForwardedCommandResponse answer =
+                await nodes.SendAsync(member, command, cancellationToken).ConfigureAwait(false);
             if (answer.Outcome == ForwardedOutcome.Succeeded)
             {
                 handled[endpoint] = true;

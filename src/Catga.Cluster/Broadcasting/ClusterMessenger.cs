@@ -82,7 +82,8 @@ internal sealed class ClusterMessenger(
     private async ValueTask<NodeAnswer<TResponse>> SendAsync<TResponse>(
         ClusterMember receiver, ForwardedCommand command, CancellationToken cancellationToken)
     {
-        ForwardedCommandResponse answer = await nodes.SendAsync(receiver, command, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer =
+            await nodes.SendAsync(receiver, command, cancellationToken).ConfigureAwait(false);
         return Read<TResponse>(NameOf(receiver), command, answer);
     }
 

@@ -6,7 +6,8 @@ namespace Catga.Cluster.Control;
 
 /// <summary>Applies an operator's move, pause and resume commands to the keys of this node.</summary>
 [Lifetime(ServiceLifetime.Singleton)]
-internal sealed class KeyMoveAndPauseHandler(DrainedNodes drained, ILogger<KeyChanges> logger, KeyedTaskHost? host = null)
+internal sealed class KeyMoveAndPauseHandler(
+    DrainedNodes drained, ILogger<KeyChanges> logger, KeyedTaskHost? host = null)
     : IRequestHandler<ClaimKey>, IRequestHandler<PauseKey>, IDisposable
 {
     private readonly SemaphoreSlim _pausing = new(1);

@@ -252,7 +252,10 @@ public static class ClusterRegistrationExtensions
     {
         RaftClusterConfiguration settings = provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;
         HashSet<Type> forOwners =
-            [.. ForwardToOwnerAttributeReader.FindRoutes(provider.GetRequiredService<RouteCatalog>()).Select(route => route.MessageType)];
+        [
+            .. ForwardToOwnerAttributeReader.FindRoutes(provider.GetRequiredService<RouteCatalog>())
+                .Select(route => route.MessageType)
+        ];
         return new ClusterGate(
             provider.GetRequiredService<IClusterCoordinator>(),
             provider.GetRequiredService<IClusterForwarder>(),

@@ -72,7 +72,8 @@ public static class KeyedTaskRegistrationExtensions
     internal static void AddKeyLocks(this IServiceCollection services)
     {
         services.AddRequestHandler<KeysReleased, Unit, BatchedLockClient>();
-        services.TryAddSingleton<IBatchedLockClient>(static provider => provider.GetRequiredService<BatchedLockClient>());
+        services.TryAddSingleton<IBatchedLockClient>(
+            static provider => provider.GetRequiredService<BatchedLockClient>());
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, KeyedTaskJson.Default));
     }
@@ -93,7 +94,9 @@ public static class KeyedTaskRegistrationExtensions
         provider.GetService<IBatchedLockClient>() is null
             ? throw new InvalidOperationException(
                 $"{call} needs a cluster. Call "
-                + (provider.GetService<Startup.OneCallServiceRegistration>() is null ? "AddCatgaCluster()" : "UseLeader()")
+                + (provider.GetService<Startup.OneCallServiceRegistration>() is null
+                    ? "AddCatgaCluster()"
+                    : "UseLeader()")
                 + " when you register services.")
             : ActivatorUtilities.CreateInstance<KeyedTaskServices>(provider);
 

@@ -51,7 +51,8 @@ public static class OwnerRegistrationExtensions
     internal static void AddOwners(this IServiceCollection services)
     {
         RouteCatalog catalog = RouteCatalog.Of(services);
-        services.TryAddSingleton(_ => new OwnedKeys { HaveHandlers = ForwardToOwnerAttributeReader.FindRoutes(catalog).Any() });
+        services.TryAddSingleton(
+            _ => new OwnedKeys { HaveHandlers = ForwardToOwnerAttributeReader.FindRoutes(catalog).Any() });
         services.TryAddSingleton<ForwardToOwnerAttributeReader>();
         services.TryAddSingleton<OwnerDirectory>();
         services.TryAddSingleton<IKeyOwnerRouter, KeyOwnerRouter>();

@@ -7,7 +7,8 @@ using Catga.Raft.Identity;
 namespace Catga.Cluster.Engines;
 
 /// <summary>Makes the embedded Raft available as an engine.</summary>
-internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock) : IClusterEngine, IStartsBeforeHost, IAvoidsLeadership
+internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
+    : IClusterEngine, IStartsBeforeHost, IAvoidsLeadership
 {
     // If a member has failed, its connection is closed within this time.
     private static readonly TimeSpan QuorumRetryTimeout = TimeSpan.FromSeconds(10);

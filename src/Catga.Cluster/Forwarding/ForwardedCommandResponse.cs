@@ -56,13 +56,15 @@ internal sealed record ForwardedCommandResponse
         new() { Outcome = ForwardedOutcome.NotExecuted, Error = error, MayRetry = mayRetry };
 
     /// <summary>Creates a substitute for a response that never arrived. The command can be retried.</summary>
-    public static ForwardedCommandResponse Missing(ForwardedCommand command, string reason, bool mayHaveRun, bool isLate) =>
+    public static ForwardedCommandResponse Missing(
+        ForwardedCommand command, string reason, bool mayHaveRun, bool isLate) =>
         (mayHaveRun ? Unknown(command, reason) : NotExecuted(ClusterErrors.NoLeader(reason))) with
         {
             MayRetry = true, Failure = reason, IsLate = isLate,
         };
 
-    public static ForwardedCommandResponse Unknown(ForwardedCommand command, string reason, bool mayRetry = false) => new()
+    public static ForwardedCommandResponse Unknown(
+        ForwardedCommand command, string reason, bool mayRetry = false) => new()
     {
         Outcome = ForwardedOutcome.Unknown,
         Error = ClusterErrors.OutcomeUnknown(command.CommandId, reason),

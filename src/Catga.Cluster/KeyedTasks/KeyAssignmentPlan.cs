@@ -10,7 +10,8 @@ namespace Catga.Cluster.KeyedTasks;
 /// <param name="Refused">The keys beyond the limit.</param>
 /// <param name="MaxOwnKeys">How many keys this node may keep; null while the nodes have nearly the same number.</param>
 /// <param name="Receivers">The nodes that should get the keys that others give up.</param>
-internal sealed record KeyAssignmentPlan(string[] Free, string[] Own, string[] Refused, int? MaxOwnKeys, string[] Receivers)
+internal sealed record KeyAssignmentPlan(
+    string[] Free, string[] Own, string[] Refused, int? MaxOwnKeys, string[] Receivers)
 {
     /// <summary>Creates the plans of one round.</summary>
     /// <param name="self">The name of this node.</param>

@@ -35,7 +35,8 @@ internal sealed class KeyHolders
 
     // The node is part of the name, because several can publish a hint for a key. Its name may contain a slash.
     public static string LockOfHint(string task, PlacementHint hint, string node, string key) =>
-        string.Create(CultureInfo.InvariantCulture, $"{HolderList.Prefix}{task}/{hint}/{KeyAssignmentPlan.Hash(node):x}/{key}");
+        string.Create(
+            CultureInfo.InvariantCulture, $"{HolderList.Prefix}{task}/{hint}/{KeyAssignmentPlan.Hash(node):x}/{key}");
 
     /// <summary>Finds the holders by parsing the names of the locks.</summary>
     /// <returns>The holders by the names of the tasks.</returns>

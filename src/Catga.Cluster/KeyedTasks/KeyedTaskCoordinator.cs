@@ -123,7 +123,8 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
     /// <summary>Takes and releases keys to bring this node closer to its share in the plan.</summary>
     public async Task FollowAsync(
-        CatgaResult<KeyHoldersSnapshot> view, KeyAssignmentPlan plan, bool skipsDelays, CancellationToken cancellationToken)
+        CatgaResult<KeyHoldersSnapshot> view, KeyAssignmentPlan plan, bool skipsDelays,
+        CancellationToken cancellationToken)
     {
         KeyHolders holders = HoldersIn(view);
         IEnumerable<KeyedTaskRunner> removed = _current.Where(run => _list.Keys?.Contains(run.Key) == false);

@@ -210,12 +210,13 @@ internal sealed class KeyedTaskHost(
             .ConfigureAwait(false);
     }
 
-    private Dictionary<string, KeyAssignmentPlan> Plan(CatgaResult<KeyHoldersSnapshot> view) => KeyAssignmentPlan.Create(
-        parts.Node,
-        _tasks.ToDictionary(
-            task => task.Definition.Name, task => task.Keys ?? Enumerable.Empty<string>(), StringComparer.Ordinal),
-        view.IsSuccess ? view.Value.Tasks : KeyHolders.Read([]),
-        parts.Options.MaxKeys);
+    private Dictionary<string, KeyAssignmentPlan> Plan(CatgaResult<KeyHoldersSnapshot> view) =>
+        KeyAssignmentPlan.Create(
+            parts.Node,
+            _tasks.ToDictionary(
+                task => task.Definition.Name, task => task.Keys ?? Enumerable.Empty<string>(), StringComparer.Ordinal),
+            view.IsSuccess ? view.Value.Tasks : KeyHolders.Read([]),
+            parts.Options.MaxKeys);
 
     private (string Task, string Key)[] ListKeys() =>
         [.. _tasks.SelectMany(task => task.Runs, (task, run) => (task.Definition.Name, run.Key))];

@@ -25,8 +25,8 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
     /// <param name="runs">The runners of this node's keys.</param>
     /// <param name="failure">Why the locks of the other nodes are not known; null if they are.</param>
     public void Update(
-        KeySourceCache list, KeyAssignmentPlan plan, KeyHolders holders, IReadOnlyDictionary<string, KeyedTaskRunner> runs,
-        CatgaError? failure)
+        KeySourceCache list, KeyAssignmentPlan plan, KeyHolders holders,
+        IReadOnlyDictionary<string, KeyedTaskRunner> runs, CatgaError? failure)
     {
         _freeSince = Keep(_freeSince, plan.Free.Where(key => runs.GetValueOrDefault(key) is not { Ending: null }));
         _refusedSince = Keep(_refusedSince, plan.Refused);

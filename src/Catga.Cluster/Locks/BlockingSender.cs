@@ -7,7 +7,8 @@ namespace Catga.Cluster.Locks;
 
 /// <summary>Sends a request to one node on the calling thread, without the thread pool.</summary>
 /// <remarks>Most processes never need it, so it resolves its services at the first request.</remarks>
-internal sealed class BlockingSender(IServiceProvider services, ThreadPoolStarvationMonitor pool) : IHttpClientFactory, IDisposable
+internal sealed class BlockingSender(
+    IServiceProvider services, ThreadPoolStarvationMonitor pool) : IHttpClientFactory, IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 

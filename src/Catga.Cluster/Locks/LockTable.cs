@@ -11,7 +11,8 @@ namespace Catga.Cluster.Locks;
 /// <param name="beganAt">The clock's timestamp when the leadership began.</param>
 /// <param name="clock">The clock of the leader.</param>
 /// <param name="engine">Delays the expiry of locks after this leader was silent; null if the engine never does.</param>
-internal sealed class LockTable(TimeSpan timeToLive, long beganAt, TimeProvider clock, IExtendsLocksDuringElection? engine = null)
+internal sealed class LockTable(
+    TimeSpan timeToLive, long beganAt, TimeProvider clock, IExtendsLocksDuringElection? engine = null)
 {
     private readonly Dictionary<string, LockQueue> _queues = new(StringComparer.Ordinal);
     private readonly ReleasedLockHolders _departed = new(timeToLive * 2, clock);

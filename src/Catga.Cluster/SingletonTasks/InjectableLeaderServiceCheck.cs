@@ -6,7 +6,8 @@ namespace Catga.Cluster.SingletonTasks;
 /// <param name="service">The class of the service.</param>
 /// <param name="call">The method that has registered it.</param>
 /// <param name="services">All registrations of the application.</param>
-internal sealed class InjectableLeaderServiceCheck(Type service, string call, IServiceCollection services) : IStartupCheck
+internal sealed class InjectableLeaderServiceCheck(
+    Type service, string call, IServiceCollection services) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {

@@ -57,7 +57,9 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
             .ConfigureAwait(false);
         return new QueuesState(
             queues.Value,
-            retried is { IsSuccess: true, Value: [var run] } ? new(run.Message, MessageContentFormatter.Shorten(run.Error)) : null);
+            retried is { IsSuccess: true, Value: [var run] }
+                ? new(run.Message, MessageContentFormatter.Shorten(run.Error))
+                : null);
     }
 
     private async Task<CatgaResult<IReadOnlyList<JobRun>>> FindUnendedAsync(

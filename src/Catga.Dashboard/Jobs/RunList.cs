@@ -21,7 +21,8 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         _ => [],
     };
 
-    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(
+        ListSearch search, CancellationToken cancellationToken)
     {
         RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
         CatgaResult<IReadOnlyList<JobRun>> found =

@@ -14,7 +14,8 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
 
     private IReadOnlyList<RetriedDelivery> Retried => (deliveries as IDeliveryAdministration)?.ListRetried() ?? [];
 
-    public IReadOnlyList<OperatorAction> FindActs(ItemState state) => state == ItemState.Failed ? [OperatorAction.Retry, OperatorAction.Discard] : [];
+    public IReadOnlyList<OperatorAction> FindActs(ItemState state) =>
+        state == ItemState.Failed ? [OperatorAction.Retry, OperatorAction.Discard] : [];
 
     /// <summary>Counts the failed messages. Without a broker connection, it fails fast with the reason.</summary>
     public Task<CatgaResult<int>> CountAsync(CancellationToken cancellationToken) => queries.TryAsync(
@@ -22,7 +23,8 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         ConnectTimeout,
         cancellationToken);
 
-    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(
+        ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -94,7 +96,8 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
             ? [one]
             : [.. (await ReadAsync(search, MaxSearched, cancellationToken).ConfigureAwait(false)).Select(IdOf)];
         if (deliveries is IDeliveryAdministration listed && ids.Count > 1)
-            return await listed.DecideAsync(ids, act == OperatorAction.Discard, cancellationToken).ConfigureAwait(false);
+            return await listed.DecideAsync(ids, act == OperatorAction.Discard, cancellationToken)
+                .ConfigureAwait(false);
 
         int changed = 0;
         foreach (Guid id in ids)

@@ -20,7 +20,8 @@ internal static class MessageItems
         || MessageContentFormatter.Contains(message.Payload, text);
 
     public static ListItemDetails Open(
-        ListItem item, MessageEnvelope message, string? error, FailureDetails? details, params LabeledValue[] facts) => new(
+        ListItem item, MessageEnvelope message, string? error, FailureDetails? details,
+        params LabeledValue[] facts) => new(
         item,
         [
             new("Handler", details?.Handlers),

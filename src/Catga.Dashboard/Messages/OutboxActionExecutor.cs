@@ -12,7 +12,8 @@ internal sealed class OutboxActionExecutor(
     public ValueTask<CatgaResult<Unit>> ChangeAsync(
         OperatorAction act, Guid id, bool isDead, CancellationToken cancellationToken) => act switch
         {
-            OperatorAction.Discard => SendAsync(new DiscardDeadLetter(id), new DeadLettersHandler(operations), cancellationToken),
+            OperatorAction.Discard => SendAsync(
+                new DiscardDeadLetter(id), new DeadLettersHandler(operations), cancellationToken),
             OperatorAction.Retry when isDead => SendAsync(
                 new ReplayDeadLetter(id), new ReplayDeadLetterHandler(deadLetters ?? operations), cancellationToken),
             _ => SendAsync(

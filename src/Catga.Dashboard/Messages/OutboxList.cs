@@ -24,7 +24,8 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
         _ => [],
     };
 
-    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(ListSearch search, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(
+        ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;

@@ -38,7 +38,8 @@ internal sealed class OutboxReader(IOutboxList list, IOutboxOperations? operatio
         return state with
         {
             Retried = retried,
-            RetriedExample = first is [{ Message: var one }] ? new(one.Name, MessageContentFormatter.Shorten(one.LastError)) : null,
+            RetriedExample =
+                first is [{ Message: var one }] ? new(one.Name, MessageContentFormatter.Shorten(one.LastError)) : null,
         };
     }
 }

@@ -10,7 +10,8 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// monitored so that its changes are not lost silently.
 /// </summary>
 /// <remarks>The list stays empty until <see cref="Begin"/>.</remarks>
-internal sealed class SecondaryContextEnlistment(DbContext own, ScopeContexts scope, LostChangesPolicy rules, Type request)
+internal sealed class SecondaryContextEnlistment(
+    DbContext own, ScopeContexts scope, LostChangesPolicy rules, Type request)
     : IDisposable
 {
     internal const string SharingRemedy = "If both use one database, give them the same connection string, and set the "

@@ -97,7 +97,8 @@ internal sealed class UnsavedChangesPolicy(
         services.AddSingleton<UnsavedChangesPolicy>();
         services.AddScoped<UnsavedChangesReporter>();
         services.AddScoped<IPublicationObserver, UnsavedChangesPublishMonitor>();
-        services.AddScoped<Messaging.IUnsavedChanges>(static provider => provider.GetRequiredService<UnsavedChangesReporter>());
+        services.AddScoped<Messaging.IUnsavedChanges>(
+            static provider => provider.GetRequiredService<UnsavedChangesReporter>());
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 

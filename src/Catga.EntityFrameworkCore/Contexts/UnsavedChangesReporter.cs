@@ -94,7 +94,7 @@ internal sealed class UnsavedChangesReporter(
     }
 }
 
-/// <summary>Lets <see cref="UnsavedChangesReporter"/> monitor a scope that publishes an event and has a context.</summary>
+/// <summary>Lets <see cref="UnsavedChangesReporter"/> monitor an event-publishing scope that has a context.</summary>
 internal sealed class UnsavedChangesPublishMonitor(
     ScopeContexts scope, CommandScope commands, IServiceProvider services) : IPublicationObserver
 {

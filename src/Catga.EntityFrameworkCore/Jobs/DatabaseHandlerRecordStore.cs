@@ -34,7 +34,8 @@ internal sealed class DatabaseHandlerRecordStore(ApplicationDatabase database) :
             cancellationToken);
 
     private static IEnumerable<FenceRow> RowsOf(string entry) => entry.Chunk(MaxPartLength).Select((part, number) =>
-        new FenceRow { Resource = $"{Prefix}{IHandlerDescriptorStore.KeyOf(entry)}/{new string(part)}", Token = number });
+        new FenceRow
+            { Resource = $"{Prefix}{IHandlerDescriptorStore.KeyOf(entry)}/{new string(part)}", Token = number });
 
     private static async Task<IReadOnlyList<string>> ReadAsync(DbContext context, CancellationToken cancellationToken)
     {

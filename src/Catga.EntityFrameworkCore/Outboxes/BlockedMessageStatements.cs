@@ -5,8 +5,8 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>The messages that wait behind a failed one with the same key.</summary>
 /// <remarks>
-/// They have the state <see cref="BlockedMessageStateCalculator.Behind"/> until the failed message is published or becomes
-/// a dead letter. Then a limited number of them is released, and the one after these takes the role of the
+/// They have the state <see cref="BlockedMessageStateCalculator.Behind"/> until the failed message is published or
+/// becomes a dead letter. Then a limited number of them is released, and the one after these takes the role of the
 /// failed message: the others wait until it is published. No statement therefore changes all of them.
 /// </remarks>
 internal static class BlockedMessageStatements

@@ -30,7 +30,8 @@ internal static class DueMessageQueries
             OutboxRow[] free = [.. next.Where(row => !MustWait(row, failed))];
             foreach (IGrouping<string, OutboxRow> behind in next.Except(free).GroupBy(row => row.Key!))
             {
-                await BlockedMessageStatements.AddAsync(context, behind.Key, [.. behind], cancellationToken).ConfigureAwait(false);
+                await BlockedMessageStatements.AddAsync(context, behind.Key, [.. behind], cancellationToken)
+                    .ConfigureAwait(false);
                 held.Add(behind.Key);
             }
 

@@ -19,7 +19,8 @@ internal sealed class MissingRelayCheck(
 
     // The services that need the database already report that it is down.
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new RestartingTaskRunner(GracePeriod, logFailure: static (_, _) => { }, clock).RunAsync(CheckAsync, stoppingToken);
+        new RestartingTaskRunner(GracePeriod, logFailure: static (_, _) => { }, clock)
+            .RunAsync(CheckAsync, stoppingToken);
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {

@@ -7,7 +7,8 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>Reads messages without a transaction. The relay does this for almost every message with a key.</summary>
-internal sealed class ReadyMessageReader(ApplicationDatabase database, PrimaryDatabaseCheck served, DatabaseDefaults defaults)
+internal sealed class ReadyMessageReader(
+    ApplicationDatabase database, PrimaryDatabaseCheck served, DatabaseDefaults defaults)
 {
     // The queues have their own session, so that a read of large messages blocks no enqueue.
     private readonly EnqueueAndClaimBatcher _session = new(database);

@@ -60,11 +60,13 @@ internal sealed class RelayStatements(
             {
                 // If the token is the next in sequence, no other process has published anything in the meantime.
                 if (token.Value != before && token.Value != before + 1)
-                    await BlockedMessageStatements.ReleaseForgottenAsync(context, Now, cancellationToken).ConfigureAwait(false);
+                    await BlockedMessageStatements.ReleaseForgottenAsync(context, Now, cancellationToken)
+                        .ConfigureAwait(false);
                 if (token.Value != before || (_mayHaveFailed && clock.GetElapsedTime(_lastSearch) > SearchInterval))
                 {
                     _lastSearch = clock.GetTimestamp();
-                    _mayHaveFailed = await BlockedMessageStatements.ExistAsync(context, cancellationToken).ConfigureAwait(false);
+                    _mayHaveFailed =
+                        await BlockedMessageStatements.ExistAsync(context, cancellationToken).ConfigureAwait(false);
                 }
 
                 IReadOnlyList<OutboxRow> rows = await (saturated is null
@@ -118,7 +120,8 @@ internal sealed class RelayStatements(
             {
                 await Select(context, messageIds).DeleteAsync(context, cancellationToken).ConfigureAwait(false);
                 foreach (string key in messageIds.Select(_blocking.GetValueOrDefault).OfType<string>().Distinct())
-                    await BlockedMessageStatements.ReleaseAsync(context, key, Now, cancellationToken).ConfigureAwait(false);
+                    await BlockedMessageStatements.ReleaseAsync(context, key, Now, cancellationToken)
+                        .ConfigureAwait(false);
                 return Unit.Value;
             },
             cancellationToken).ConfigureAwait(false);
@@ -205,13 +208,15 @@ internal sealed class RelayStatements(
                         row => row
                             .SetProperty(
                                 message => message.Attempts,
-                                message => message.Attempts == BlockedMessageStatements.Successor ? 1 : message.Attempts + 1)
+                                message =>
+                                    message.Attempts == BlockedMessageStatements.Successor ? 1 : message.Attempts + 1)
                             .SetProperty(message => message.LastError, failure.Error)
                             .SetProperty(message => message.State, state)
                             .SetProperty(message => message.DueAt, dueAt),
                         cancellationToken).ConfigureAwait(false);
                     if (state == OutboxState.Dead && _blocking.TryGetValue(failure.MessageId, out string? key))
-                        await BlockedMessageStatements.ReleaseAsync(context, key, now, cancellationToken).ConfigureAwait(false);
+                        await BlockedMessageStatements.ReleaseAsync(context, key, now, cancellationToken)
+                            .ConfigureAwait(false);
                 }
 
                 return Unit.Value;

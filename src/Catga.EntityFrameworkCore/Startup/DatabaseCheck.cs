@@ -33,7 +33,8 @@ internal sealed class DatabaseCheck(
     internal static void AddTo(IServiceCollection services) => services
         .AddSingleton<IStartupCheck, DatabaseCheck>()
         .AddSingleton<ServiceRecordStore>()
-        .AddSingleton<ISharedServiceMetadataStore>(static provider => provider.GetRequiredService<ServiceRecordStore>());
+        .AddSingleton<ISharedServiceMetadataStore>(
+            static provider => provider.GetRequiredService<ServiceRecordStore>());
 
     /// <summary>Describes the database that the process uses, without the password.</summary>
     internal static string Describe(IServiceProvider services)
@@ -218,8 +219,8 @@ internal sealed class DatabaseCheck(
         {
             report.Warn(
                 WarningCode.KeyedContext,
-                $"Catga does not save or roll back a context that is registered with a key: {StartupReport.List(keyed)}. "
-                + "Register it as a separate class without a key.");
+                "Catga does not save or roll back a context that is registered with a key: "
+                + $"{StartupReport.List(keyed)}. Register it as a separate class without a key.");
         }
     }
 

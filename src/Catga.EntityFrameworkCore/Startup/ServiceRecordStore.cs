@@ -14,7 +14,8 @@ namespace Catga.EntityFrameworkCore.Startup;
 /// digest of its value, and the row <c>bus/text/{digest}/{value}</c> has the value itself.
 /// </remarks>
 internal sealed class ServiceRecordStore(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults) : ISharedServiceMetadataStore
+    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
+    : ISharedServiceMetadataStore
 {
     /// <summary>Whether the startup check found that the tables exist and belong to this service.</summary>
     internal bool AreChecked { get; set; }
@@ -78,7 +79,8 @@ internal sealed class ServiceRecordStore(
         bool IsOwn(Row row) => row.Resource == Shorten(row.Resource[..length] + application);
     }
 
-    public async Task<SharedServiceMetadataEntry[]> FindAsync(string list, string key, CancellationToken cancellationToken)
+    public async Task<SharedServiceMetadataEntry[]> FindAsync(
+        string list, string key, CancellationToken cancellationToken)
     {
         string prefix = PrefixOf(list, key);
         List<SharedServiceMetadataEntry> found = [];

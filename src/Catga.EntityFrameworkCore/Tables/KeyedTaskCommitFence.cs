@@ -8,7 +8,8 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// Each key has a row in the fence table. A commit holds a shared lock on it, so the next holder waits for that commit,
 /// and all later ones see its token.
 /// </remarks>
-internal sealed class KeyedTaskCommitFence(CommandScope commands, ApplicationDatabase database, PrimaryDatabaseCheck served)
+internal sealed class KeyedTaskCommitFence(
+    CommandScope commands, ApplicationDatabase database, PrimaryDatabaseCheck served)
     : IKeyFences
 {
     // A node that freezes between the check and the commit keeps the next holder waiting for this long.

@@ -7,7 +7,8 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps the statements of a handler inside its transaction, and records where it has changed rows.</summary>
-internal sealed class StatementEnlistmentInterceptor(CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy rules)
+internal sealed class StatementEnlistmentInterceptor(
+    CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy rules)
     : DbCommandInterceptor, ISaveChangesInterceptor
 {
     // This blocks only if a handler uses a context that its constructors do not show.

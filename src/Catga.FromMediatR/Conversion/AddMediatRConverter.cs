@@ -60,7 +60,9 @@ internal sealed class AddMediatRConverter(
             .. comments,
             ".ResolveHandlersLazily().ResolveHandlersInCallerScope()",
             $".AddNotificationPublisher<{_publisher}>()",
-            .. _hasProcessorStep ? [$".AddPipelineBehavior(typeof({AsyncBoundaryBehaviorWriter.Name}<,>))"] : Array.Empty<string>(),
+            .. _hasProcessorStep
+                ? [$".AddPipelineBehavior(typeof({AsyncBoundaryBehaviorWriter.Name}<,>))"]
+                : Array.Empty<string>(),
 
             // Behaviors end in the reverse order of their registration.
             .. _processors.Distinct().Where(each => each.Contract == ProcessorConverter.Before)
@@ -128,7 +130,8 @@ internal sealed class AddMediatRConverter(
     {
         ExpressionSyntax? lifetime = adding.ArgumentList.Arguments.Select(argument => argument.Expression)
             .FirstOrDefault(value => move.Model.GetTypeInfo(value).Type?.Name == "ServiceLifetime");
-        if (ServiceRegistrationConverter.TypesOf(move.Model, adding, except: lifetime) is not [.., var (type, text)] named)
+        if (ServiceRegistrationConverter.TypesOf(move.Model, adding, except: lifetime)
+            is not [.., var (type, text)] named)
             return false;
 
         string? contract = new[] { ProcessorConverter.Before, ProcessorConverter.After }

@@ -25,7 +25,7 @@ internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
     /// <summary>The names of called methods that are already converted. Their type arguments are not.</summary>
     internal HashSet<SyntaxNode> Renamed { get; } = [];
 
-    /// <summary>The classes that have received an <see cref="AsyncBoundaryBehaviorWriter"/>. Null stands for the file.</summary>
+    /// <summary>The classes given an <see cref="AsyncBoundaryBehaviorWriter"/>. Null stands for the file.</summary>
     internal HashSet<SyntaxNode?> BoundaryOwners { get; } = [];
 
     internal bool IsRazor { get; } = RazorFileConverter.SourceOf(model.SyntaxTree) is not null;

@@ -86,7 +86,8 @@ internal static class MockConverter
                 string done = isEvent ? "CompletedTask" : move.OfCatga("FromResult(CatgaResult.Success())");
                 move.Edits.Replace(answer.Span, $"ValueTask.{done}");
             }
-            else if (answer is not null && response is not null && ResponseExpressionConverter.ResultOf(move, answer) is { } result)
+            else if (answer is not null && response is not null
+                && ResponseExpressionConverter.ResultOf(move, answer) is { } result)
             {
                 move.Edits.Replace(((InvocationExpressionSyntax)answer).Expression.Span, "ValueTask.FromResult");
                 ResponseExpressionConverter.ToResult(move, result, response, isForced: true);

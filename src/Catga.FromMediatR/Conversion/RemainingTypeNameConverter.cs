@@ -152,8 +152,8 @@ internal static class RemainingTypeNameConverter
     {
         "IRequestExceptionHandler" or "IRequestExceptionAction" or "RequestExceptionHandlerState" =>
             "Catga does not call this class. Write a behavior that catches the exception.",
-        ProcessorConverter.Before or ProcessorConverter.After => "Catga has no processors. Remove this interface. If MediatR ran "
-            + "this processor, call it from a behavior, and register that with AddPipelineBehavior.",
+        ProcessorConverter.Before or ProcessorConverter.After => "Catga has no processors. Remove this interface. If "
+            + "MediatR ran this processor, call it from a behavior, and register that with AddPipelineBehavior.",
         "IBaseRequest" => "Catga has no IBaseRequest. Use IRequest<T>, or your own interface.",
         "INotificationPublisher" or "NotificationHandlerExecutor" =>
             "Implement Catga's INotificationPublisher, and register it with AddNotificationPublisher.",

@@ -17,8 +17,8 @@ internal sealed class ReturnConverter(
 
     private string Nothing => $"{move.Unit(declaration)}.Value";
 
-    private bool DoesNothing =>
-        declaration.Body?.Statements.Count is null or 1 && _body.Returned is [var one] && ResponseExpressionConverter.IsCompleted(move, one);
+    private bool DoesNothing => declaration.Body?.Statements.Count is null or 1
+        && _body.Returned is [var one] && ResponseExpressionConverter.IsCompleted(move, one);
 
     internal void Convert()
     {
@@ -48,8 +48,10 @@ internal sealed class ReturnConverter(
         || (each is BlockSyntax block && block.Statements.OfType<LocalDeclarationStatementSyntax>()
             .Any(local => local.UsingKeyword.RawKind > 0 && local.SpanStart < task.SpanStart)));
 
-    private bool IsReady(ExpressionSyntax task) => task is ThrowExpressionSyntax || ResponseExpressionConverter.IsCompleted(move, task)
-        || (_response is not null && ResponseExpressionConverter.ResultOf(move, task) is not null) || next?.IsCall(task) == true;
+    private bool IsReady(ExpressionSyntax task) => task is ThrowExpressionSyntax
+        || ResponseExpressionConverter.IsCompleted(move, task)
+        || (_response is not null && ResponseExpressionConverter.ResultOf(move, task) is not null)
+        || next?.IsCall(task) == true;
 
     private void ConvertTasks()
     {
@@ -62,7 +64,9 @@ internal sealed class ReturnConverter(
                 isReturned: true,
                 "",
                 $"static async ValueTask<CatgaResult<{type}>> {function}(Task<{type}> task) =>",
-                ResponseExpressionConverter.IsPlain(_response) ? $"\t{Awaited};" : $"\tCatgaResult.Success<{type}>({Awaited});");
+                ResponseExpressionConverter.IsPlain(_response)
+                    ? $"\t{Awaited};"
+                    : $"\tCatgaResult.Success<{type}>({Awaited});");
         }
 
         foreach (ExpressionSyntax task in _body.Choices)

@@ -1,7 +1,7 @@
 namespace Catga.FromMediatR.Conversion;
 
 /// <summary>Converts the container registrations that have an exact equivalent, and flags the others.</summary>
-/// <remarks><see cref="RemainingTypeNameConverter"/> flags each handler or behavior interface that remains in a call.</remarks>
+/// <remarks><see cref="RemainingTypeNameConverter"/> flags handler and behavior interfaces left in a call.</remarks>
 internal static class ServiceRegistrationConverter
 {
     internal static void Convert(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
@@ -77,7 +77,8 @@ internal static class ServiceRegistrationConverter
     }
 
     private static bool IsCalled(INamedTypeSymbol type) => type.TypeKind == TypeKind.Class
-        && (MediatRSymbols.ContractsOf(type).Any() || type.OriginalDefinition.AllInterfaces.Any(ProcessorConverter.IsContract));
+        && (MediatRSymbols.ContractsOf(type).Any()
+            || type.OriginalDefinition.AllInterfaces.Any(ProcessorConverter.IsContract));
 
     private static bool IsOfContainer(IMethodSymbol method) =>
         method.ContainingNamespace?.ToDisplayString()

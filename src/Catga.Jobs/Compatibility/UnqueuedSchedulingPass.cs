@@ -44,7 +44,8 @@ internal sealed class UnqueuedSchedulingPass(
 
     private JobRun Begin(JobRun run)
     {
-        if (run is not { State: JobRunState.Waiting, Queue: null } || run.StartAt > Now + DueJobPlanner.Lead || Free <= 0)
+        if (run is not { State: JobRunState.Waiting, Queue: null }
+            || run.StartAt > Now + DueJobPlanner.Lead || Free <= 0)
             return run;
 
         Free--;

@@ -5,7 +5,8 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>Stores many changes together. If one of them is wrong or too large, the others are still stored.</summary>
 internal sealed class JobWriter(
-    IRunStore store, JobHistoryTrimmer history, IRunFailedDeliveryFactory failureEvents, ILogger<Running.JobWriter> logger)
+    IRunStore store, JobHistoryTrimmer history, IRunFailedDeliveryFactory failureEvents,
+    ILogger<Running.JobWriter> logger)
 {
     /// <summary>Stores changes. A run that fails is stored atomically with its failure events.</summary>
     /// <returns>The runs of the changes that are stored, with their new versions.</returns>

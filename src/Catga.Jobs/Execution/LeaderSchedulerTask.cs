@@ -39,7 +39,8 @@ internal sealed class LeaderSchedulerTask(
 }
 
 /// <summary>Runs the jobs without a cluster. Of the processes that share a store, one has the lease for that.</summary>
-internal sealed class StandaloneSchedulerService(Scheduler scheduler, IRunStore store, ILogger<Running.JobService> logger, TimeProvider clock)
+internal sealed class StandaloneSchedulerService(
+    Scheduler scheduler, IRunStore store, ILogger<Running.JobService> logger, TimeProvider clock)
     : BackgroundService
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);

@@ -16,8 +16,8 @@ namespace Catga.Jobs.Execution;
 /// </remarks>
 internal sealed class RunCommandSender(
     BackgroundHandlerRegistry rules, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
-    RunResultSerializer results, NextRunClaimPolicy successors, HungHandlers hung, JobDefaults defaults, TimeProvider clock,
-    ILogger<Running.JobAttempt> logger)
+    RunResultSerializer results, NextRunClaimPolicy successors, HungHandlers hung, JobDefaults defaults,
+    TimeProvider clock, ILogger<Running.JobAttempt> logger)
 {
     internal const int MaxErrorLength = 2_000;
     private const int MaxStackTraceLength = 6_000;
@@ -120,7 +120,8 @@ internal sealed class RunCommandSender(
             // A device that disconnects is an ordinary failure, and the next attempt has the same ID.
             _ => target.NeedsOwner ? AttemptOutcomeKind.Failed : AttemptOutcomeKind.Unknown,
         };
-        return new(run, end, error.ToString()) { ReturnedError = RunResultSerializer.Shorten(error, MaxStackTraceLength) };
+        return new(run, end, error.ToString())
+            { ReturnedError = RunResultSerializer.Shorten(error, MaxStackTraceLength) };
     }
 
     private ValueTask<bool> EndAsync(ActiveRun active, BackgroundHandlerDescriptor rule, object? response)

@@ -10,7 +10,8 @@ using Microsoft.Extensions.Options;
 namespace Catga.Jobs.Execution;
 
 /// <summary>Writes and reads <see cref="JobRun.Result"/>: a word for its kind, a space, and its content.</summary>
-internal sealed class RunResultSerializer(IOptions<MessageSerializerOptions> options, ILogger<Running.StoredResults> logger)
+internal sealed class RunResultSerializer(
+    IOptions<MessageSerializerOptions> options, ILogger<Running.StoredResults> logger)
 {
     private const int MaxBytes = 64 * 1024;
     private const int MaxMessageLength = 2_000;

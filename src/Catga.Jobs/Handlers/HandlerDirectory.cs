@@ -117,7 +117,8 @@ internal sealed class HandlerList(IReadOnlyList<string> entries)
         JsonSerializer.Serialize(handler, HandlerJson.Default.RecordedHandler);
 
     /// <summary>The flag that later events of a handler may have to wait behind runs in a queue.</summary>
-    internal static string OrderFlag(string handler, string queue) => $"ordered {IHandlerDescriptorStore.KeyOf(handler)} {queue}";
+    internal static string OrderFlag(string handler, string queue) =>
+        $"ordered {IHandlerDescriptorStore.KeyOf(handler)} {queue}";
 
     internal IEnumerable<string> OrderedQueuesOf(string handler) =>
         Ordered.Count == 0 ? [] : Ordered[IHandlerDescriptorStore.KeyOf(handler)];

@@ -59,8 +59,8 @@ internal sealed class HandlerRegistrationService(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new RestartingTaskRunner(InitialBackoff, (failure, pause) => JobLog.HandlersNotRecorded(logger, failure, pause), clock)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => new RestartingTaskRunner(
+            InitialBackoff, (failure, pause) => JobLog.HandlersNotRecorded(logger, failure, pause), clock)
             .RunAsync(KeepAsync, stoppingToken);
 
     private async Task KeepAsync(CancellationToken cancellationToken)

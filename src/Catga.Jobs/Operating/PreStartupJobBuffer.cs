@@ -39,7 +39,8 @@ internal sealed class PreStartupJobBuffer(
     {
         using (host?.ApplicationStarted.Register(_started.SetResult))
             await _started.Task.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await new RestartingTaskRunner(InitialBackoff, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock)
+        await new RestartingTaskRunner(
+            InitialBackoff, (failure, pause) => JobLog.StoreFailed(logger, failure, pause), clock)
             .RunAsync(SaveAsync, stoppingToken).ConfigureAwait(false);
     }
 

@@ -10,7 +10,8 @@ namespace Catga.Jobs.Operating;
 /// so an attempt that has already started cannot commit. See <see cref="DetachedTimerRuns"/> for the exception.
 /// </remarks>
 internal sealed class TimerHandler(
-    IRunStore store, BackgroundHandlerRegistry rules, JobHistoryTrimmer history, RuntimeWarnings runtimeWarnings, TimeProvider clock)
+    IRunStore store, BackgroundHandlerRegistry rules, JobHistoryTrimmer history, RuntimeWarnings runtimeWarnings,
+    TimeProvider clock)
     : IRequestHandler<ChangeTimer, Unit>, IRequestHandler<TryCancelTimer, bool>
 {
     private DateTimeOffset Now => JobPlanner.Round(clock.GetUtcNow());

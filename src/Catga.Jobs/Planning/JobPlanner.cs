@@ -54,8 +54,9 @@ internal static class JobPlanner
     internal static JobRun End(AttemptOutcome outcome, JobRecord? job, AttemptPolicy policy, DateTimeOffset now)
     {
         JobRun run = outcome.Run;
-        (PostAttemptAction step, TimeSpan delay) = (job is null ? policy : policy with { MaxAttempts = job.MaxAttempts })
-            .Decide(outcome.End, run.Id, run.Failures, run.Starts - run.Failures);
+        (PostAttemptAction step, TimeSpan delay) =
+            (job is null ? policy : policy with { MaxAttempts = job.MaxAttempts })
+                .Decide(outcome.End, run.Id, run.Failures, run.Starts - run.Failures);
         bool isAnswered = outcome.End != AttemptOutcomeKind.Unknown;
         JobRun counted = run with
         {

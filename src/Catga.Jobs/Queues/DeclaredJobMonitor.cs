@@ -32,7 +32,7 @@ internal sealed class DeclaredJobMonitor(IRunStore store, DeclaredJobs declared)
         string[] standing = [.. _late.Where(job => job.Value > MaxLateChecks).Select(job => job.Key.Name)];
         return standing.Length == 0
             ? null
-            : $"This process declares jobs that no process runs: {StartupReport.List(standing)}. Any process can become "
-                + "the scheduler, so all processes must declare the same jobs.";
+            : $"This process declares jobs that no process runs: {StartupReport.List(standing)}. Any process can "
+                + "become the scheduler, so all processes must declare the same jobs.";
     }
 }

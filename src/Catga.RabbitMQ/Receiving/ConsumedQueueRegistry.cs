@@ -6,7 +6,8 @@ using Microsoft.Extensions.Options;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>The queues that this process reads.</summary>
-internal sealed class ConsumedQueueRegistry(IMessageReceiver receiver, QueueTopology queues, IOptions<RabbitMqOptions> options)
+internal sealed class ConsumedQueueRegistry(
+    IMessageReceiver receiver, QueueTopology queues, IOptions<RabbitMqOptions> options)
     : IDisposable
 {
     private readonly SemaphoreSlim _sharedSlots = new(options.Value.MaxParallelMessages);
@@ -14,7 +15,8 @@ internal sealed class ConsumedQueueRegistry(IMessageReceiver receiver, QueueTopo
 
     internal IEnumerable<ConsumedQueue> All => ByQueue.Values;
 
-    private Dictionary<string, ConsumedQueue> ByQueue => _byQueue ?? LazyInitializer.EnsureInitialized(ref _byQueue, Create);
+    private Dictionary<string, ConsumedQueue> ByQueue =>
+        _byQueue ?? LazyInitializer.EnsureInitialized(ref _byQueue, Create);
 
     internal ConsumedQueue? Find(string queue) => ByQueue.GetValueOrDefault(queue);
 
@@ -50,7 +52,8 @@ internal sealed class ConsumedQueueRegistry(IMessageReceiver receiver, QueueTopo
 }
 
 /// <summary>Reports options for a queue that is not consumed, perhaps because it was renamed.</summary>
-internal sealed class UnusedQueueOptionsCheck(ConsumedQueueRegistry lanes, IOptions<RabbitMqOptions> options) : IStartupCheck
+internal sealed class UnusedQueueOptionsCheck(
+    ConsumedQueueRegistry lanes, IOptions<RabbitMqOptions> options) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {

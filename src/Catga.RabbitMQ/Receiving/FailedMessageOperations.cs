@@ -5,7 +5,8 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Lists the failed messages for operators, and replays or discards them on request.</summary>
 internal sealed class FailedMessageOperations(
-    BrokerConnection connection, FailedQueue queue, QueueTopology queues, ConsumedQueueRegistry lanes, PendingRetryTracker retried)
+    BrokerConnection connection, FailedQueue queue, QueueTopology queues, ConsumedQueueRegistry lanes,
+    PendingRetryTracker retried)
     : IFailedDeliveries, IDeliveryAdministration, IDisposable
 {
     // While one caller holds messages, another one would not see them.

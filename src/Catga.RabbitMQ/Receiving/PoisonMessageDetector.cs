@@ -59,7 +59,8 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
     private static async Task HandleInOrderAsync(
         ReceivedDelivery arrival, Task ready, Func<ReceivedDelivery, Task> handle)
     {
-        using KeyedAsyncLock<string>.Ticket? ticket = arrival.Key is { } key ? arrival.ConsumedQueue.Order.Enqueue(key) : null;
+        using KeyedAsyncLock<string>.Ticket? ticket =
+            arrival.Key is { } key ? arrival.ConsumedQueue.Order.Enqueue(key) : null;
 
         // The caller takes the next message from the connection, so it must not run the handler itself.
         await (ticket?.Acquired ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -84,7 +85,8 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
         {
             _hasBlamed = true;
             PostAttemptAction next =
-                arrival.ConsumedQueue.Attempts.Decide(AttemptOutcomeKind.Unknown, Guid.Empty, failures: 0, crashes + 1).Step;
+                arrival.ConsumedQueue.Attempts
+                    .Decide(AttemptOutcomeKind.Unknown, Guid.Empty, failures: 0, crashes + 1).Step;
             return keepsPlace || next == PostAttemptAction.Fail ? CrashVerdict.Poison : CrashVerdict.Blamed;
         }
 

@@ -26,7 +26,8 @@ internal sealed class RetryingMessageProcessor(
 
     /// <summary>Makes attempts until the message is handled, or has to wait in another queue.</summary>
     /// <returns>What replaces the message; null when it is handled.</returns>
-    internal async Task<FailedMessageReplacement?> HandleAsync(ReceivedDelivery arrival, CancellationToken cancellationToken)
+    internal async Task<FailedMessageReplacement?> HandleAsync(
+        ReceivedDelivery arrival, CancellationToken cancellationToken)
     {
         BasicDeliverEventArgs delivery = arrival.Delivery;
         if (delivery.BasicProperties.ReadText(HeaderNames.GivenUp) is not null)
@@ -58,7 +59,8 @@ internal sealed class RetryingMessageProcessor(
     }
 
     /// <summary>Counts a message that has failed permanently, and tries to report it to other services.</summary>
-    internal async Task ReportAsync(BrokerSession session, ReceivedDelivery arrival, FailedMessageReplacement replacement)
+    internal async Task ReportAsync(
+        BrokerSession session, ReceivedDelivery arrival, FailedMessageReplacement replacement)
     {
         if (replacement.FinalCauses is not { } causes)
             return;

@@ -49,7 +49,8 @@ internal sealed class SharedServiceNameResolver(
         _isAgreed = true;
     }
 
-    private async Task AgreeAsync(ISharedServiceMetadataStore shared, BrokerSession session, CancellationToken cancellationToken)
+    private async Task AgreeAsync(
+        ISharedServiceMetadataStore shared, BrokerSession session, CancellationToken cancellationToken)
     {
         (CommandTarget Target, IncomingMessage Message)[] handlers =
             [.. from message in receiver.Messages from target in FindHandlers(message) select (target, message)];

@@ -19,7 +19,8 @@ internal sealed class SiblingApplicationBindings(
 
     /// <summary>Records the queues and messages of this application, before it binds them.</summary>
     internal Task JoinAsync(
-        ISharedServiceMetadataStore records, ILookup<string, IncomingMessage> queues, CancellationToken cancellationToken)
+        ISharedServiceMetadataStore records, ILookup<string, IncomingMessage> queues,
+        CancellationToken cancellationToken)
     {
         _records = records;
         IEnumerable<(string, string)> bindings =
@@ -67,7 +68,8 @@ internal sealed class SiblingApplicationBindings(
         if (_found.TryGetValue(key, out (string Value, long Time) last) && clock.GetElapsedTime(last.Time) < CacheTime)
             return last.Value;
 
-        SharedServiceMetadataEntry[] entries = await _records.FindAsync(List, key, cancellationToken).ConfigureAwait(false);
+        SharedServiceMetadataEntry[] entries =
+            await _records.FindAsync(List, key, cancellationToken).ConfigureAwait(false);
         string? value = Array.Find(entries, entry => entry.Application != environment.ApplicationName)?.Value;
         if (value is not null)
             _found[key] = (value, clock.GetTimestamp());

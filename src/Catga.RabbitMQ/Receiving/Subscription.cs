@@ -30,7 +30,8 @@ internal sealed class Subscription
     /// message, and must not wait for the handler.
     /// </summary>
     internal Subscription(
-        BrokerSession session, IChannel channel, ConsumedQueue lane, Action<Subscription, BasicDeliverEventArgs> receive)
+        BrokerSession session, IChannel channel, ConsumedQueue lane,
+        Action<Subscription, BasicDeliverEventArgs> receive)
     {
         (_session, _channel, _lane) = (session, channel, lane);
         Ended = Task.WhenAny(session.Ended, _closed.Task);

@@ -22,7 +22,8 @@ internal sealed class EventLoop
     private ExecutionContext? _ownContext;
 
     public EventLoop(
-        NodeServices services, NodeMembershipCoordinator membership, LeadershipLease lease, StatusPublisher statusPublisher)
+        NodeServices services, NodeMembershipCoordinator membership, LeadershipLease lease,
+        StatusPublisher statusPublisher)
     {
         (_services, _membership, _lease, _statusPublisher) = (services, membership, lease, statusPublisher);
         _now = () => services.Now;

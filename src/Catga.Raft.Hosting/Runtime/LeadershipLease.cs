@@ -4,7 +4,8 @@ namespace Catga.Raft.Hosting.Runtime;
 /// Holds the lease of this node while it is the leader. The event loop renews it. Readers compare it with the clock and
 /// never wait for the event loop.
 /// </summary>
-internal sealed class LeadershipLease(Func<TimeSpan> now, SubscriberNotifier<RaftLeadership?> subscribers, ILogger logger)
+internal sealed class LeadershipLease(
+    Func<TimeSpan> now, SubscriberNotifier<RaftLeadership?> subscribers, ILogger logger)
 {
     private readonly Lock _lock = new();
     private Holder? _holder;

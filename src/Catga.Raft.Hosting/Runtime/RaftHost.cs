@@ -201,7 +201,8 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
             RefusalReason.NotLeader, (membership, change) => membership.Change(request, change), cancellationToken);
 
     private async ValueTask<Refusal?> RunAsync(
-        RefusalReason whenUnknown, Action<NodeMembershipCoordinator, PendingOperation> ask, CancellationToken cancellationToken)
+        RefusalReason whenUnknown, Action<NodeMembershipCoordinator, PendingOperation> ask,
+        CancellationToken cancellationToken)
     {
         PendingOperation operation = new(whenUnknown);
         bool isTaken = _running is { } running && running.Services.EventQueue.Post(() =>

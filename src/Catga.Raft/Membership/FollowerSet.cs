@@ -63,7 +63,7 @@ internal sealed class FollowerProgress(MemberId member, LogIndex next, int maxIn
 
     public LogIndex Next { get; private set; } = next;
 
-    /// <summary>The last round that the follower has replied to. See <see cref="Reads.HeartbeatRoundTracker"/>.</summary>
+    /// <summary>The last round that the follower replied to. See <see cref="Reads.HeartbeatRoundTracker"/>.</summary>
     public long AnsweredRound { get; private set; }
 
     /// <summary>The time when the leader opened that round, on its own clock.</summary>

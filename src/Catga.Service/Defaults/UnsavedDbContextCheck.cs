@@ -21,7 +21,8 @@ internal sealed class UnsavedDbContextCheck(RouteCatalog catalog) : IStartupChec
             report.Warn(
                 WarningCode.ContextWithReplicatedStore,
                 "The replicated store does not save or roll back the DbContext changes of these handlers: "
-                + $"{StartupReport.List(handlers)}. If they change the context, call WithDatabase<TContext>() instead.");
+                + $"{StartupReport.List(handlers)}. If they change the context, call WithDatabase<TContext>() "
+                + "instead.");
         }
 
         return default;

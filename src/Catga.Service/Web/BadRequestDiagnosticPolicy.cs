@@ -6,7 +6,8 @@ namespace Catga.Service.Web;
 
 /// <summary>Warns when a middleware returns a 5xx for an unreadable request. Event IDs 1980 to 1989.</summary>
 /// <remarks>Only routing lets a library run between the application's middleware and its endpoints.</remarks>
-internal sealed partial class BadRequestDiagnosticPolicy(IOptions<RouteHandlerOptions> options, ILogger<BadRequestWatch> logger)
+internal sealed partial class BadRequestDiagnosticPolicy(
+    IOptions<RouteHandlerOptions> options, ILogger<BadRequestWatch> logger)
     : MatcherPolicy, IEndpointSelectorPolicy
 {
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _watched = [];

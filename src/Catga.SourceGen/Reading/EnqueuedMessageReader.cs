@@ -30,7 +30,8 @@ internal static class EnqueuedMessageReader
     {
         InvocationExpressionSyntax call = (InvocationExpressionSyntax)context.Node;
         return context.SemanticModel.GetSymbolInfo(call, cancellationToken).Symbol is IMethodSymbol method
-            && (method.ContainingType.Is(KnownTypeNames.Outbox) || method.ContainingType.Is(KnownTypeNames.OutboxBuffer))
+            && (method.ContainingType.Is(KnownTypeNames.Outbox)
+                || method.ContainingType.Is(KnownTypeNames.OutboxBuffer))
             && MessageOf(call) is { } message
             && context.SemanticModel.GetTypeInfo(message, cancellationToken).Type
                 is INamedTypeSymbol { IsAbstract: false, TypeKind: TypeKind.Class or TypeKind.Struct } type

@@ -40,13 +40,15 @@ internal static class HandlerReader
 
     // This check comes first, because most classes with a base type are not handlers.
     private static bool HandlesSomething(INamedTypeSymbol type) => type.AllInterfaces.Any(each =>
-        each.Is(KnownTypeNames.RequestHandler) || each.Is(KnownTypeNames.StreamRequestHandler) || each.Is(KnownTypeNames.NotificationHandler));
+        each.Is(KnownTypeNames.RequestHandler) || each.Is(KnownTypeNames.StreamRequestHandler)
+        || each.Is(KnownTypeNames.NotificationHandler));
 
     private static IEnumerable<HandlerModel> Handlers(INamedTypeSymbol type, Compilation compilation) =>
         type.ImplementationsOf(KnownTypeNames.RequestHandler)
             .Select(called => Handler(ChainKind.Request, type, called, KnownTypeNames.PipelineBehavior, compilation))
             .Concat(type.ImplementationsOf(KnownTypeNames.StreamRequestHandler)
-                .Select(called => Handler(ChainKind.Stream, type, called, KnownTypeNames.StreamPipelineBehavior, compilation)))
+                .Select(called =>
+                    Handler(ChainKind.Stream, type, called, KnownTypeNames.StreamPipelineBehavior, compilation)))
             .OfType<HandlerModel>();
 
     private static HandlerModel? Handler(

@@ -26,7 +26,8 @@ internal static class MessageReader
     /// <summary>The base types and interfaces of a notification that are also notifications.</summary>
     internal static EquatableArray<string> NotificationBases(INamedTypeSymbol notification) =>
         notification.SelfAndBases().Skip(1).Concat(notification.AllInterfaces)
-            .Where(each => each.Is(KnownTypeNames.Notification) || each.ImplementationsOf(KnownTypeNames.Notification).Any())
+            .Where(each => each.Is(KnownTypeNames.Notification)
+                || each.ImplementationsOf(KnownTypeNames.Notification).Any())
             .Select(each => each.FullName())
             .ToEquatableArray();
 

@@ -8,7 +8,8 @@ namespace Catga.Store.Adapters;
 /// A relay claims the oldest message at once, whatever happens to the message afterwards. So if the same message is
 /// there and unclaimed at two checks, no relay runs.
 /// </remarks>
-internal sealed class MissingOutboxRelayDetector(StoreLogClient log, TimeProvider clock, ILogger<SenderCheck>? logger = null)
+internal sealed class MissingOutboxRelayDetector(
+    StoreLogClient log, TimeProvider clock, ILogger<SenderCheck>? logger = null)
     : BackgroundService
 {
     internal const string Advice =

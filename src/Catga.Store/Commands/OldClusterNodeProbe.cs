@@ -22,7 +22,8 @@ internal static class OldClusterNodeProbe
             .ConfigureAwait(false);
 
         // The leader is the last one, so that no other node takes its place and accepts changes meanwhile.
-        string[] running = [.. answers.OfType<ProbeResponse>().OrderBy(node => node.IsLeader).Select(node => node.Text)];
+        string[] running =
+            [.. answers.OfType<ProbeResponse>().OrderBy(node => node.IsLeader).Select(node => node.Text)];
         return running.Length == 0
             ? null
             : $"Nodes of the old cluster are still running. Stop them in this order: {string.Join(", ", running)}. "

@@ -60,9 +60,10 @@ public sealed class ForwardToOwnerBehavior<
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
-    private readonly IKeyOwnerRouter _gate = services.GetService<IKeyOwnerRouter>() ?? throw new InvalidOperationException(
-        "A handler uses [ForwardToOwner], but the application does not call AddCatgaCluster(). Add this call where "
-        + "you register the services.");
+    private readonly IKeyOwnerRouter _gate = services.GetService<IKeyOwnerRouter>()
+        ?? throw new InvalidOperationException(
+            "A handler uses [ForwardToOwner], but the application does not call AddCatgaCluster(). Add this call where "
+            + "you register the services.");
 
     /// <inheritdoc/>
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(

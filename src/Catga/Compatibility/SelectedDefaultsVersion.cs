@@ -8,7 +8,8 @@ namespace Catga.Compatibility;
 
 /// <summary>The defaults version that the application selected. Core code reads <c>CoreDefaults</c>.</summary>
 internal sealed class SelectedDefaultsVersion(
-    IOptions<CatgaOptions>? options = null, IConfiguration? configuration = null, OneCallServiceRegistration? setup = null)
+    IOptions<CatgaOptions>? options = null, IConfiguration? configuration = null,
+    OneCallServiceRegistration? setup = null)
     : IStartupCheck
 {
     internal const int Newest = 2;

@@ -85,8 +85,8 @@ internal sealed class DeliveryAttributeCheck(
             {
                 report.Refuse(
                     $"Several handlers of {type.Name} have the same name, so only one of them would run: "
-                    + $"{StartupReport.List(same.Select(target => target.HandlerType.ToString()))}. Give each handler a "
-                    + "unique [HandlerName].");
+                    + $"{StartupReport.List(same.Select(target => target.HandlerType.ToString()))}. Give each handler "
+                    + "a unique [HandlerName].");
             }
         }
     }
@@ -109,8 +109,8 @@ internal sealed class DeliveryAttributeCheck(
         {
             report.Warn(
                 WarningCode.RequestAttributeOnEventHandler,
-                $"These attributes have no effect on event handlers: {StartupReport.List(unused)}. A failed delivery is "
-                + "retried without them, and takes effect once if you use a store and [Transactional].");
+                $"These attributes have no effect on event handlers: {StartupReport.List(unused)}. A failed delivery "
+                + "is retried without them, and takes effect once if you use a store and [Transactional].");
         }
     }
 }

@@ -214,7 +214,8 @@ internal sealed class EventDeliveryDispatcher(
 
         // The timeout of the delivery covers all handlers.
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, context, arrived.Envelope.Payload.Span) { History = ReplyLookupRange.Whole, HasOwnLimit = false },
+            new(target, context, arrived.Envelope.Payload.Span)
+                { History = ReplyLookupRange.Whole, HasOwnLimit = false },
             (scope, token) => target.SendAsync(scope, arrived.Event, token),
             cancellationToken).ConfigureAwait(false);
         return outcome.Exception ?? (outcome.Result.Error is { } error ? new CatgaException(error) : null);

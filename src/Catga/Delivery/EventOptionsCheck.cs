@@ -59,9 +59,9 @@ internal sealed class EventOptionsCheck(
         {
             report.Warn(
                 WarningCode.RetrySkipsHandlers,
-                $"A retry of these events skips the handlers that already succeeded: {StartupReport.List(apart)}. If one "
-                + "handler reads what another writes, set Catga:Events:RetriesAllHandlers to true. Either value turns "
-                + "off this warning.");
+                $"A retry of these events skips the handlers that already succeeded: {StartupReport.List(apart)}. If "
+                + "one handler reads what another writes, set Catga:Events:RetriesAllHandlers to true. Either value "
+                + "turns off this warning.");
         }
     }
 

@@ -16,7 +16,9 @@ internal sealed class HandlerCouplingDetector(IServiceCollection services)
     private readonly ServiceGraph _graph = new(services, static service =>
         service.ServiceType == typeof(ReceivedMessage)
         || service is
-            { IsKeyedService: false, ImplementationFactory.Target: IChangeTrackedServiceFactory { HasOtherState: false } });
+        {
+            IsKeyedService: false, ImplementationFactory.Target: IChangeTrackedServiceFactory { HasOtherState: false }
+        });
 
     internal bool Exists(Type eventType, IReadOnlyList<NotificationSubscription> handlers)
     {

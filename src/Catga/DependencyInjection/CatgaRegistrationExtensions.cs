@@ -28,7 +28,8 @@ public static class CatgaRegistrationExtensions
         services.TryAdd(new ServiceDescriptor(
             typeof(IRequestRegistry), typeof(RequestRegistry), ServiceLifetime.Singleton));
         services.TryAddScoped<ReceivedMessage>();
-        services.TryAdd(new ServiceDescriptor(typeof(RuntimeWarnings), typeof(RuntimeWarnings), ServiceLifetime.Singleton));
+        services.TryAdd(
+            new ServiceDescriptor(typeof(RuntimeWarnings), typeof(RuntimeWarnings), ServiceLifetime.Singleton));
         return services;
     }
 

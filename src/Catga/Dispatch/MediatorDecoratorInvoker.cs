@@ -43,7 +43,8 @@ internal sealed class MediatorDecoratorInvoker(MediatorRoot root)
         Type Type, IServiceProvider Scope, Func<IServiceProvider, INotification, CancellationToken, ValueTask> Deliver);
 
     private sealed class DecoratedChain<TNotification>(
-        MediatorDecoratorInvoker owner, IServiceProvider services, Func<Chain> createUsual) : NotificationChain<TNotification>
+        MediatorDecoratorInvoker owner, IServiceProvider services, Func<Chain> createUsual)
+        : NotificationChain<TNotification>
         where TNotification : INotification
     {
         private NotificationChain<TNotification>? _usual;

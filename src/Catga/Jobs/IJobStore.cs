@@ -89,6 +89,6 @@ public sealed record JobChanges
 
     internal CoordinationRecord? RemovedCoordination { get; init; }
 
-    /// <summary>The entries of an <see cref="IHandlerDescriptorStore"/> to add or to remove, if its keys are ordered.</summary>
+    /// <summary><see cref="IHandlerDescriptorStore"/> entries to add or remove, if its keys are ordered.</summary>
     internal IReadOnlyList<(string Entry, bool IsAdded)> Handlers { get; init; } = [];
 }

@@ -11,7 +11,8 @@ namespace Catga.Outbox;
 /// <summary>Undoes a failed handler before the behaviors inside its transaction see the failure.</summary>
 /// <remarks>Such a behavior can retry the handler or return a fallback, and the transaction then commits.</remarks>
 internal sealed class AttemptBehavior<TRequest, TResponse>(
-    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy rules, RuntimeWarnings? runtimeWarnings = null)
+    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy rules,
+    RuntimeWarnings? runtimeWarnings = null)
     : IPipelineBehavior<TRequest, TResponse>
 {
     private readonly List<Attempt> _running = [];

@@ -6,7 +6,8 @@ namespace Catga.Outbox;
 
 /// <summary>Applies <c>Catga:UndoesFailedAttempts</c> to both kinds of store.</summary>
 internal sealed class FailedAttemptUndoPolicy(
-    IOptions<CatgaOptions>? options = null, IConfiguration? configuration = null, RuntimeWarnings? runtimeWarnings = null)
+    IOptions<CatgaOptions>? options = null, IConfiguration? configuration = null,
+    RuntimeWarnings? runtimeWarnings = null)
 {
     private const string Setting = $"Catga:{nameof(CatgaOptions.UndoesFailedAttempts)}";
 

@@ -29,8 +29,8 @@ internal sealed class UndeliverableMessageCheck(
         {
             report.Warn(
                 WarningCode.MissingUsesOutbox,
-                $"These handlers inject IOutbox, but nothing stores their messages: {StartupReport.List(withoutOutbox)}. "
-                + "Add [UsesOutbox] to them.");
+                "These handlers inject IOutbox, but nothing stores their messages: "
+                + $"{StartupReport.List(withoutOutbox)}. Add [UsesOutbox] to them.");
         }
 
         if (senders[true].Any() && report.Has(ProcessRoleKind.Store) && !report.Has(ProcessRoleKind.Relay))
@@ -69,8 +69,8 @@ internal sealed class UndeliverableMessageCheck(
         {
             report.Warn(
                 WarningCode.OutboxWithoutTransaction,
-                $"These handlers store their messages separately from their changes: {StartupReport.List(handlers)}. Add "
-                + "[Transactional] to them, or [NotTransactional] if this is intended.");
+                $"These handlers store their messages separately from their changes: {StartupReport.List(handlers)}. "
+                + "Add [Transactional] to them, or [NotTransactional] if this is intended.");
         }
     }
 

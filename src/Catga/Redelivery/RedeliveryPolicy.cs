@@ -27,14 +27,16 @@ internal sealed record RedeliveryPolicy(
 
     /// <summary>A command from a broker. Without a transaction, a leader caches the failure under its ID.</summary>
     internal static RedeliveryPolicy Broker { get; } = new(
-        RetryId.Same, RetryId.OfMessageAttempt, SuccessRecordKind.Reply, FinalErrorRule.Permanent, LateSuccessRule.Message);
+        RetryId.Same, RetryId.OfMessageAttempt, SuccessRecordKind.Reply, FinalErrorRule.Permanent,
+        LateSuccessRule.Message);
 
     /// <summary>An event for one handler, from the outbox or a broker.</summary>
     internal static RedeliveryPolicy Event { get; } = Broker with { IdWithoutTransaction = RetryId.Random };
 
     /// <summary>An enqueued command, or a timer, delayed command or job in a queue.</summary>
     internal static RedeliveryPolicy Queue { get; } = new(
-        RetryId.OfRunAttempt, RetryId.OfRunAttempt, SuccessRecordKind.Run, FinalErrorRule.Refusals, LateSuccessRule.Run);
+        RetryId.OfRunAttempt, RetryId.OfRunAttempt, SuccessRecordKind.Run, FinalErrorRule.Refusals,
+        LateSuccessRule.Run);
 
     /// <summary>A run for an owner. A failed attempt may have committed there, so the retry must find it.</summary>
     internal static RedeliveryPolicy QueueForOwner { get; } =

@@ -62,8 +62,9 @@ internal sealed class SettingsOptionsSetup<TOptions>(
     {
         if (!_hasWarned)
         {
-            new WarningFilter(services)
-                .Warn(services.GetService<ILogger<Starting.StartCheck>>() ?? NullLogger<Starting.StartCheck>.Instance, code, text);
+            new WarningFilter(services).Warn(
+                services.GetService<ILogger<Starting.StartCheck>>() ?? NullLogger<Starting.StartCheck>.Instance,
+                code, text);
         }
     }
 }

@@ -40,7 +40,8 @@ internal sealed class CustomCommandTransport(
                         numbers[endpoint] = number = Encoding.ASCII.GetString(content.Span);
                         break;
                     case (ReplyKind.Answer, var content):
-                        return JsonSerializer.Deserialize(content.Span, ForwardingJson.Default.ForwardedCommandResponse)!;
+                        return JsonSerializer.Deserialize(
+                            content.Span, ForwardingJson.Default.ForwardedCommandResponse)!;
                     default:
                         return Fail(
                             "did not authenticate as a node of this cluster. Check that both nodes have the same "

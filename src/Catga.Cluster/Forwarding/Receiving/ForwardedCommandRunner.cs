@@ -173,7 +173,8 @@ internal sealed class ForwardedCommandRunner(
         if (answers.TryBegin(command, received.Key, out CachedResponse? record))
             _ = CompleteAsync(received, message, command, record!, answers);
         else if (record is null)
-            return ForwardedCommandResponse.Unknown(command, "An earlier attempt may have run; this node has no record of it.");
+            return ForwardedCommandResponse.Unknown(
+                command, "An earlier attempt may have run; this node has no record of it.");
         else if (!record.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
             return ForwardedCommandResponse.NotExecuted(ClusterErrors.IdReused(command.Message));
         else if (record is { Answer.IsCompleted: true, IsFinal: false })

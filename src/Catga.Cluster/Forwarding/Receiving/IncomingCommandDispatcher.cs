@@ -14,7 +14,8 @@ internal sealed class IncomingCommandDispatcher(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
-            return ForwardedCommandResponse.Unknown(command, "An error occurred on the leader. See its log for details.");
+            return ForwardedCommandResponse.Unknown(
+                command, "An error occurred on the leader. See its log for details.");
         }
         finally
         {

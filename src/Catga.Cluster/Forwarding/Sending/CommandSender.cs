@@ -18,7 +18,8 @@ internal sealed class CommandSender(
     ILogger<CommandSender> logger)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly ResiliencePipeline<ForwardedCommandResponse> _retries = CreateRetries(cluster.Value.Forwarding, clock);
+    private readonly ResiliencePipeline<ForwardedCommandResponse> _retries =
+        CreateRetries(cluster.Value.Forwarding, clock);
 
     /// <summary>Sends a command until its outcome is known, or its deadline has passed.</summary>
     /// <param name="command">The command.</param>
@@ -70,7 +71,8 @@ internal sealed class CommandSender(
         return attempts.Conclude(answer);
     }
 
-    internal static ResiliencePipeline<ForwardedCommandResponse> CreateRetries(ForwardingOptions options, TimeProvider clock)
+    internal static ResiliencePipeline<ForwardedCommandResponse> CreateRetries(
+        ForwardingOptions options, TimeProvider clock)
     {
         ResiliencePipelineBuilder<ForwardedCommandResponse> builder = new() { TimeProvider = clock };
         if (options.MaxRetries > 0)
@@ -113,7 +115,8 @@ internal sealed class CommandSender(
         }
     }
 
-    private ValueTask<ForwardedCommandResponse> AttemptAsync(RetryState attempts, CancellationToken cancellationToken) =>
+    private ValueTask<ForwardedCommandResponse> AttemptAsync(
+        RetryState attempts, CancellationToken cancellationToken) =>
         attempts.Route is { } route
             ? AskOwnerAsync(attempts, route, cancellationToken)
             : AskLeaderAsync(attempts, cancellationToken);
@@ -141,7 +144,8 @@ internal sealed class CommandSender(
         if (answer.Node is null)
             route.Forget();
         if (answer.Outcome == ForwardedOutcome.NotRecordable && command.BegunTerm is not null)
-            answer = ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable("The next owner does not record replies."));
+            answer = ForwardedCommandResponse.NotExecuted(
+                CatgaError.Unavailable("The next owner does not record replies."));
         if (answer.Error is { Code: ClusterErrorCodes.NoLeader } unreachable && answer.Failure is not null)
             answer = answer with { Error = unreachable with { Code = CatgaErrorCodes.Unavailable } };
 
@@ -154,7 +158,8 @@ internal sealed class CommandSender(
             ? error
             : CatgaError.Unavailable("No owner accepted the command in time. Nothing was done; try again."));
 
-    private async ValueTask<ForwardedCommandResponse> AskLeaderAsync(RetryState attempts, CancellationToken cancellationToken)
+    private async ValueTask<ForwardedCommandResponse> AskLeaderAsync(
+        RetryState attempts, CancellationToken cancellationToken)
     {
         if (attempts.Left <= TimeSpan.Zero)
             return attempts.GiveUp("No leader accepted the command in time.");

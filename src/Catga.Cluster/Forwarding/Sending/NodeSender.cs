@@ -32,12 +32,14 @@ internal sealed class NodeSender(
 
         long start = clock.GetTimestamp();
         string? loss = null; // Why the most recent attempt that may have run got no response.
-        ForwardedCommandResponse answer = await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer =
+            await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         if (answer.Outcome == ForwardedOutcome.NotExecuted && loss is not null)
         {
             bool isLate = clock.GetElapsedTime(start) >= command.Timeout;
-            return ForwardedCommandResponse.Unknown(command, isLate ? $"No response arrived within {command.Limit}." : loss);
+            return ForwardedCommandResponse.Unknown(
+                command, isLate ? $"No response arrived within {command.Limit}." : loss);
         }
 
         // A node that cannot be reached does not mean that there is no leader.

@@ -137,7 +137,8 @@ internal sealed class RequestBatcher(
     private static void FailRemaining(WaitingCommand[] batch, NodeFailure failure)
     {
         foreach (WaitingCommand each in batch.Where(each => each.Answer is null))
-            Answer(each, ForwardedCommandResponse.Missing(each.Command, failure.Reason, failure.MayHaveRun, failure.IsLate));
+            Answer(each,
+                ForwardedCommandResponse.Missing(each.Command, failure.Reason, failure.MayHaveRun, failure.IsLate));
     }
 
     // Each sender continues in its own thread pool work item, so that no sender delays the others.

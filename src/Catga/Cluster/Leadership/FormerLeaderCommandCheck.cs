@@ -4,7 +4,8 @@ using Catga.Startup;
 namespace Catga.Cluster.Leadership;
 
 /// <summary>Reports the commands that the work of a former leader sends to the next one.</summary>
-internal sealed class FormerLeaderCommandCheck(CommandScope commands, RouteCatalog catalog, RuntimeWarnings runtimeWarnings)
+internal sealed class FormerLeaderCommandCheck(
+    CommandScope commands, RouteCatalog catalog, RuntimeWarnings runtimeWarnings)
 {
     /// <summary>Whether the running code belongs to a leadership term.</summary>
     public bool Applies => commands.LeaderWork is not null;

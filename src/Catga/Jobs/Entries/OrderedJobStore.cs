@@ -99,7 +99,8 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
         Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken) =>
         ReadAsync(query, cancellationToken);
 
-    private static IEnumerable<JobRun> History(IOrderedKeyValueView entries, string job, DateTimeOffset? until, bool isQueued)
+    private static IEnumerable<JobRun> History(
+        IOrderedKeyValueView entries, string job, DateTimeOffset? until, bool isQueued)
     {
         string prefix = JobKeys.OfHistory(job, isQueued);
         return entries.Scan<string>(prefix, until is { } last ? prefix + JobKeys.OfDue(last) : null)

@@ -52,7 +52,8 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         CancellationToken cancellationToken) => store.ReadAsync(
         entries => entries.Scan<string>(JobKeys.CoordinationRecords)
             .Select(entry =>
-                IndexedJobRepository.ParseCoordinationRecord(entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)),
+                IndexedJobRepository.ParseCoordinationRecord(
+                    entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)),
         cancellationToken);
 
     public async ValueTask RemoveAsync(RunQuery line, int kept, CancellationToken cancellationToken)
