@@ -13,8 +13,7 @@ internal sealed class HttpResponseMapper<TResponse>
     private readonly ResultType? _kind = ResultType.For<TResponse>.Type;
     private readonly bool _unwraps;
 
-    /// <summary>Creates the rules.</summary>
-    /// <param name="request">The type of the request; null if it is not known.</param>
+    /// <summary>Creates the rules for a request type, which is null if it is not known.</summary>
     internal HttpResponseMapper(Type? request)
     {
         _request = request;

@@ -9,9 +9,7 @@ internal static class AnnotationDetector
     /// <summary>True for framework types, which have no annotations.</summary>
     internal static bool IsFrameworkType(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
-    /// <summary>
-    /// False when no value of the type can have or contain annotations, as with numbers, strings and lists of them.
-    /// </summary>
+    /// <summary>False if no value can have or contain annotations, like numbers, strings and lists of them.</summary>
     internal static bool CanHoldRules(Type type)
     {
         if (type.IsPrimitive || type.IsEnum || type.IsPointer || type.IsByRef || type.IsByRefLike

@@ -49,9 +49,7 @@ internal sealed class RequestGraphValidator
 
     private bool IsFull => _errors.Count > MaxErrors;
 
-    /// <summary>Checks a request. Returns null if it is valid.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="types">The types that are already known. New ones are added.</param>
+    /// <summary>Checks a request, and adds new types to the known ones. Returns null if it is valid.</summary>
     internal static CatgaError? Run(object request, ConcurrentDictionary<Type, AnnotatedType> types)
     {
         if (TypeOf(request, types).IsEmpty)

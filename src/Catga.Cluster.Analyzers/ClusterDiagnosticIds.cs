@@ -1,8 +1,6 @@
 namespace Catga.Cluster.Analyzers;
 
-/// <summary>
-/// The ids of the cluster's diagnostics. The meaning of an id never changes, and an id is never used again.
-/// </summary>
+/// <summary>The ids of the cluster's diagnostics. An id never changes its meaning and is never reused.</summary>
 internal static class ClusterDiagnosticIds
 {
     internal const string Unserializable = "CATGA101";
@@ -13,8 +11,6 @@ internal static class ClusterDiagnosticIds
     internal const string InvalidOwner = "CATGA106";
     internal const string ForwardInTransaction = "CATGA107";
 
-    /// <summary>
-    /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.
-    /// </summary>
+    /// <summary>The base address of the documentation. A diagnostic's page adds its id and <c>.md</c>.</summary>
     internal const string Pages = "https://github.com/catga/catga/blob/main/docs/diagnostics/";
 }

@@ -49,13 +49,11 @@ internal sealed class ClusterSymbols
         _forwardsAll || handler.GetAttributes().Any(each => Is(each.AttributeClass, _forward))
         || OwnerAttributesOf(handler).Any();
 
-    /// <summary>The requests that a class handles, each with its response.</summary>
     internal IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> RequestsOf(INamedTypeSymbol handler) =>
         handler.IsAbstract ? [] : handler.AllInterfaces
             .Where(each => Is(each.OriginalDefinition, _requestHandler))
             .Select(each => (each.TypeArguments[0], each.TypeArguments[1]));
 
-    /// <summary>True when the class handles events.</summary>
     internal static bool HandlesEvents(INamedTypeSymbol handler) => !handler.IsAbstract && handler.AllInterfaces.Any(
         each => each.OriginalDefinition.ToDisplayString() == "Catga.INotificationHandler<TNotification>");
 

@@ -41,9 +41,7 @@ internal static class JsonMembers
             : $"has the constructor parameter '{unknown.Name}', but no public property with this name and type";
     }
 
-    /// <summary>
-    /// True when a type has private fields, and no member through which the serializer could set one of them.
-    /// </summary>
+    /// <summary>Whether a type has private fields, and no member lets the serializer set any of them.</summary>
     internal static bool HidesItsValue(INamedTypeSymbol type) =>
         MembersOf(type).OfType<IFieldSymbol>().Any(field => field is
             {

@@ -2,16 +2,12 @@ using Microsoft.CodeAnalysis;
 
 namespace Catga.Cluster.Analyzers;
 
-/// <summary>
-/// Checks whether System.Text.Json can write a type and read it back, as far as the declaration of the type shows it.
-/// </summary>
+/// <summary>Checks from its declaration whether System.Text.Json can write a type and read it back.</summary>
 internal static class JsonSerializabilityChecker
 {
     private static readonly SymbolDisplayFormat Short = SymbolDisplayFormat.CSharpShortErrorMessageFormat;
 
-    /// <summary>
-    /// Returns null when the type can be serialized. Otherwise returns the reason, as the end of a sentence.
-    /// </summary>
+    /// <summary>Returns why a type cannot be serialized, as the end of a sentence; null if it can.</summary>
     internal static string? Explain(ITypeSymbol type) =>
         Explain(type, type.Name, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
 

@@ -8,7 +8,6 @@ namespace Catga.Cluster.Mediator;
 [MessageName("catga.mediator.v1")]
 internal sealed class MediatorCommand : ICommand<JsonElement>
 {
-    /// <summary>The name of the message.</summary>
     public required string Name { get; init; }
 
     /// <summary>The message as JSON.</summary>

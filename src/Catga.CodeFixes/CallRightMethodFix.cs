@@ -7,9 +7,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Catga.CodeFixes;
 
-/// <summary>
-/// CATGA003: replaces SendAsync with PublishAsync for a notification, and PublishAsync with SendAsync for a request.
-/// </summary>
+/// <summary>CATGA003: changes SendAsync to PublishAsync for a notification, and the reverse for a request.</summary>
 [ExportCodeFixProvider(LanguageNames.CSharp), Shared]
 internal sealed class CallRightMethodFix() : CatgaCodeFix(DiagnosticIds.WrongMethod)
 {

@@ -94,9 +94,7 @@ internal sealed record Snapshot
 internal sealed record Member(
     string Name, string Address, MemberRole Kind, ClusterRole? Role, long? Term, long? Behind, bool IsDrained);
 
-/// <summary>
-/// A change of the leader, and when this node noticed it. The leader is null if the last one was lost.
-/// </summary>
+/// <summary>A change of the leader, and when this node noticed it. The leader is null if it was lost.</summary>
 internal sealed record LeaderChange(DateTimeOffset At, string? Leader, long Term);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

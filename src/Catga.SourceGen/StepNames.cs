@@ -1,8 +1,6 @@
 namespace Catga.SourceGen;
 
-/// <summary>
-/// The names of the generator's steps. The tests use them to check which steps ran again after an edit.
-/// </summary>
+/// <summary>The names of the generator's steps. Tests use them to check which steps ran again after an edit.</summary>
 internal static class StepNames
 {
     internal const string Project = nameof(Project);

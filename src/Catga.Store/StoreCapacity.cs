@@ -16,8 +16,7 @@ internal sealed class StoreCapacity(IOptions<StoreOptions> options, CommandScope
 
     private readonly StoreOptions _options = options.Value;
 
-    /// <summary>Returns the maximum size of the store after the current call, in bytes.</summary>
-    /// <param name="addsEntries">Whether the call increases the number of entries.</param>
+    /// <summary>Returns the store's maximum size in bytes after the current call, which may add entries.</summary>
     internal long GetLimit(bool addsEntries) => commands.ServesOutbox ? long.MaxValue
         : addsEntries ? (long)(_options.MaxStoreBytes * OrdinaryShare)
         : _options.MaxStoreBytes;

@@ -5,9 +5,7 @@ internal sealed class ChangeSignal
 {
     private volatile TaskCompletionSource _next = Create();
 
-    /// <summary>
-    /// A task that completes at the next change. Get it before you read the state, or you can miss a change.
-    /// </summary>
+    /// <summary>Completes at the next change. Get it before you read the state, or you can miss a change.</summary>
     internal Task Next => _next.Task;
 
     internal void Fire() => Interlocked.Exchange(ref _next, Create()).SetResult();

@@ -51,9 +51,7 @@ internal static partial class BindingErrorFactory
     internal static bool IsOfJson(Exception failure) =>
         failure is JsonException || (failure is NotSupportedException && PathIn(failure.Message) is not null);
 
-    /// <summary>Explains why JSON cannot be read.</summary>
-    /// <param name="failure">What System.Text.Json reports.</param>
-    /// <param name="member">The member that contains the JSON, or null if it is the body.</param>
+    /// <summary>Explains why the JSON of a member, or of the body if the member is null, cannot be read.</summary>
     internal static CatgaError Explain(Exception failure, string? member = null)
     {
         // An inner JsonException means that the text is not JSON at all.

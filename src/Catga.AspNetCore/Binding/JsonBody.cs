@@ -4,9 +4,7 @@ using System.Text.Json;
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>A JSON body, and the positions of the values that the endpoint binds.</summary>
-/// <remarks>
-/// A <see cref="JsonDocument"/> needs twelve bytes for each token, which can be six times the size of the body.
-/// </remarks>
+/// <remarks>A <see cref="JsonDocument"/> needs twelve bytes per token, which can be six times the body size.</remarks>
 internal sealed class JsonBody
 {
     private readonly Dictionary<string, ReadOnlyMemory<byte>> _known;

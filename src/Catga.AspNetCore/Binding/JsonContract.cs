@@ -5,9 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Reads JSON with the settings of the application.</summary>
-/// <param name="application">The settings of the application.</param>
-/// <param name="refusesNull">Whether a null is rejected where the type does not allow it.</param>
+/// <summary>Reads JSON with the application's settings, and can reject a null that the type does not allow.</summary>
 internal sealed class JsonContract(JsonSerializerOptions application, bool refusesNull)
 {
     private readonly JsonSerializerOptions _options = new(application)

@@ -1,8 +1,6 @@
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>
-/// Remembers which required members a client has not sent, until the application has completed the request.
-/// </summary>
+/// <summary>Remembers required members that a client omitted, until the application completes the request.</summary>
 internal sealed class MissingMemberTracker
 {
     private static readonly object Key = new();

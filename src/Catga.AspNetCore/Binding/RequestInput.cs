@@ -10,7 +10,6 @@ internal sealed class RequestInput(
 
     internal AmbiguousValuePolicy Ambiguous => ambiguous;
 
-    /// <summary>The sources of all members.</summary>
     internal IReadOnlyList<MemberSource> Sources => sources;
 
     /// <summary>The body as JSON. Null if the request has none.</summary>

@@ -8,9 +8,7 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace Catga.AspNetCore.Protection;
 
-/// <summary>The endpoint's own access requirements, without the attributes of its request and handler.</summary>
-/// <param name="metadata">The metadata of the endpoint and of its groups.</param>
-/// <param name="services">The services of the application.</param>
+/// <summary>The access requirements of an endpoint and its groups, without request and handler attributes.</summary>
 internal sealed class EndpointRequirements(IReadOnlyList<object> metadata, IServiceProvider services)
 {
     /// <summary>The fallback policy, if it protects the endpoint.</summary>

@@ -9,9 +9,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.Cluster.Database.Databases;
 
 /// <summary>Keeps the leases in a table of the application's database.</summary>
-/// <remarks>
-/// The store has a dedicated connection, so a renewal does not wait when the application has exhausted the pool.
-/// </remarks>
+/// <remarks>It has a dedicated connection, so renewals do not wait when the application exhausts the pool.</remarks>
 internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposable
 {
     private const string FileLock = "the write lock on the database file";

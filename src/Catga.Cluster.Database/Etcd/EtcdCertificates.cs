@@ -5,7 +5,6 @@ using System.Security.Cryptography.X509Certificates;
 namespace Catga.Cluster.Database.Etcd;
 
 /// <summary>Validates the etcd options at startup, and passes their certificates to each new handler.</summary>
-/// <param name="members">The addresses of etcd.</param>
 internal sealed class EtcdCertificates(IReadOnlyList<Uri> members) : IValidateOptions<EtcdOptions>
 {
     public static void Apply(EtcdOptions options, SslClientAuthenticationOptions tls)

@@ -2,9 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Catga.Cluster.Database.Leases;
 
-/// <summary>
-/// A lease as all nodes see it. It belongs to its holder for as long as the holder keeps changing it.
-/// </summary>
+/// <summary>A lease as all nodes see it. It belongs to its holder while the holder keeps changing it.</summary>
 internal sealed record LeaseRecord
 {
     /// <summary>The name of the lease whose holder leads.</summary>

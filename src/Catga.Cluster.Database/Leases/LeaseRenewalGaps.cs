@@ -52,7 +52,6 @@ internal sealed class LeaseRenewalGaps(TimeSpan lease, TimeProvider clock)
             _hasLocksUntil = Now + timeToLive + (lease * MaxLeaseDurations);
     }
 
-    /// <summary>Records a write of the lease that has just succeeded.</summary>
     public void RecordWrite(TimeSpan sentAt)
     {
         lock (_lock)

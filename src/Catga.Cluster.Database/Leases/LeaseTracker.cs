@@ -46,9 +46,7 @@ internal sealed class LeaseTracker(TimeProvider clock)
         ? clock.GetElapsedTime(known.Since)
         : TimeSpan.Zero;
 
-    /// <summary>Whether the holder has been silent for so long that others may take the lease.</summary>
-    /// <param name="record">The lease.</param>
-    /// <param name="times">The number of lease durations for which the holder must have been silent.</param>
+    /// <summary>Whether the holder has been silent for this many lease durations, so others may take over.</summary>
     public bool HasExpired(LeaseRecord record, double times = 1) =>
         _known.ContainsKey(record.Name)
         && UnchangedFor(record.Name) >= TimeSpan.FromMilliseconds(record.Milliseconds) * times;

@@ -46,9 +46,7 @@ internal sealed class KubernetesLeaseMapper(string cluster, TimeProvider clock)
         }
     }
 
-    /// <summary>Creates the updated object, and preserves what other programs have added to it.</summary>
-    /// <param name="next">The lease.</param>
-    /// <param name="stored">The object as it was read; null for a new one.</param>
+    /// <summary>Updates the stored object (null for a new one), and keeps what other programs have added.</summary>
     public V1Lease Write(LeaseRecord next, V1Lease? stored)
     {
         V1Lease lease = stored is null

@@ -106,8 +106,7 @@ internal sealed class BroadcastMessageBus(
     }
 }
 
-/// <summary>A connected node has not handled a message. The message has to be published again.</summary>
-/// <param name="message">Which nodes, and why.</param>
+/// <summary>A connected node did not handle a message, which must be republished. Names the nodes and causes.</summary>
 internal sealed class IncompleteBroadcastException(string message) : Exception(message);
 
 /// <summary>Event IDs 3500 to 3599.</summary>

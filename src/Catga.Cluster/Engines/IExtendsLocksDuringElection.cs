@@ -9,7 +9,6 @@ namespace Catga.Cluster.Engines;
 internal interface IExtendsLocksDuringElection
 {
     /// <summary>Tells the leader that locks are in use, so it renews often enough not to seem silent.</summary>
-    /// <param name="timeToLive">The time to live of the locks.</param>
     void OnLocksInUse(TimeSpan timeToLive);
 
     /// <summary>On the leader, returns how much of the time since a renewal counts against the lock.</summary>

@@ -3,9 +3,7 @@ using Catga.Raft.Hosting.Runtime;
 
 namespace Catga.Cluster.Leadership;
 
-/// <summary>
-/// Tells subscribers when this node starts and stops leading. A slow subscriber does not delay the others.
-/// </summary>
+/// <summary>Tells subscribers when this node starts and stops leading. A slow one does not delay the others.</summary>
 internal sealed class LeadershipEvents(ILogger logger)
 {
     private readonly Lock _lock = new();

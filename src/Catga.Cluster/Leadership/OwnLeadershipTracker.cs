@@ -157,10 +157,7 @@ internal sealed class OwnLeadershipTracker(
     private bool MayBeRenewed(TrackedLeadership tracked) =>
         engine.Status is { Role: ClusterRole.Leader } status && status.Term == tracked.Leadership.Term;
 
-    /// <summary>
-    /// Tells whether a leadership is held. If its lease has just run out, this method waits until it is renewed or
-    /// lost.
-    /// </summary>
+    /// <summary>Whether a leadership is held. If its lease just ran out, waits until it is renewed or lost.</summary>
     private async ValueTask<bool> ConfirmAsync(LeadershipTerm leadershipTerm)
     {
         while (!IsHeld(leadershipTerm))

@@ -50,8 +50,7 @@ internal sealed class ThreadPoolStarvationMonitor : IThreadPoolWorkItem, IDispos
     /// </summary>
     public bool IsStuck => _lateTicks >= TicksUntilStuck;
 
-    /// <summary>Logs a warning if thread pool starvation may have caused a loss.</summary>
-    /// <param name="loss">What this node has lost, such as "its leadership".</param>
+    /// <summary>Warns if thread pool starvation may have caused this node a loss, such as "its leadership".</summary>
     public void Explain(string loss)
     {
         // A single node has no successor, so losing its leadership at shutdown is expected.

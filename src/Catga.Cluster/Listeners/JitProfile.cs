@@ -7,9 +7,7 @@ namespace Catga.Cluster.Listeners;
 /// <summary>
 /// Records which methods the JIT compiles. At the node's next startup, a background thread compiles them in advance.
 /// </summary>
-/// <remarks>
-/// Otherwise, the first clients of the node and the first commands after it is elected would wait for the compiler.
-/// </remarks>
+/// <remarks>Otherwise, the node's first clients and first commands as leader would wait for the compiler.</remarks>
 internal sealed class JitProfile(IRaftHost host, IOptions<RaftClusterConfiguration> cluster)
     : IHostedLifecycleService
 {

@@ -11,13 +11,10 @@ namespace Catga.Cluster.Membership;
 [MessageName("catga.member.v1")]
 internal sealed record ChangeMember(MemberChange Change, string Member, TimeSpan Wait) : ICommand<ChangeMemberReply>;
 
-/// <summary>The leader's response to <c>ChangeMember</c>.</summary>
-/// <param name="IsDone">False if the change is still in progress.</param>
+/// <summary>The leader's response to <c>ChangeMember</c>: whether the change is done or still in progress.</summary>
 internal sealed record ChangeMemberReply(bool IsDone);
 
-/// <summary>
-/// Asks any node for its list of members. <see cref="MembershipClient"/> sends it from outside the cluster.
-/// </summary>
+/// <summary>Asks any node for its members. <see cref="MembershipClient"/> sends it from outside the cluster.</summary>
 /// <param name="Change">A change that the node makes first; null for none.</param>
 /// <param name="Member">The address of a node to add, or the name of a member to remove.</param>
 [MessageName(Name)]

@@ -2,9 +2,7 @@ using Catga.Cluster.Engines;
 
 namespace Catga.Cluster.Membership;
 
-/// <summary>
-/// Applies membership changes while this node leads. A repeated request joins the change that is in progress.
-/// </summary>
+/// <summary>Applies membership changes while this node leads. A repeated request joins the running change.</summary>
 internal sealed class MemberChangeRunner(IClusterEngine engine, ILogger<MemberChangeRunner> logger)
 {
     private readonly Lock _lock = new();

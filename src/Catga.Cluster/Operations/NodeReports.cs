@@ -7,9 +7,7 @@ internal sealed class NodeReports
 {
     private readonly ConcurrentDictionary<string, Func<string>> _reports = new(StringComparer.Ordinal);
 
-    /// <summary>Adds a report.</summary>
-    /// <param name="name">The name. It contains a version if the content can change.</param>
-    /// <param name="read">Returns the report as JSON.</param>
+    /// <summary>Adds a JSON report. Its name contains a version if the content can change.</summary>
     public void Add(string name, Func<string> read) => _reports[name] = read;
 
     /// <summary>Returns a report as JSON; null when there is none with this name.</summary>

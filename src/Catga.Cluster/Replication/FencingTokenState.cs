@@ -3,9 +3,7 @@ using Catga.Raft.Identity;
 
 namespace Catga.Cluster.Replication;
 
-/// <summary>
-/// The replicated state of a cluster without a store. It is empty, because the log only provides fencing tokens.
-/// </summary>
+/// <summary>The replicated state without a store. It is empty, because the log only provides fencing tokens.</summary>
 internal sealed class FencingTokenState : IReplicatedState, IStateSnapshot
 {
     public object? Apply(LogIndex index, ReadOnlyMemory<byte> command) =>

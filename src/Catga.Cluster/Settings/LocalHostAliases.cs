@@ -6,10 +6,7 @@ namespace Catga.Cluster.Settings;
 /// <summary>Recognizes two names of one node on this machine, such as <c>localhost</c> and <c>127.0.0.1</c>.</summary>
 internal static class LocalHostAliases
 {
-    /// <summary>Checks whether an address is another name of this node.</summary>
-    /// <param name="self">The address of this node.</param>
-    /// <param name="member">The address of a member.</param>
-    /// <returns>False if the addresses are equal, or if they belong to two nodes.</returns>
+    /// <summary>Whether a member's address differs from this node's address, but belongs to this node.</summary>
     public static bool HasTwoNames(Uri self, Uri member) =>
         self.Port == member.Port
         && !string.Equals(self.Host, member.Host, StringComparison.OrdinalIgnoreCase)

@@ -7,9 +7,7 @@ namespace Catga.Cluster.Telemetry;
 /// <summary>The metrics and the activity source of the cluster.</summary>
 internal static class ClusterInstruments
 {
-    /// <summary>
-    /// Has the same name as the source of the mediator, so that a trace shows the whole path of a command.
-    /// </summary>
+    /// <summary>Named like the mediator's source, so that a trace shows the whole path of a command.</summary>
     internal static readonly ActivitySource Source = new(CatgaTelemetry.ActivitySourceName);
 
     private static readonly Meter Meter = new(ClusterTelemetry.MeterName);

@@ -1,9 +1,7 @@
 namespace Catga.Dashboard.Queries;
 
 /// <summary>Caches a statistic for all open pages, for ten times as long as it takes to read.</summary>
-/// <remarks>
-/// Counting a million rows can take longer than a page waits. The read continues for a later snapshot.
-/// </remarks>
+/// <remarks>Counting a million rows can outlast a page's wait. The read continues for a later snapshot.</remarks>
 internal sealed class CachedStatistic<T>(
     NodeQueryRunner queries,
     TimeProvider clock,

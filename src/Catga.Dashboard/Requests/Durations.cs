@@ -40,8 +40,7 @@ internal sealed class Durations
         .Where(each => each.Item > 0)
         .ToDictionary(each => each.Index, each => each.Item);
 
-    /// <summary>Returns a percentile of the durations; null if there are no requests.</summary>
-    /// <param name="part">The quantile, such as 0.5 for the median.</param>
+    /// <summary>Returns a quantile of the durations, such as 0.5 for the median; null without requests.</summary>
     public double? FindMilliseconds(double part)
     {
         long total = Count;

@@ -97,9 +97,7 @@ internal sealed class RequestMeter : IObserver<KeyValuePair<string, object?>>, I
     private RequestHistory HistoryOf(string name) =>
         _requests.GetOrAdd(name, static (_, clock) => new RequestHistory(clock), _clock);
 
-    /// <summary>
-    /// Whether another node has forwarded the request. That node counts it, because it knows the whole duration.
-    /// </summary>
+    /// <summary>Whether another node forwarded the request. It knows the whole duration, so it counts it.</summary>
     private bool IsCountedElsewhere(string name) =>
         _commands.Running is { Leadership: not null, Context.Origin: null, MessageType: { } type }
         && _names.GetOrAdd(type, MessageNames.Of) == name;

@@ -7,9 +7,7 @@ using System.Transactions;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Finds the methods that a class calls, also in lambdas and async methods.</summary>
-/// <remarks>
-/// An analyzer cannot warn about such a call, because a handler's project does not know how the service is set up.
-/// </remarks>
+/// <remarks>An analyzer cannot warn about such calls: a handler's project does not know the service's setup.</remarks>
 internal static class CalledMethodFinder
 {
     /// <summary>The pseudo method name for a <c>catch</c> of <see cref="OperationCanceledException"/>.</summary>

@@ -41,7 +41,6 @@ internal sealed class EntryValueSnapshot
     internal bool HasOtherOriginals =>
         _values.Any(each => Differ(each.Property, each.Original, OriginalOf(each.Property)));
 
-    /// <summary>Takes a snapshot of each unsaved entry in a context.</summary>
     internal static EntryValueSnapshot[] OfUnsaved(DbContext context) =>
         [.. new TrackedEntries(context).Unsaved.Select(entry => new EntryValueSnapshot(entry))];
 

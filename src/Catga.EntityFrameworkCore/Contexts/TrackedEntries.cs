@@ -6,7 +6,6 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>The entries of a context, listed on first use and without change detection.</summary>
 internal sealed class TrackedEntries(DbContext context)
 {
-    /// <summary>The entries with unsaved changes.</summary>
     internal IEnumerable<EntityEntry> Unsaved => All.Where(IsUnsaved);
 
     internal IEnumerable<object> Entities => All.Select(entry => entry.Entity);

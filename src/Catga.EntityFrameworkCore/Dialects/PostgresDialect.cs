@@ -7,9 +7,7 @@ using Npgsql;
 namespace Catga.EntityFrameworkCore.Dialects;
 
 /// <summary>PostgreSQL.</summary>
-/// <remarks>
-/// Npgsql is only a compile-time reference: applications on PostgreSQL have it, and the others never load it.
-/// </remarks>
+/// <remarks>Npgsql is a compile-time reference only: PostgreSQL applications have it, others never load it.</remarks>
 internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialect, INotificationDialect
 {
     // Plain SQL has no statement that raises an error, so casting this text to a number raises one.

@@ -14,9 +14,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// </remarks>
 internal static class ColumnConventions
 {
-    /// <summary>
-    /// Lets every column store all values of its property. Call this method before the other rules of a table.
-    /// </summary>
+    /// <summary>Lets each column store all values of its property. Call it before a table's other rules.</summary>
     internal static void StoreWholeValues<TRow>(this EntityTypeBuilder<TRow> table)
         where TRow : class
     {

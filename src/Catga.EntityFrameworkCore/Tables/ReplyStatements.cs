@@ -174,7 +174,6 @@ internal sealed class ReplyStatements(
                 .ConfigureAwait(false);
     }
 
-    /// <summary>Creates a row from a reply.</summary>
     internal ReplyRow Write<TResponse>(ReplyKey key, CatgaResult<TResponse> reply) =>
         reply.TryGetValue(out TResponse? value, out CatgaError? error)
             ? CreateRow(key, JsonSerializer.Serialize(value, TypeInfoOf<TResponse>()))

@@ -9,7 +9,6 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <param name="Values">The values, with the type of their column if they have one.</param>
 internal sealed record Statement(string Text, params (RelationalTypeMapping? Type, object? Value)[] Values)
 {
-    /// <summary>Creates a batch on the connection of a context.</summary>
     internal static DbBatch CreateBatch(DbContext context, IEnumerable<Statement> statements)
     {
         DbConnection connection = context.Database.GetDbConnection();

@@ -17,9 +17,7 @@ internal sealed class TableSchemaCheck(DbContext context)
     internal static Task ConnectAsync(DbContext context, CancellationToken cancellationToken) =>
         context.GetService<IRelationalConnection>().OpenAsync(cancellationToken, errorsExpected: true);
 
-    /// <summary>Lists the tables that cannot be read with all their columns.</summary>
-    /// <param name="isWholeModel">Whether the tables of the application count too.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <summary>Lists the tables that cannot be read with all columns, optionally the application's too.</summary>
     internal async Task<IReadOnlyList<MissingTable>> FindMissingAsync(
         bool isWholeModel, CancellationToken cancellationToken)
     {

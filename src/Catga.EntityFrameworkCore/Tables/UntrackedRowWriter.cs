@@ -84,9 +84,7 @@ internal static class UntrackedRowWriter
     }
 }
 
-/// <summary>
-/// A row to insert, to replace or to remove, and the version that the stored row must have (0 for a new row).
-/// </summary>
+/// <summary>A row to insert, replace or remove, and the version the stored row must have (0 for a new row).</summary>
 internal sealed record RowChange(TableRow Row, long StoredVersion = 0, bool IsRemoved = false)
 {
     internal EntityState State =>

@@ -16,9 +16,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </remarks>
 internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
 {
-    /// <summary>
-    /// The last statement before the commit. It fails like <see cref="IBatchDialect.RequireOneRow"/>.
-    /// </summary>
+    /// <summary>The last statement before the commit. Fails like <see cref="IBatchDialect.RequireOneRow"/>.</summary>
     internal Statement? Condition { get; set; }
 
     /// <summary>Reads the row that the condition returns; null if it does not matter.</summary>

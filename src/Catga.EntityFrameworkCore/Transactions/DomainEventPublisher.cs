@@ -2,9 +2,7 @@ using Catga.Outbox;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>
-/// Calls the event handlers in the scope of the running request, and stores the messages that they add.
-/// </summary>
+/// <summary>Calls the event handlers in the running request's scope, and stores the messages that they add.</summary>
 internal sealed class DomainEventPublisher(IPublisher publisher, OutboxBuffer outbox, IOutboxStore store)
 {
     // The outbox of the request can be closed already, because the last changes are saved after the handler.

@@ -15,7 +15,6 @@ internal static class MediatRSymbols
     internal static IEnumerable<INamedTypeSymbol> TypesOf(INamespaceOrTypeSymbol container) =>
         container.GetMembers().OfType<INamespaceOrTypeSymbol>().SelectMany(TypesOf).Concat(container.GetTypeMembers());
 
-    /// <summary>Lists the base classes and interfaces of a type.</summary>
     internal static IEnumerable<ITypeSymbol> BasesOf(ITypeSymbol type) =>
         type.BaseType is { } parent ? [parent, .. BasesOf(parent), .. type.AllInterfaces] : type.AllInterfaces;
 

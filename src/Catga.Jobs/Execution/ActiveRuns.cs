@@ -94,8 +94,7 @@ internal sealed class ActiveRuns
     ];
 }
 
-/// <summary>One attempt of a run in this process.</summary>
-/// <param name="run">The run, as it was stored when the attempt began.</param>
+/// <summary>One attempt of a run in this process, with the run as it was stored when the attempt began.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
 internal sealed class ActiveRun(JobRun run)
 {
@@ -119,9 +118,7 @@ internal sealed class ActiveRun(JobRun run)
     /// <summary>The key handover that the last commit requested; null if it did not offer the key.</summary>
     internal NextRunClaimRequest? Handover { get; set; }
 
-    /// <summary>
-    /// Whether the transaction of the handler has changed the run, so that it looks lost to a heartbeat.
-    /// </summary>
+    /// <summary>Whether the handler's transaction has changed the run, so that it looks lost to a heartbeat.</summary>
     internal bool IsCommitting { get; set; }
 
     /// <summary>Whether the handler has ended, but storing its outcome has failed.</summary>

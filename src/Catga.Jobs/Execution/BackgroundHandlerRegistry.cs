@@ -137,9 +137,7 @@ internal sealed class BackgroundHandlerRegistry(
     }
 }
 
-/// <summary>How one command runs in the background.</summary>
-/// <param name="Target">The command.</param>
-/// <param name="Settings">The attribute of its handler, or the defaults.</param>
+/// <summary>How one command runs in the background, from the attribute of its handler or the defaults.</summary>
 internal sealed record BackgroundHandlerDescriptor(CommandTarget Target, BackgroundAttribute Settings)
 {
     /// <summary>Whether the handler has the attribute.</summary>

@@ -5,9 +5,7 @@ using Catga.Telemetry;
 
 namespace Catga.Jobs.Execution;
 
-/// <summary>
-/// Measures runs. The instruments are static because listeners find them by name in the whole process.
-/// </summary>
+/// <summary>Measures runs. The instruments are static because listeners find them by name process-wide.</summary>
 internal static class RunMetrics
 {
     private static readonly Meter Meter = new(CatgaTelemetry.MeterName);

@@ -4,9 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>
-/// Forwards a request to the leader, if there is a cluster. A rejection by the store becomes the result.
-/// </summary>
+/// <summary>Forwards a request to the leader, if there is a cluster. A store rejection becomes the result.</summary>
 internal sealed class OnJobNodeBehavior<TRequest, TResponse>(IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>

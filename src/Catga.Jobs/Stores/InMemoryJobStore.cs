@@ -2,9 +2,7 @@ using Catga.Jobs.Entries;
 
 namespace Catga.Jobs.Stores;
 
-/// <summary>
-/// Keeps jobs and runs in the memory of this process, for tests and for applications without a store.
-/// </summary>
+/// <summary>Keeps jobs and runs in this process's memory, for tests and for applications without a store.</summary>
 internal sealed class InMemoryJobStore(JobSignals? signals = null) : OrderedJobStore, IOrderedKeyValueView
 {
     private readonly Lock _lock = new();

@@ -57,7 +57,6 @@ internal sealed class BrokerSession : IAsyncDisposable
             await use(channel).ConfigureAwait(false);
     }
 
-    /// <summary>Checks whether a queue exists.</summary>
     internal async Task<bool> HasQueueAsync(string queue, CancellationToken cancellationToken)
     {
         try

@@ -31,7 +31,6 @@ internal interface IMessageFormat
     /// <summary>Lists the names that a readable message has on the bus.</summary>
     IEnumerable<string> NamesOf(BasicDeliverEventArgs delivery);
 
-    /// <summary>Writes a message.</summary>
     Publication Write(MessageEnvelope envelope);
 
     /// <summary>Reads a message.</summary>

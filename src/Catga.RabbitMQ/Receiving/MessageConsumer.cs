@@ -8,9 +8,7 @@ using RabbitMQ.Client.Events;
 
 namespace Catga.RabbitMQ.Receiving;
 
-/// <summary>
-/// Takes messages from the queues, and acknowledges each of them when it is handled or stored elsewhere.
-/// </summary>
+/// <summary>Takes messages from the queues, and acknowledges each once it is handled or stored elsewhere.</summary>
 internal sealed class MessageConsumer(
     IMessageReceiver receiver,
     RetryingMessageProcessor handling,

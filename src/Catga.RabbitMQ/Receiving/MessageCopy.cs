@@ -48,9 +48,7 @@ internal static class MessageCopy
         return copy with { RoutingKey = arrival.ConsumedQueue.Queue };
     }
 
-    /// <summary>
-    /// Copies a failed message to the queue of failed messages. The broker counts its deliveries from zero.
-    /// </summary>
+    /// <summary>Copies a message to the queue of failed messages. The broker counts deliveries from zero.</summary>
     internal static Publication CreateFresh(
         IReadOnlyBasicProperties failed, string routingKey, ReadOnlyMemory<byte> body, QueueTopology queues)
     {

@@ -5,9 +5,7 @@ using RabbitMQ.Client.Events;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>The channel on which one queue delivers its messages.</summary>
-/// <remarks>
-/// A consumer cannot change its prefetch count. So the subscription retires, and a new one replaces it.
-/// </remarks>
+/// <remarks>A consumer cannot change its prefetch count, so a new subscription replaces the retired one.</remarks>
 internal sealed class Subscription
 {
     private const int MaxPolls = 100;

@@ -33,9 +33,7 @@ internal sealed class ByteWriter
 
     public void Flag(bool value) => Byte(value ? (byte)1 : (byte)0);
 
-    /// <summary>
-    /// Writes seven bits per byte, lowest first. A small number needs one byte, and a negative one ten.
-    /// </summary>
+    /// <summary>Writes seven bits per byte, lowest first. A small number needs one byte, a negative one ten.</summary>
     public void Number(long value)
     {
         ulong rest = (ulong)value;

@@ -147,9 +147,7 @@ internal abstract record FormationMessage
     /// </summary>
     public sealed record Formed(Founding Founding, int FeatureLevel) : FormationMessage;
 
-    /// <summary>
-    /// Tells a node that asks to join where the members are. It connects to all of them, and so to the leader.
-    /// </summary>
+    /// <summary>Tells a joining node where the members are. It connects to all of them, and so to the leader.</summary>
     public sealed record Members(IReadOnlyList<Uri> Endpoints) : FormationMessage;
 
     /// <summary>

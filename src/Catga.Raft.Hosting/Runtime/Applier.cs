@@ -22,9 +22,7 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
     /// <summary>Stops applying entries and reporting success. Can be called on any thread.</summary>
     public void Stop() => _isStopped = true;
 
-    /// <summary>Starts or continues after a snapshot.</summary>
-    /// <param name="point">The last entry that the snapshot covers.</param>
-    /// <param name="content">The content of the snapshot; null if the state already has it.</param>
+    /// <summary>Starts or continues after a snapshot. The content is null if the state already has it.</summary>
     public void Begin(SnapshotPoint point, Stream? content)
     {
         // A snapshot does not say whether it contains the commands that are waiting.

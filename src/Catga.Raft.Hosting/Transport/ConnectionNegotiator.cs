@@ -9,7 +9,6 @@ internal sealed class ConnectionNegotiator(
     RaftTransportOptions options, SharedSecret secret,
     Func<PeerHello, ConnectionTieBreakCandidate, PeerCheckResult> checkPeer)
 {
-    /// <summary>Performs the handshake on the dialing side.</summary>
     public Task<OpenedStream> DialAsync(Uri at, Stream stream, PeerHello self, CancellationToken cancellationToken) =>
         GuardAsync(async () =>
         {
@@ -25,7 +24,6 @@ internal sealed class ConnectionNegotiator(
                 .ConfigureAwait(false);
         });
 
-    /// <summary>Performs the handshake on the accepting side.</summary>
     public Task<OpenedStream> AcceptAsync(Stream stream, PeerHello self, CancellationToken cancellationToken) =>
         GuardAsync(async () =>
         {

@@ -5,7 +5,6 @@ namespace Catga.Raft.Hosting.Transport;
 /// <summary>Reads encrypted frames.</summary>
 internal sealed class FrameReader(BufferedStreamReader source, FrameCipher seal, int maxFrameBytes) : IDisposable
 {
-    /// <summary>Reads the next frame.</summary>
     public async ValueTask<(FrameKind Kind, ReadOnlyMemory<byte> Payload)> ReadAsync(
         CancellationToken cancellationToken)
     {

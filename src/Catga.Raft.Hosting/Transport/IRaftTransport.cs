@@ -37,10 +37,8 @@ internal interface ITransportEvents
     /// <summary>A connection is open, and both sides have accepted it.</summary>
     void PeerConnected(PeerHello peer);
 
-    /// <summary>A connection has ended.</summary>
     void PeerDisconnected(MemberId peer);
 
-    /// <summary>A consensus message has arrived.</summary>
     void MessageReceived(MemberId from, RaftMessage message);
 
     /// <summary>A message about the cluster itself has arrived.</summary>

@@ -23,7 +23,6 @@ internal sealed class PeerClocks(TimeProvider clock)
         return report;
     }
 
-    /// <summary>Processes the report of a peer.</summary>
     public void AcceptReport(NodeId peer, ReadOnlySpan<byte> report)
     {
         if (report.Length != sizeof(long)

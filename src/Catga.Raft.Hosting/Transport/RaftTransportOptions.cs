@@ -34,7 +34,6 @@ internal sealed record RaftTransportOptions
 
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time limit for the whole handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     public TimeSpan FirstBackOff { get; init; } = TimeSpan.FromMilliseconds(20);

@@ -41,9 +41,7 @@ internal sealed class LeadershipTransfer(long? id, MemberId target, TimeSpan dea
         node.Send(target, new TimeoutNow(node.Term));
     }
 
-    /// <summary>
-    /// Returns true if the transfer continues. A standby node waits as long as its successor replies.
-    /// </summary>
+    /// <summary>Whether the transfer continues. A standby node waits as long as its successor replies.</summary>
     public bool TryExtend(NodeState node, FollowerSet followers)
     {
         bool continues = id is null && !HasToldTarget && node.Now < followers.Find(target)?.PromisedUntil;

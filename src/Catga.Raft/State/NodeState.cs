@@ -109,9 +109,7 @@ internal sealed class NodeState
         IsVoter && !(Settings.IsStandby && IsOnlyVoter)
         && Rules.HasAcknowledgedEntries(Log.Last, LastAcknowledged);
 
-    /// <summary>
-    /// On a standby node, the voter that wants to lead but lacks entries of this node; null if there is none.
-    /// </summary>
+    /// <summary>On a standby node, the voter that wants to lead but lacks this node's entries, if any.</summary>
     public MemberId? Successor { get; set; }
 
     public void BeginStep(TimeSpan now)

@@ -4,9 +4,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Catga.SourceGen.Diagnostics;
 
-/// <summary>
-/// The base class of all analyzers. They run in parallel, and do nothing in a project that does not reference Catga.
-/// </summary>
+/// <summary>The base of all analyzers. They run in parallel, and only in projects that reference Catga.</summary>
 internal abstract class CatgaAnalyzer(DiagnosticDescriptor rule) : DiagnosticAnalyzer
 {
     /// <summary>The category of every diagnostic.</summary>

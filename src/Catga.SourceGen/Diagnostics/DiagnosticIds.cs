@@ -25,8 +25,6 @@ internal static class DiagnosticIds
     internal const string UncheckedResultType = "CATGA020";
     internal const string RazorHandler = "CATGA021";
 
-    /// <summary>
-    /// The address of the documentation pages. The page of a diagnostic is this address, the id, and <c>.md</c>.
-    /// </summary>
+    /// <summary>The base address of the documentation. A diagnostic's page adds its id and <c>.md</c>.</summary>
     internal const string Pages = "https://github.com/catga/catga/blob/main/docs/diagnostics/";
 }

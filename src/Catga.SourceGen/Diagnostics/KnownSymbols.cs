@@ -84,7 +84,6 @@ internal sealed class KnownSymbols
     internal IEnumerable<INamedTypeSymbol> RequestHandlersOf(ITypeSymbol type) =>
         type.AllInterfaces.Where(IsRequestHandlerInterface);
 
-    /// <summary>All handler interfaces that a class implements.</summary>
     internal IEnumerable<INamedTypeSymbol> HandlersOf(ITypeSymbol type) =>
         RequestHandlersOf(type).Concat(ImplementationsOf(type, NotificationHandler));
 

@@ -4,9 +4,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Catga.SourceGen.Diagnostics;
 
-/// <summary>
-/// Finds the services that a project registers with AddScoped, TryAddScoped, AddDbContext or AddDbContextPool.
-/// </summary>
+/// <summary>Finds a project's AddScoped, TryAddScoped, AddDbContext and AddDbContextPool registrations.</summary>
 internal static class ScopedRegistrations
 {
     internal static void Read(IInvocationOperation call, ConcurrentBag<ITypeSymbol> scoped)

@@ -24,9 +24,7 @@ internal static class SymbolWalk
     /// <summary>The location of the name. For a partial type, it is the same location at every build.</summary>
     internal static Location NameOf(ISymbol symbol) => First(symbol.Locations);
 
-    /// <summary>
-    /// The first location by file and position. The order does not depend on which analysis finished first.
-    /// </summary>
+    /// <summary>The first location by file and position, regardless of which analysis finished first.</summary>
     internal static Location First(IEnumerable<Location> locations) => InSourceOrder(locations, each => each).First();
 
     /// <summary>Orders elements by file and position.</summary>

@@ -5,9 +5,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Catga.SourceGen.Diagnostics;
 
-/// <summary>
-/// CATGA004: a behavior must apply to at least one request of the handler or project that declares it.
-/// </summary>
+/// <summary>CATGA004: a behavior must apply to a request of the handler or project that declares it.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class UnusedBehaviorAnalyzer() : CatgaAnalyzer(Rule)
 {

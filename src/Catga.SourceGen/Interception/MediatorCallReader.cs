@@ -9,10 +9,7 @@ namespace Catga.SourceGen.Interception;
 /// <summary>Reads the calls of the mediator in which the type of the message is known at compile time.</summary>
 internal static class MediatorCallReader
 {
-    /// <summary>
-    /// True when the node can be a call of the mediator. The check is simple because it runs for every node at every
-    /// edit.
-    /// </summary>
+    /// <summary>Whether a node can be a mediator call. Kept simple: it runs for every node at every edit.</summary>
     internal static bool MayBeCall(SyntaxNode node) =>
         node is InvocationExpressionSyntax { ArgumentList.Arguments.Count: > 0 } call
         && NameOf(call) is "SendAsync" or "StreamAsync" or "PublishAsync";

@@ -1,8 +1,6 @@
 namespace Catga.SourceGen.Models;
 
-/// <summary>
-/// The members of Catga.Dispatch.BehaviorSource that exist at compile time. The names and values must be the same.
-/// </summary>
+/// <summary>The compile-time members of Catga.Dispatch.BehaviorSource. Names and values must match.</summary>
 internal enum BehaviorSource
 {
     Assembly = 0,

@@ -3,9 +3,7 @@ using System.Collections.Immutable;
 
 namespace Catga.SourceGen.Models;
 
-/// <summary>
-/// An array that is compared by its elements. Incremental generators need this to reuse earlier results.
-/// </summary>
+/// <summary>An array compared by its elements, which incremental generators need to reuse earlier results.</summary>
 internal readonly struct EquatableArray<T>(ImmutableArray<T> elements) : IEquatable<EquatableArray<T>>, IReadOnlyList<T>
     where T : IEquatable<T>
 {

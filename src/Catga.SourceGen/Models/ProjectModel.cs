@@ -10,6 +10,5 @@ internal sealed record ProjectModel(
     /// <summary>The namespace of all generated code of the project, except for AddCatga.</summary>
     public string Namespace => $"Catga.Generated.{CodeName}";
 
-    /// <summary>The name of the module class.</summary>
     public string ModuleName => $"{CodeName}Module";
 }

@@ -5,10 +5,7 @@ namespace Catga.SourceGen.Planning;
 /// <summary>Decides which behaviors run for a handler, and in which order.</summary>
 internal static class ChainPlanner
 {
-    /// <summary>
-    /// Sorts the behaviors by order. With equal orders, the sequence is: assembly, attribute, handler, and then as
-    /// written.
-    /// </summary>
+    /// <summary>Sorts the behaviors by order, then by source (assembly, attribute, handler), then as written.</summary>
     internal static ChainPlan Plan(HandlerModel handler) => new(
         handler,
         MostSpecific(handler.Behaviors)

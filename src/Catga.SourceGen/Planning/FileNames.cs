@@ -16,9 +16,7 @@ internal static class FileNames
         return index == repeated.Count ? $"{Plain(message)}.g.cs" : $"{Plain(message)}.{index + 2}.g.cs";
     }
 
-    /// <summary>
-    /// Finds the messages whose file name is already taken. The compiler compares these names case-insensitively.
-    /// </summary>
+    /// <summary>Finds the messages whose file name is taken. The compiler ignores the case of these names.</summary>
     internal static EquatableArray<string> Repeated(IEnumerable<MessageModel> messages) =>
         messages
             .GroupBy(Plain, StringComparer.OrdinalIgnoreCase)

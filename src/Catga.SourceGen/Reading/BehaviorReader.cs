@@ -28,9 +28,7 @@ internal static class BehaviorReader
         }
     }
 
-    /// <summary>
-    /// Finds all behaviors that are declared for a handler, even if they do not apply to its message.
-    /// </summary>
+    /// <summary>Finds all behaviors declared for a handler, even those that do not apply to its message.</summary>
     internal static IEnumerable<BehaviorDeclaration> DeclaredFor(INamedTypeSymbol handler, IAssemblySymbol assembly) =>
     [
         .. DeclaredOn(assembly, BehaviorSource.Assembly, BehaviorSource.Assembly),

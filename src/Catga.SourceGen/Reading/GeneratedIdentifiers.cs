@@ -24,9 +24,7 @@ internal static class GeneratedIdentifiers
         return $"{name}_{OfText(arguments)}_{Hash(type.FullName())}";
     }
 
-    /// <summary>
-    /// Creates an identifier from an assembly name. Different assembly names give different identifiers.
-    /// </summary>
+    /// <summary>Creates an identifier from an assembly name. Different names give different identifiers.</summary>
     internal static string OfAssembly(string assemblyName)
     {
         StringBuilder code = new();

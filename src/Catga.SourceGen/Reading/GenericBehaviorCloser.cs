@@ -2,9 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Catga.SourceGen.Reading;
 
-/// <summary>
-/// Constructs the closed type of a generic behavior for one message, if its interface and its constraints allow it.
-/// </summary>
+/// <summary>Closes a generic behavior's type for one message, if its interface and constraints allow it.</summary>
 internal static class GenericBehaviorCloser
 {
     /// <summary>Constructs the type of a behavior for one message.</summary>

@@ -3,9 +3,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Catga.SourceGen.Reading;
 
-/// <summary>
-/// Checks whether a type satisfies the constraints of a type parameter. Roslyn has no public method for this.
-/// </summary>
+/// <summary>Checks a type against a type parameter's constraints. Roslyn has no public method for this.</summary>
 /// <remarks>
 /// Nullable annotations of reference types are ignored. They have no effect at run time, and a behavior that checks
 /// permissions must not disappear because a response type got a question mark.

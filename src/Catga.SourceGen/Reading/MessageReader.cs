@@ -13,9 +13,7 @@ internal static class MessageReader
         GeneratedIdentifiers.Of(message),
         WireName(message));
 
-    /// <summary>
-    /// Determines the name outside the process. The library's MessageNames must give the same result at run time.
-    /// </summary>
+    /// <summary>Returns the name outside the process. MessageNames must give the same result at run time.</summary>
     internal static string WireName(INamedTypeSymbol message) =>
         message.OriginalDefinition.Is(KnownTypeNames.RunFailed) && message.TypeArguments[0] is INamedTypeSymbol command
             ? $"RunFailed<{WireName(command)}>"

@@ -3,9 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Catga.SourceGen.Reading;
 
-/// <summary>
-/// Finds the modules of the referenced assemblies. It runs at every edit, so it reads only attributes.
-/// </summary>
+/// <summary>Finds the modules of referenced assemblies. It runs at every edit, so it reads only attributes.</summary>
 internal static class ProjectReader
 {
     /// <summary>Reads the project. Returns null if it does not reference the library.</summary>

@@ -28,10 +28,7 @@ internal static class TypeSymbolExtensions
         && metadataName.EndsWith(named.MetadataName, StringComparison.Ordinal)
         && string.Equals(named.OriginalDefinition.MetadataFullName(), metadataName, StringComparison.Ordinal);
 
-    /// <summary>
-    /// The full name in reflection format: a plus before nested types, and a backtick before the number of type
-    /// parameters.
-    /// </summary>
+    /// <summary>The full name in reflection format, such as <c>Shop.Outer+Inner`1</c>.</summary>
     internal static string MetadataFullName(this INamedTypeSymbol type)
     {
         if (type.ContainingType is { } outer)

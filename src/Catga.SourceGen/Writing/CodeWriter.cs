@@ -37,7 +37,6 @@ internal sealed class CodeWriter
         return writer;
     }
 
-    /// <summary>Starts a file.</summary>
     internal static CodeWriter File(string codeNamespace)
     {
         CodeWriter writer = File();
@@ -46,9 +45,7 @@ internal sealed class CodeWriter
         return writer;
     }
 
-    /// <summary>
-    /// Writes using directives with global names, because a namespace below Catga can have the same name.
-    /// </summary>
+    /// <summary>Writes using directives with global names, because a namespace below Catga can share a name.</summary>
     internal void Usings(params string[] namespaces)
     {
         foreach (string each in namespaces)
@@ -86,7 +83,6 @@ internal sealed class CodeWriter
 
     public override string ToString() => _code.ToString();
 
-    /// <summary>Converts a string to a C# literal.</summary>
     internal static string Literal(string text) =>
         Microsoft.CodeAnalysis.CSharp.SymbolDisplay.FormatLiteral(text, quote: true);
 

@@ -3,10 +3,7 @@ using Catga.SourceGen.Planning;
 
 namespace Catga.SourceGen.Writing;
 
-/// <summary>
-/// Writes the file of one notification. It contains the chain, which calls the handlers one after the other, and the
-/// route.
-/// </summary>
+/// <summary>Writes the file of one notification: its route, and the chain that calls its handlers in turn.</summary>
 internal sealed class NotificationWriter
 {
     private readonly NotificationPlan _plan;

@@ -10,9 +10,7 @@ using Catga.Store.Transactions;
 
 namespace Catga.Store.Adapters;
 
-/// <summary>
-/// Runs transactions. After a conflict, it runs them again, but never if the transaction may have been committed.
-/// </summary>
+/// <summary>Runs transactions, and retries them after a conflict unless they may have been committed.</summary>
 internal sealed class StoreTransactionRunner(
     StoreLogClient log,
     AmbientStoreTransaction current,
@@ -121,9 +119,7 @@ internal sealed class StoreTransactionRunner(
             : await ConfirmAsync(command, hasSucceeded: true, cancellationToken).ConfigureAwait(false) ?? lost.Refuse();
     }
 
-    /// <summary>
-    /// Commits a transaction. If this node stops leading meanwhile, the next leader decides the outcome.
-    /// </summary>
+    /// <summary>Commits a transaction. If this node stops leading, the next leader decides the outcome.</summary>
     private async ValueTask<CatgaError?> CommitAsync(CommitCommand command, CancellationToken cancellationToken)
     {
         RunningCommand? running = commands.Running;

@@ -153,9 +153,7 @@ internal sealed class TransactionalHandlerRunner(
     private static bool IsFinal(RunningCommand command, CatgaError? error) =>
         error is null || (RecordingOf(command) is not null && command.RecordsError(error));
 
-    /// <summary>
-    /// Returns an error if an earlier attempt may have run, and its reply may have been removed since.
-    /// </summary>
+    /// <summary>Returns an error if an earlier attempt may have run and its reply may have been removed.</summary>
     private CatgaError? FindRefusal(
         RunningCommand command, DeduplicationContext recording, byte[] key, StoreState state)
     {

@@ -19,9 +19,7 @@ internal sealed record RecordedReply
     /// <summary>How long the reply is stored.</summary>
     internal required TimeSpan Window { get; init; }
 
-    /// <summary>
-    /// How much memory the replies of this kind can use, in bytes. When they use more, the oldest are removed.
-    /// </summary>
+    /// <summary>The memory limit for replies of this kind, in bytes. Above it, the oldest are removed.</summary>
     internal required long MaxBytes { get; init; }
 
     /// <summary>The maximum amount of memory that the reply uses in the store, in bytes.</summary>

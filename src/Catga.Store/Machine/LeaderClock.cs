@@ -67,9 +67,7 @@ internal sealed class LeaderClock(ClusterTime cluster, TimeProvider clock, ILogg
 /// <param name="peers">Knows the clocks of the other nodes; null if there are no other nodes.</param>
 internal sealed class ClusterTime(IRaftHost host, TimeProvider clock, IPeerClocks? peers = null)
 {
-    /// <summary>
-    /// Returns the time of the cluster, or null if the clocks of fewer voters than a quorum are known.
-    /// </summary>
+    /// <summary>Returns the time of the cluster; null unless the clocks of a quorum of voters are known.</summary>
     /// <remarks>
     /// With three nodes, one wrong clock has no effect. With an even number of clocks, the earlier one of the middle
     /// two counts: replies and locks can then last too long, which is harmless, but they never end too early.

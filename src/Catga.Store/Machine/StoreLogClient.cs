@@ -28,9 +28,7 @@ internal sealed class StoreLogClient(
 
     internal RaftHostStatus Status => host.Status;
 
-    /// <summary>
-    /// The time of the leader, in ticks. On other nodes, this is an estimate, so use it only for reading.
-    /// </summary>
+    /// <summary>The leader's time, in ticks. On other nodes it is an estimate, so use it only for reading.</summary>
     internal long Time => host.Leadership is { } leadership
         ? _clock.GetTime(leadership.Term.Value, State.Counters)
         : Math.Max(State.Counters.Time, time.Find()?.UtcTicks ?? 0);

@@ -22,7 +22,6 @@ internal sealed class StoreStateMachine : IReplicatedState
 
     internal StoreWatchers Watchers { get; } = new();
 
-    /// <summary>The current state.</summary>
     internal StoreState State => _state;
 
     public object? Apply(LogIndex index, ReadOnlyMemory<byte> command)

@@ -21,7 +21,6 @@ internal static class OutboxQueue
     private const int BatchAfterMessage = 16;
     private const int MaxMessagesPerClaim = 10_000;
 
-    /// <summary>Adds a new message.</summary>
     internal static void Add(StoreStateBuilder update, long position, OutboxMessage message)
     {
         if (message.DueAt is { } dueAt)

@@ -5,9 +5,7 @@ using Catga.Store.State;
 
 namespace Catga.Store.Outboxes;
 
-/// <summary>
-/// A relay's command. It is rejected if another relay has already claimed messages with a newer fencing token.
-/// </summary>
+/// <summary>A relay's command. Rejected if another relay has claimed messages with a newer fencing token.</summary>
 internal abstract record RelayCommand(long Token) : StoreCommand
 {
     internal sealed override object Apply(StoreStateBuilder update) => Token < update.Counters.RelayToken

@@ -4,9 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Catga.Store.Recovery;
 
-/// <summary>
-/// Sends a backup to callers that know the secret of the cluster. The node writes only one backup at a time.
-/// </summary>
+/// <summary>Sends a backup to callers that know the cluster's secret. The node writes one backup at a time.</summary>
 internal sealed class BackupEndpoint(
     IReplicatedStore store, string? secret, AuthenticationFailureTracker failedCallers, ILogger<BackupEndpoint> logger)
 {

@@ -28,10 +28,7 @@ internal sealed class OrderedMap(ImmutableList<StoredRecord> records, long cost)
 
     internal bool Contains(ReadOnlySpan<byte> key) => IndexOf(key) >= 0;
 
-    /// <summary>
-    /// Adds records, or replaces the records with the same keys. One call for many records is much faster than many
-    /// calls.
-    /// </summary>
+    /// <summary>Adds records, or replaces those with the same keys. One call is much faster than many.</summary>
     internal OrderedMap Put(params IEnumerable<StoredRecord> added)
     {
         ImmutableList<StoredRecord>.Builder builder = records.ToBuilder();

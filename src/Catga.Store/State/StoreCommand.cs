@@ -2,10 +2,7 @@ using Catga.Raft.Hosting.Format;
 
 namespace Catga.Store.State;
 
-/// <summary>
-/// A change of the state. The leader writes it to the log as one entry, and every node applies it in the order of the
-/// log.
-/// </summary>
+/// <summary>A state change. The leader writes it as one log entry, and every node applies it in log order.</summary>
 internal abstract record StoreCommand
 {
     /// <summary>Reads one item of a list.</summary>

@@ -6,9 +6,7 @@ namespace Catga.Store.Transactions;
 /// <summary>Converts keys to bytes and back. In UTF-8, the bytes have the same order as the characters.</summary>
 internal static class StoreKeys
 {
-    /// <summary>
-    /// The prefix of entries that belong to the library. Applications do not see them when they read all entries.
-    /// </summary>
+    /// <summary>The prefix of the library's entries. Applications do not see them when they read all entries.</summary>
     internal const string Reserved = "\0catga/";
 
     // An invalid character would be replaced, so two different keys could become the same.

@@ -84,9 +84,7 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
             return _messages.Exists(message => message.Envelope.Id == messageId);
     }
 
-    /// <summary>Records the reply of the inbox when the transaction commits.</summary>
-    /// <param name="reply">The reply.</param>
-    /// <param name="onEnded">Called when the transaction has ended, even if it was not committed.</param>
+    /// <summary>Records the inbox reply at the commit. The callback runs at the end, even without a commit.</summary>
     internal void Record(RecordedReply reply, Action? onEnded = null)
     {
         lock (_lock)

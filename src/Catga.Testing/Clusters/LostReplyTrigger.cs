@@ -10,9 +10,7 @@ internal sealed class LostReplyTrigger
     public bool IsOfOwner { get; set; }
 }
 
-/// <summary>
-/// Kills the leader or the owner between the commit and the reply. The transaction is inside this behavior.
-/// </summary>
+/// <summary>Kills the leader or owner between commit and reply. The transaction is inside this behavior.</summary>
 internal sealed class LostReplyBehavior<TRequest, TResponse>(
     LostReplyTrigger lost, TestCluster cluster, HostedNode here) : IPipelineBehavior<TRequest, TResponse>
 {

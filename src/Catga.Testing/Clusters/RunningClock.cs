@@ -3,9 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Catga.Testing.Clusters;
 
 /// <summary>A clock that runs, and that a test can advance.</summary>
-/// <remarks>
-/// It advances in fixed steps instead of following a real clock, so a brief stall of the machine causes no timeouts.
-/// </remarks>
+/// <remarks>It advances in fixed steps, not with a real clock, so a brief machine stall causes no timeouts.</remarks>
 internal sealed class RunningClock : IDisposable
 {
     /// <summary>How much the clock advances at a time.</summary>

@@ -42,8 +42,7 @@ internal sealed class SharedLog
             _nodes.Add(node);
     }
 
-    /// <summary>Ends the current leadership, and begins a new one.</summary>
-    /// <param name="leader">The new leader; null when no node leads.</param>
+    /// <summary>Ends the current leadership, and begins a new one. If the leader is null, no node leads.</summary>
     public void Elect(FakeNode? leader)
     {
         FakeNode? former;

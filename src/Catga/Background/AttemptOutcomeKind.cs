@@ -3,7 +3,6 @@ namespace Catga.Background;
 /// <summary>The outcomes of an attempt. The numeric values are sent between nodes.</summary>
 internal enum AttemptOutcomeKind
 {
-    /// <summary>The handler has returned a success.</summary>
     Succeeded,
 
     /// <summary>The handler succeeded, and its transaction completed the run.</summary>

@@ -1,13 +1,9 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Puts the behaviors that are known at compile time and those that were added at run time into one order.
-/// </summary>
+/// <summary>Puts the behaviors known at compile time and those added at run time into one order.</summary>
 internal static class BehaviorOrdering
 {
-    /// <summary>
-    /// Sorts the behaviors by order, then by source, then by declaration. Each behavior class occurs only once.
-    /// </summary>
+    /// <summary>Sorts the behaviors by order, source and declaration. Each behavior class occurs only once.</summary>
     /// <remarks>The cancellation check is part of an attempt, so it runs inside the behavior that undoes one.</remarks>
     internal static BehaviorPart[] Merge(BehaviorPart[] compiled, IEnumerable<BehaviorPart> runTime) =>
     [

@@ -5,9 +5,7 @@ namespace Catga.Dispatch;
 /// <summary>A route in one container, together with what the application registered for it there.</summary>
 internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime lifetime)
 {
-    /// <summary>
-    /// The type of the messages. It differs from the route's type when only the request's base class has a handler.
-    /// </summary>
+    /// <summary>The message type. It differs from the route's if only the request's base class has a handler.</summary>
     internal Type MessageType { get; } = messageType;
 
     internal Route Route { get; } = route;
@@ -17,9 +15,7 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// <summary>The lifetime of the route's chain: the shortest lifetime of its handlers and behaviors.</summary>
     internal ServiceLifetime Lifetime { get; } = lifetime;
 
-    /// <summary>
-    /// The service that the application registered to replace the route's own handler; null when there is none.
-    /// </summary>
+    /// <summary>The service that the application registered to replace the route's own handler, if any.</summary>
     internal Type? ReplacementHandler { get; init; }
 
     /// <summary>The behaviors of a request, in the order in which they run.</summary>
@@ -34,10 +30,7 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// <summary>The observer of the request's calls; null if there is none.</summary>
     internal ChainObserver? Observer { get; init; }
 
-    /// <summary>
-    /// The handlers of a notification, including those of its base types and interfaces, in the order in which they
-    /// run.
-    /// </summary>
+    /// <summary>A notification's handlers in running order, including those of its base types and interfaces.</summary>
     internal IReadOnlyList<NotificationSubscription> Subscriptions { get; init; } = [];
 
     /// <summary>Whether the scopes that create the handlers have an <see cref="IPublicationObserver"/>.</summary>

@@ -8,9 +8,7 @@ public abstract class Chain
     /// <summary>Fills the empty elements of a chain map, so that a lookup needs no check for null.</summary>
     internal static readonly Chain None = new NoChain();
 
-    /// <summary>
-    /// The number of the message type that this chain handles; -1 until a mediator has stored the chain.
-    /// </summary>
+    /// <summary>The number of this chain's message type; -1 until a mediator has stored the chain.</summary>
     internal int Slot { get; set; } = -1;
 
     private sealed class NoChain : Chain;

@@ -3,9 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Logs the complete chain of each message when the host starts, including the behaviors that were added at run time.
-/// </summary>
+/// <summary>Logs each message's complete chain at host startup, including behaviors added at run time.</summary>
 internal sealed class ChainReport(MediatorRoot root, ILogger<ChainReport>? logger = null) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)
@@ -24,9 +22,7 @@ internal sealed class ChainReport(MediatorRoot root, ILogger<ChainReport>? logge
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>
-    /// Describes a chain in one line, such as <c>Audit(-10, Assembly) → Retry(0, RunTime) → Handler</c>.
-    /// </summary>
+    /// <summary>Describes a chain in one line: <c>Audit(-10, Assembly) → Retry(0, RunTime) → Handler</c>.</summary>
     internal static string Describe(BoundRoute bound)
     {
         if (bound.Route is not HandlerRoute route)

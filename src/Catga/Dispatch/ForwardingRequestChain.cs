@@ -2,9 +2,7 @@ using System.Diagnostics;
 
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Makes the original call instead of the bound one. Used for a mock, a decorator, a derived request or null.
-/// </summary>
+/// <summary>Makes the original call instead of the bound one, for a mock, decorator, derived request or null.</summary>
 [StackTraceHidden]
 internal sealed class ForwardingRequestChain<TRequest, TResponse>(ISender sender) : RequestChain<TRequest, TResponse>
     where TRequest : IRequest<TResponse>

@@ -23,7 +23,6 @@ public abstract class HandlerRoute : Route
     /// <summary>The interface that the behaviors of this request implement.</summary>
     internal abstract Type BehaviorInterface { get; }
 
-    /// <summary>Whether the handler returns a stream.</summary>
     internal bool IsStream => BehaviorInterface.GetGenericTypeDefinition() != typeof(IPipelineBehavior<,>);
 
     /// <summary>Whether the request can change something, because it is neither a query nor a stream.</summary>

@@ -1,9 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// A chain whose behaviors and handler are connected by delegates. It is used when the generator did not know all of
-/// them.
-/// </summary>
+/// <summary>Connects behaviors and handler by delegates. Used when the generator did not know all of them.</summary>
 internal sealed class LinkedRequestChain<TRequest, TResponse> : RequestChain<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {

@@ -1,9 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// A stream's chain whose behaviors and handler are connected by delegates. It is used when the generator did not know
-/// all of them.
-/// </summary>
+/// <summary>Connects a stream's behaviors and handler by delegates, if the generator did not know them all.</summary>
 internal sealed class LinkedStreamChain<TRequest, TItem> : StreamChain<TRequest, TItem>
     where TRequest : IStreamRequest<TItem>
 {

@@ -95,9 +95,7 @@ internal sealed class Mediator : IMediator
         return chain.Slot == slot ? Unsafe.As<StreamChain<TRequest, TItem>>(chain) : BindStreamChain<TRequest, TItem>();
     }
 
-    /// <summary>
-    /// Finds the chain of a notification whose type is known at compile time. The chain can have no handlers.
-    /// </summary>
+    /// <summary>Finds the chain of a notification type known at compile time. It may have no handlers.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal NotificationChain<TNotification> GetNotificationChain<TNotification>()
         where TNotification : INotification

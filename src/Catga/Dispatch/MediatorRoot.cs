@@ -3,9 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Dispatch;
 
 /// <summary>The data that all mediators of one container share: the routes and the container's own mediator.</summary>
-/// <remarks>
-/// A route is bound when its message is sent for the first time, so that an application starts quickly.
-/// </remarks>
+/// <remarks>A route is bound when its message is first sent, so that an application starts quickly.</remarks>
 internal sealed class MediatorRoot
 {
     private readonly Lock _lock = new();
@@ -42,10 +40,7 @@ internal sealed class MediatorRoot
     /// <summary>True for the container's own services, and false for those of a scope.</summary>
     internal bool Owns(IServiceProvider services) => ReferenceEquals(services, _services);
 
-    /// <summary>
-    /// Finds the route of a request type. If the type has no handler, finds the route of its nearest base class that
-    /// has one.
-    /// </summary>
+    /// <summary>Finds the route of a request type, or else of its nearest base class that has a handler.</summary>
     internal BoundRoute FindRequest(Type requestType) => _routes.Find(requestType) ?? BindRequest(requestType);
 
     /// <summary>Finds the route of a notification type. A notification without handlers gets an empty route.</summary>

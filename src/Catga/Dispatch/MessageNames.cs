@@ -2,9 +2,7 @@ using System.Reflection;
 
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Determines the name of a message outside this process. The generator's MessageReader must give the same result.
-/// </summary>
+/// <summary>Names a message outside this process. The generator's MessageReader must give the same result.</summary>
 internal static class MessageNames
 {
     internal static string Of(Type messageType) => FailureEventNames.FindCommand(messageType) is { } command

@@ -28,9 +28,7 @@ public abstract class NotificationSubscription
     /// <summary>Handlers with a lower order run earlier.</summary>
     public int Order { get; }
 
-    /// <summary>
-    /// The position of the registration among all registrations. Handlers that only the container knows come last.
-    /// </summary>
+    /// <summary>The position among all registrations. Handlers that only the container knows come last.</summary>
     internal int Sequence { get; set; } = int.MaxValue;
 
     /// <summary>Whether the handler has <see cref="OneAtATimeAttribute"/>.</summary>

@@ -9,9 +9,7 @@ namespace Catga.Dispatch;
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 public abstract class RequestChain<TResponse> : Chain
 {
-    /// <summary>
-    /// Sends a request that the caller knows only by its interface. It must have the type that this chain handles.
-    /// </summary>
+    /// <summary>Sends a request known only by its interface. It must have the type that this chain handles.</summary>
     internal abstract ValueTask<CatgaResult<TResponse>> SendUntypedAsync(
         IRequest<TResponse> request, CancellationToken cancellationToken);
 }

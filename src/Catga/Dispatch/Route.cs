@@ -47,8 +47,6 @@ public abstract class Route
     /// <summary>Creates a chain that opens a new scope for each message, for a sender that has no scope.</summary>
     internal abstract Chain CreateScopeOpeningChain(BoundRoute bound, IServiceScopeFactory scopes);
 
-    /// <summary>
-    /// Creates a chain that is built again for each message, because a handler or behavior is transient.
-    /// </summary>
+    /// <summary>Creates a chain that is rebuilt for each message, because a handler or behavior is transient.</summary>
     internal abstract Chain CreateTransientChain(BoundRoute bound, IServiceProvider services);
 }

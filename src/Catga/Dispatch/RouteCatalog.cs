@@ -7,9 +7,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Everything that was registered for the mediator in one service collection: modules, routes, and run-time additions.
-/// </summary>
+/// <summary>The mediator's registrations in one service collection: modules, routes and run-time additions.</summary>
 internal sealed class RouteCatalog(IServiceCollection services)
 {
     private readonly HashSet<Type> _modules = [];
@@ -29,15 +27,10 @@ internal sealed class RouteCatalog(IServiceCollection services)
     /// <summary>The messages that the modules put into their outbox. Some may have no route.</summary>
     internal IReadOnlyCollection<Type> EnqueuedMessages => _enqueuedMessages;
 
-    /// <summary>
-    /// The service collection itself. It is read late, because the lifetime of a chain depends on all registrations.
-    /// </summary>
+    /// <summary>The service collection. It is read late, as a chain's lifetime depends on all registrations.</summary>
     internal IServiceCollection Services => services;
 
-    /// <summary>
-    /// Finds the catalog of a service collection. If there is none, creates it and registers the services of the
-    /// mediator.
-    /// </summary>
+    /// <summary>Finds the collection's catalog, or else creates it and registers the mediator's services.</summary>
     internal static RouteCatalog Of(IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -52,9 +45,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
         return catalog;
     }
 
-    /// <summary>
-    /// Creates the observer of a request from its route and its behaviors; null if requests are not observed.
-    /// </summary>
+    /// <summary>Creates a request's observer from its route and behaviors; null if requests are not observed.</summary>
     internal Func<HandlerRoute, BehaviorPart[], ChainObserver?>? FindObserver { get; set; }
 
     /// <inheritdoc cref="BoundRoute.IsLazy"/>
@@ -76,9 +67,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
 
     internal void Add(Route route) => Add(route, new ChainPartRegistrar(services));
 
-    /// <summary>
-    /// Adds the route of a handler that the application registered itself. It replaces the handler of a module.
-    /// </summary>
+    /// <summary>Adds the route of a handler that the application registered. It replaces a module's handler.</summary>
     internal void AddByHand(HandlerRoute route)
     {
         ChainPartRegistrar parts = new(services);

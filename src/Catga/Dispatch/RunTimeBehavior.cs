@@ -1,7 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>A behavior that the application added at run time.</summary>
-/// <param name="service">The class of the behavior, as it is registered in the container. It can be open.</param>
+/// <summary>A behavior that the application added at run time, with its registered class, which can be open.</summary>
 internal abstract class RunTimeBehavior(ChainPart service)
 {
     internal ChainPart Service { get; } = service;

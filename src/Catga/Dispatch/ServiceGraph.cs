@@ -31,7 +31,6 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
         return reached;
     }
 
-    /// <summary>Returns the classes that are registered for a service.</summary>
     internal IEnumerable<Type> ClassesOf(Type service) =>
         Find(service).Where(each => !each.IsKeyedService).Select(each => each.ImplementationType).OfType<Type>();
 

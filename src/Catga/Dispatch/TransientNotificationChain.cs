@@ -1,8 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Creates the handlers again for each publication. The mediator of a scope uses it when a handler is transient.
-/// </summary>
+/// <summary>Recreates the handlers for each publication. A scope's mediator uses it if one is transient.</summary>
 internal sealed class TransientNotificationChain<TNotification>(
     Route route, BoundRoute bound, IServiceProvider services) : NotificationChain<TNotification>
     where TNotification : INotification

@@ -1,8 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Creates the chain again for each request. The mediator of a scope uses it when a part of the chain is transient.
-/// </summary>
+/// <summary>Recreates the chain for each request. A scope's mediator uses it if a part is transient.</summary>
 internal sealed class TransientRequestChain<TRequest, TResponse>(
     Route route, BoundRoute bound, IServiceProvider services)
     : RequestChain<TRequest, TResponse>

@@ -1,9 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Creates the chain again for each stream request. The mediator of a scope uses it when a part of the chain is
-/// transient.
-/// </summary>
+/// <summary>Recreates the chain for each stream request. A scope's mediator uses it if a part is transient.</summary>
 internal sealed class TransientStreamChain<TRequest, TItem>(Route route, BoundRoute bound, IServiceProvider services)
     : StreamChain<TRequest, TItem>
     where TRequest : IStreamRequest<TItem>

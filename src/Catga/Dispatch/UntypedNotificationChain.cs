@@ -1,8 +1,6 @@
 namespace Catga.Dispatch;
 
-/// <summary>
-/// Connects a typed call to the chain of a notification type that was first published through its interface.
-/// </summary>
+/// <summary>Connects a typed call to the chain of a notification type first published through its interface.</summary>
 internal sealed class UntypedNotificationChain<TNotification>(NotificationChain chain)
     : NotificationChain<TNotification>
     where TNotification : INotification

@@ -23,6 +23,5 @@ internal enum CommandOutcomeKind
     /// <summary>The handler was cancelled, because it took longer than its origin allows.</summary>
     TimedOut,
 
-    /// <summary>The handler has thrown an exception.</summary>
     Threw,
 }

@@ -110,7 +110,6 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
 
     internal bool IsHandledOnce { get; init; }
 
-    /// <summary>Whether the target is a single event handler.</summary>
     internal virtual bool IsEvent => false;
 
     /// <summary>Whether the request is internal to Catga.</summary>

@@ -51,9 +51,7 @@ internal sealed class RunningCommand(
     /// <summary>Cancelled when the sender no longer waits, or when this node stops leading or owning.</summary>
     public CancellationToken Cancelled { get; set; }
 
-    /// <summary>
-    /// Whether the sender has its result. Work that the handler left running no longer belongs to the command.
-    /// </summary>
+    /// <summary>Whether the sender has its result. Work left running then no longer belongs to the command.</summary>
     public bool HasEnded => _hasEnded;
 
     /// <summary>The progress of the command. It only advances.</summary>

@@ -6,7 +6,6 @@ namespace Catga.Jobs;
 /// <summary>Stores a set of ASCII strings in which the processes of a service describe their handlers.</summary>
 internal interface IHandlerDescriptorStore
 {
-    /// <summary>Returns the key of an entry.</summary>
     static string KeyOf(string entry) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(entry)).AsSpan(0, 8));
 

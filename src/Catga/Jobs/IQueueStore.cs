@@ -3,9 +3,7 @@ namespace Catga.Jobs;
 /// <summary>
 /// Keeps the runs that any replica can take. Other changes go through <see cref="IJobStore.SaveAsync"/>.
 /// </summary>
-/// <remarks>
-/// A run's version fences out a worker that was presumed dead: each claim, rescue and stop increments it.
-/// </remarks>
+/// <remarks>A run's version fences out a worker presumed dead: each claim, rescue and stop increments it.</remarks>
 internal interface IQueueStore
 {
     /// <summary>Whether a handler's transaction blocks all other writers, including the heartbeat.</summary>
@@ -33,9 +31,7 @@ internal interface IQueueStore
     /// <returns>False if a run exists, or one that is replaced has changed.</returns>
     ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Stores a success in the transaction of its handler, unless the run was changed after its claim.
-    /// </summary>
+    /// <summary>Stores a success in its handler's transaction, unless the run has changed since its claim.</summary>
     /// <remarks>A store can also return true, and then reject the commit.</remarks>
     /// <param name="ended">The run in its final state.</param>
     /// <param name="handover">Asks to claim the next run with its key in the same commit. A store can decline.</param>

@@ -3,9 +3,7 @@ namespace Catga.Jobs;
 /// <summary>The operations that the built-in stores support in addition to the public interface.</summary>
 internal interface IRunStore : IJobStore
 {
-    /// <summary>
-    /// Says why the store has no queues, and how it gets them; null if it is an <see cref="IQueueStore"/>.
-    /// </summary>
+    /// <summary>Why the store has no queues and how to get them; null for an <see cref="IQueueStore"/>.</summary>
     string? WhyNoQueues { get; }
 
     /// <summary>The queues. They exist only if <see cref="WhyNoQueues"/> is null.</summary>

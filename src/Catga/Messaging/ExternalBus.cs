@@ -1,7 +1,6 @@
 namespace Catga.Messaging;
 
 /// <summary>Registered if outbox messages go to an external broker, and bypass the local handlers.</summary>
-/// <param name="Name">The name of the broker.</param>
 internal sealed record ExternalBus(string Name);
 
 /// <summary>Marks the bus that gives messages to the handlers of this process.</summary>

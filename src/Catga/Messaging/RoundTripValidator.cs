@@ -4,9 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Catga.Messaging;
 
 /// <summary>Rejects values that would not survive a JSON round trip. It runs before serialization.</summary>
-/// <remarks>
-/// The serializer adds the path of the member to the message of a <see cref="NotSupportedException"/>.
-/// </remarks>
+/// <remarks>The serializer adds the member's path to the message of a <see cref="NotSupportedException"/>.</remarks>
 internal sealed class RoundTripValidator
 {
     private readonly JsonTypeInfo _contract;

@@ -4,9 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Outbox;
 
-/// <summary>
-/// An outbox in the memory of one process, for tests, for development, and for messages that may be lost.
-/// </summary>
+/// <summary>An outbox in one process's memory, for tests, development, and messages that may be lost.</summary>
 /// <remarks>
 /// This store loses its messages when the process ends, and other processes cannot see them. Storing messages is not
 /// part of any transaction: if the process crashes after a handler has committed its own data, its messages are lost.

@@ -102,9 +102,7 @@ internal sealed class PendingMessages
         }
     }
 
-    /// <summary>
-    /// Finds the time at which the next waiting message is due; null when no message waits for a time.
-    /// </summary>
+    /// <summary>Finds when the next waiting message is due; null when no message waits for a time.</summary>
     internal DateTimeOffset? NextDueAfter(DateTimeOffset now)
     {
         Wake(now);

@@ -10,7 +10,6 @@ internal readonly record struct ReplyLookupRange(long Since)
     /// <summary>A run prevents the repeat itself, so removed replies do not matter.</summary>
     internal static ReplyLookupRange Retained => new(long.MaxValue);
 
-    /// <summary>Whether the reply may have been removed.</summary>
-    /// <param name="lastRemoval">The highest log index of a removed reply.</param>
+    /// <summary>Whether the reply may have been removed, given the highest log index of a removed reply.</summary>
     internal bool MayBeIncomplete(long lastRemoval) => lastRemoval > Since;
 }

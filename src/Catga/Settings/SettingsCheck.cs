@@ -57,7 +57,6 @@ internal sealed class SettingsCheck(
         return default;
     }
 
-    /// <summary>Creates the message for unknown settings.</summary>
     internal static string DescribeUnknown(IEnumerable<string> settings) =>
         $"Catga has no settings with these names: {string.Join(", ", settings)}. Correct or remove them.";
 

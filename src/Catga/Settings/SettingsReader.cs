@@ -3,9 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Catga.Settings;
 
-/// <summary>
-/// Reads the settings of a section. It collects wrong values, and the names of settings that nobody reads.
-/// </summary>
+/// <summary>Reads the settings of a section. Collects wrong values, and the names of settings nobody reads.</summary>
 internal sealed class SettingsReader
 {
     private const string TimeFormat =
@@ -155,9 +153,7 @@ internal sealed class SettingsReader
             .ToDictionary(item => item.Key, item => items.Number(item.Key, 0), StringComparer.Ordinal);
     }
 
-    /// <summary>
-    /// Parses a time span. Rejects a bare number and hours above 23, which .NET unexpectedly reads as days.
-    /// </summary>
+    /// <summary>Parses a time span. Rejects a bare number and hours above 23, which .NET reads as days.</summary>
     private static bool TryParseTime(string text, out TimeSpan parsed)
     {
         const int ColonsWithDays = 3;

@@ -6,10 +6,7 @@ internal static class Spelling
     private const int LettersForEachMistake = 5;
     private const int LettersForEachSuggestedChange = 3;
 
-    /// <summary>
-    /// Returns true if few letters have to be added, removed or replaced to get from one name to the other: one for
-    /// every five letters.
-    /// </summary>
+    /// <summary>Whether two names differ by at most one added, removed or replaced letter in every five.</summary>
     public static bool IsSimilar(string name, string known) =>
         DistanceBetween(name.ToUpperInvariant(), known.ToUpperInvariant())
             <= Math.Max(name.Length, known.Length) / LettersForEachMistake;

@@ -41,7 +41,6 @@ internal sealed class SegmentReader
 
     public SegmentHeader Header { get; }
 
-    /// <summary>The number of the next batch.</summary>
     public ulong NextBatch { get; private set; }
 
     /// <summary>The offset at which the last complete batch ends.</summary>
