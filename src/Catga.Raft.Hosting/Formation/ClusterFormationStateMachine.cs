@@ -86,7 +86,7 @@ internal sealed class ClusterFormationStateMachine(PeerHello self)
         if (View() is not { } view || view.Any(peer => peer.Founding is not null))
             return [];
 
-        Founding founding = FoundingRecordPolicy.First([self, .. view]);
+        Founding founding = FoundingRecordFactory.First([self, .. view]);
         return
         [
             .. view.Select(peer => new FormationStep.Say(peer.Self, new FormationMessage.Ready(founding))),
@@ -99,7 +99,7 @@ internal sealed class ClusterFormationStateMachine(PeerHello self)
         if (View() is not { } view || view.Any(peer => peer.Founding is not null))
             return [];
 
-        Founding founding = FoundingRecordPolicy.First([self, .. view]);
+        Founding founding = FoundingRecordFactory.First([self, .. view]);
         if (view.Any(peer => !_ready.TryGetValue(peer.Self.Node, out Founding? ready) || ready != founding))
             return [];
 

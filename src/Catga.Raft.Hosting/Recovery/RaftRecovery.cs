@@ -141,7 +141,7 @@ internal static class RecoveredClusterIdentityFactory
         // The node gets a new incarnation. If the old folder were restarted somewhere, it would be a different member.
         MemberId self = new(
             node, new Incarnation(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));
-        Founding founding = FoundingRecordPolicy.Alone(
+        Founding founding = FoundingRecordFactory.Alone(
             self, Addresses(node, endpoint, members, known), known.FeatureLevel, former, last, now);
         return new StoredIdentity(self, now, founding);
     }

@@ -20,7 +20,7 @@ internal static class FoundingRecordWriter
         NodeServices services, StoredIdentity identity, Term term, Action<LoadedState> done)
     {
         Founding founding = identity.Founding!;
-        DurableState durable = new(FoundingRecordPolicy.BeginningFor(identity.Self, founding)) { Term = term };
+        DurableState durable = new(FoundingRecordFactory.BeginningFor(identity.Self, founding)) { Term = term };
         services.Disk.Post(() =>
         {
             services.Storage.SaveIdentity(identity);

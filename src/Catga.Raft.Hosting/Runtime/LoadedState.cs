@@ -16,7 +16,7 @@ internal sealed record LoadedState(Founding Founding, DurableState Durable, Stre
             ?? throw new InvalidOperationException("The node has no cluster, so there is no state to load.");
         DurableState durable = storage.Load();
         if (IsWaitingToBeAdded(storage, identity.Self, founding, durable))
-            durable = durable with { Snapshot = FoundingRecordPolicy.BeginningFor(identity.Self, founding) };
+            durable = durable with { Snapshot = FoundingRecordFactory.BeginningFor(identity.Self, founding) };
 
         // If the log starts at a number made from the current time, the first election must use a higher term than the
         // first entry.

@@ -165,7 +165,7 @@ internal sealed class NodeMembershipCoordinator
         (Consensus, _isBeginning, _reformRequest) = (null, true, operation);
         PeerHello[] newcomers = [.. KnownPeers.Newest.Where(peer => peer.Founding is null)];
         Founding founding =
-            FoundingRecordPolicy.AfterStateLoss(
+            FoundingRecordFactory.AfterStateLoss(
                 _self, newcomers, former.Id, (last.LastIndex, last.Term), _services.Date);
         HostLog.Reformed(_services.Logger, founding.Id.Value, former.Id.Value, last.LastIndex.Value);
         _identity = _identity with { Founding = founding };

@@ -31,7 +31,7 @@ public sealed class FormationTests
         ClusterFormationStateMachine a = new(Hellos.Of("a", 1));
         PeerHello b = Hellos.Of("b", 1);
         PeerHello c = Hellos.Of("c", 1);
-        Founding founding = FoundingRecordPolicy.First([Hellos.Of("a", 1), b, c]);
+        Founding founding = FoundingRecordFactory.First([Hellos.Of("a", 1), b, c]);
         a.Meet(b);
         Assert.False(a.HasConnectedToAll);
         Assert.Equal(2, a.Meet(c).Count);
@@ -48,7 +48,7 @@ public sealed class FormationTests
         ClusterFormationStateMachine a = new(Hellos.Of("a", 1));
         PeerHello b = Hellos.Of("b", 1);
         PeerHello c = Hellos.Of("c", 1);
-        Founding founding = FoundingRecordPolicy.First([Hellos.Of("a", 1), b, c]);
+        Founding founding = FoundingRecordFactory.First([Hellos.Of("a", 1), b, c]);
         a.Meet(b);
         a.Meet(c);
         a.Hear(b.Self, new FormationMessage.Ready(founding));
@@ -63,7 +63,7 @@ public sealed class FormationTests
     public void A_founder_that_stopped_before_it_saved_the_founding_adopts_it_from_a_peer()
     {
         PeerHello a = Hellos.Of("a", 1);
-        Founding founding = FoundingRecordPolicy.First([a, Hellos.Of("b", 1), Hellos.Of("c", 1)]);
+        Founding founding = FoundingRecordFactory.First([a, Hellos.Of("b", 1), Hellos.Of("c", 1)]);
         ClusterFormationStateMachine forming = new(a);
 
         IReadOnlyList<FormationStep> steps = forming.Meet(Hellos.Of("b", 1) with { Founding = founding });
@@ -74,7 +74,7 @@ public sealed class FormationTests
     [Fact]
     public void A_node_that_is_not_a_founder_waits_until_it_is_added()
     {
-        Founding founding = FoundingRecordPolicy.First([Hellos.Of("a", 1), Hellos.Of("b", 1), Hellos.Of("c", 1)]);
+        Founding founding = FoundingRecordFactory.First([Hellos.Of("a", 1), Hellos.Of("b", 1), Hellos.Of("c", 1)]);
         ClusterFormationStateMachine forming = new(Hellos.Of("a", 2));
 
         IReadOnlyList<FormationStep> steps = forming.Meet(Hellos.Of("b", 1) with { Founding = founding });
@@ -96,7 +96,7 @@ public sealed class FormationTests
     [Fact]
     public void A_new_log_starts_at_the_current_time_so_that_its_tokens_exceed_those_of_earlier_clusters()
     {
-        Founding founding = FoundingRecordPolicy.First([Hellos.Of("a", 1), Hellos.Of("b", 2000)]);
+        Founding founding = FoundingRecordFactory.First([Hellos.Of("a", 1), Hellos.Of("b", 2000)]);
 
         Assert.Equal((new LogIndex(1_002_000), new Term(1002)), (founding.Start.Index, founding.Start.Term));
     }
@@ -106,7 +106,7 @@ public sealed class FormationTests
     {
         PeerHello maker = Hellos.Of("a", 1);
 
-        Founding founding = FoundingRecordPolicy.AfterStateLoss(
+        Founding founding = FoundingRecordFactory.AfterStateLoss(
             maker, [Hellos.Of("b", 2)], new ClusterId("former"), (new LogIndex(5_000_000), new Term(9)), now: 4_000_000);
 
         Assert.Equal(new LogIndex(5_000_001), founding.Start.Index);

@@ -10,7 +10,7 @@ public sealed class MembershipRepairPlannerTests
     private static readonly PeerHello C = Hellos.Of("c", 1);
 
     private static readonly ClusterConfiguration All =
-        FoundingRecordPolicy.First([A, B, C]).Start.Configuration;
+        FoundingRecordFactory.First([A, B, C]).Start.Configuration;
 
     [Fact]
     public void A_healthy_cluster_needs_no_membership_change() => Assert.Null(MembershipRepairPlanner.NextChange(All, A, [B, C], []));
@@ -49,8 +49,8 @@ public sealed class MembershipRepairPlannerTests
     [Fact]
     public void Only_a_cluster_that_began_as_one_node_adds_a_new_node_with_its_list_of_members()
     {
-        Founding alone = FoundingRecordPolicy.First([A]);
-        Founding pair = FoundingRecordPolicy.First([A, C]);
+        Founding alone = FoundingRecordFactory.First([A]);
+        Founding pair = FoundingRecordFactory.First([A, C]);
         MembershipChange? NextChange(Founding founding, PeerHello peer) =>
             MembershipRepairPlanner.NextChange(founding.Start.Configuration, A with { Founding = founding }, [peer], []);
 

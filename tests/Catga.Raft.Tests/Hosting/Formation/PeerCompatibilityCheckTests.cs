@@ -23,7 +23,7 @@ public sealed class PeerCompatibilityCheckTests
     [Fact]
     public void Different_member_lists_do_not_matter_once_the_cluster_exists()
     {
-        Founding founding = FoundingRecordPolicy.First([A, Hellos.Of("b", 1), Hellos.Of("c", 1)]);
+        Founding founding = FoundingRecordFactory.First([A, Hellos.Of("b", 1), Hellos.Of("c", 1)]);
 
         Assert.Null(PeerCompatibilityCheck.Of(A with { Founding = founding }, Hellos.Of("d", 1, bootstrap: "d")));
     }
@@ -31,8 +31,8 @@ public sealed class PeerCompatibilityCheckTests
     [Fact]
     public void A_peer_of_another_cluster_is_rejected_and_both_clusters_are_reported()
     {
-        Founding one = FoundingRecordPolicy.First([A, Hellos.Of("b", 1), Hellos.Of("c", 1)]);
-        Founding other = FoundingRecordPolicy.First([A, Hellos.Of("b", 2), Hellos.Of("c", 1)]);
+        Founding one = FoundingRecordFactory.First([A, Hellos.Of("b", 1), Hellos.Of("c", 1)]);
+        Founding other = FoundingRecordFactory.First([A, Hellos.Of("b", 2), Hellos.Of("c", 1)]);
 
         string? reason = PeerCompatibilityCheck.Of(A with { Founding = one }, Hellos.Of("b", 2) with { Founding = other });
 

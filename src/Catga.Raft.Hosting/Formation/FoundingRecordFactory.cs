@@ -1,7 +1,7 @@
 namespace Catga.Raft.Hosting.Formation;
 
 /// <summary>Decides how a cluster starts, identically on all nodes. Times are in microseconds since 1970.</summary>
-internal static class FoundingRecordPolicy
+internal static class FoundingRecordFactory
 {
     /// <summary>Creates the founding of a new cluster. All founders vote from the first entry on.</summary>
     /// <remarks>
