@@ -6,11 +6,16 @@ public sealed class KeyClaim : IAsyncDisposable
     private readonly KeyFence _fence;
     private readonly CommandScope? _commands;
     private readonly Func<Task> _release;
+    private readonly Func<KeyClaimEndReason?> _endReason;
 
     // The scope is null if the application has no store that could check the fence.
     internal KeyClaim(
-        KeyFence fence, CommandScope? commands, Func<Task> release, CancellationToken cancellationToken) =>
-        (_fence, _commands, _release, Lost) = (fence, commands, release, cancellationToken);
+        KeyFence fence,
+        CommandScope? commands,
+        Func<Task> release,
+        Func<KeyClaimEndReason?> endReason,
+        CancellationToken cancellationToken) =>
+        (_fence, _commands, _release, _endReason, Lost) = (fence, commands, release, endReason, cancellationToken);
 
     /// <summary>The key.</summary>
     public string Key => _fence.Key;
@@ -19,10 +24,13 @@ public sealed class KeyClaim : IAsyncDisposable
     public FencingToken FencingToken => new(_fence.Token);
 
     /// <summary>
-    /// Canceled when the claim ends: a newer claim replaces it, its lock expires, this node stops, or it is disposed.
-    /// Close the connection then, because it gets no further commands.
+    /// Canceled when the claim ends. Close the connection then, because it gets no further commands.
     /// </summary>
     public CancellationToken Lost { get; }
+
+    /// <summary>Why the claim has ended. It is set before <see cref="Lost"/> is canceled, and never changes.</summary>
+    /// <value>Null while the claim accepts commands.</value>
+    public KeyClaimEndReason? EndReason => _endReason();
 
     /// <summary>
     /// Applies the claim's fence to the calling code. Its commits, including those of the commands that it sends, then

@@ -10,6 +10,13 @@ public sealed class KeyedTaskOptions
     /// <value>1 to 50,000, and the same on all nodes. Default: 10,000.</value>
     public int MaxKeys { get; set; } = 10_000;
 
+    /// <summary>
+    /// How many claims a drained node ends per second, so that their devices reconnect to other nodes. If this is set,
+    /// a drained node also refuses new claims.
+    /// </summary>
+    /// <value>0 to 50,000. Default: 0, so a drain does not affect claims.</value>
+    public int ClaimDrainRate { get; set; }
+
     /// <summary>How often each node asks an <see cref="IKeySource"/> for the keys.</summary>
     /// <value>1 s to 1 day. Default: 5 s.</value>
     public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromSeconds(5);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
 
-/// <summary>Registers the cluster health check.</summary>
+/// <summary>Registers the health checks of the cluster.</summary>
 public static class HealthRegistrationExtensions
 {
     /// <summary>
@@ -24,5 +24,18 @@ public static class HealthRegistrationExtensions
         builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, HealthStartupFilter>());
         builder.Services.TryAddSingleton<ClusterHealthCheck>();
         return builder.AddCheck<ClusterHealthCheck>(ClusterHealthCheck.Name);
+    }
+
+    /// <summary>Adds the <c>claims</c> health check, which is degraded while this node refuses new claims.</summary>
+    /// <remarks>
+    /// A node refuses claims when it has reached <see cref="KeyedTaskOptions.MaxKeys"/>, and when it is drained and
+    /// <see cref="KeyedTaskOptions.ClaimDrainRate"/> is set. <c>/health/ready</c> does not run this check.
+    /// </remarks>
+    /// <param name="builder">The health checks builder.</param>
+    /// <returns>The same builder.</returns>
+    public static IHealthChecksBuilder AddKeyClaimsHealthCheck(this IHealthChecksBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.AddCheck<KeyClaimsHealthCheck>(KeyClaimsHealthCheck.Name);
     }
 }

@@ -114,6 +114,9 @@ public static class KeyedTaskRegistrationExtensions
                 static options => options.MaxKeys is >= 1 and <= 50_000,
                 "Cluster:Tasks:MaxKeys must be 1 to 50,000.")
             .Validate(
+                static options => options.ClaimDrainRate is >= 0 and <= 50_000,
+                "Cluster:Tasks:ClaimDrainRate must be 0 to 50,000.")
+            .Validate(
                 static options => options.RefreshInterval is { TotalSeconds: >= 1, TotalDays: <= 1 },
                 "Cluster:Tasks:RefreshInterval must be at least 1 s and at most 1 day.")
             .Validate(

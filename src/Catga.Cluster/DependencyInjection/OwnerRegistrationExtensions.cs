@@ -1,6 +1,7 @@
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Owners;
+using Catga.Cluster.Telemetry;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Startup;
@@ -65,6 +66,9 @@ public static class OwnerRegistrationExtensions
         services.AddKeyOptions();
         services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ClaimHost>(
             provider, KeyedTaskRegistrationExtensions.CreateParts(provider, "AddKeyClaims()")));
+        services.AddSingleton<ClaimMonitor>();
+        services.AddHostedService<ClaimDrain>();
+        services.AddHostedService<ActiveClaimsGauge>();
         services.AddRequestHandler<YieldKey, bool, ClaimHost>();
         services.AddSingleton<IShutdownHandOverParticipant>(
             static provider => provider.GetRequiredService<ClaimHost>());

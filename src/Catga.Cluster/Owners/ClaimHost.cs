@@ -12,7 +12,12 @@ namespace Catga.Cluster.Owners;
 /// <summary>Manages this node's claims, and ends them when a newer claim arrives or the node stops.</summary>
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class ClaimHost(
-    KeyedTaskServices parts, IClusterMessenger messenger, IClusterEngine engine, ILogger<KeyClaim> logger)
+    KeyedTaskServices parts,
+    IClusterMessenger messenger,
+    IClusterEngine engine,
+    ClaimMonitor monitor,
+    ILogger<KeyClaim> logger,
+    DrainedNodes? drained = null)
     : IRequestHandler<YieldKey, bool>, IShutdownHandOverParticipant, IStartupCheck, IDisposable
 {
     private readonly Lock _lock = new();
@@ -21,6 +26,26 @@ internal sealed class ClaimHost(
     private readonly CancellationTokenSource _disposed = new();
     private bool _isRenewing;
     private bool _isStopping;
+
+    /// <summary>Whether this node refuses new claims and ends its existing ones, because it is drained.</summary>
+    public bool IsDraining => drained is { IncludesSelf: true } && parts.Options.ClaimDrainRate > 0;
+
+    /// <summary>Whether this node refuses claims for other keys, because it has reached its limit.</summary>
+    public bool IsFull
+    {
+        get
+        {
+            lock (_lock)
+                return _runs.Count >= parts.Options.MaxKeys;
+        }
+    }
+
+    /// <summary>Lists the claims, including those that wait for their key or are ending.</summary>
+    public KeyClaimRunner[] ListClaims()
+    {
+        lock (_lock)
+            return [.. _runs.Values.SelectMany(runs => runs)];
+    }
 
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
@@ -32,27 +57,38 @@ internal sealed class ClaimHost(
     public async Task<KeyClaim> ClaimAsync(string name, string key, object state, CancellationToken cancellationToken)
     {
         KeyClaimRunner run = new(name, key, state, parts, _locks, messenger, logger);
-        Start(run);
+        if (!TryStart(run))
+        {
+            monitor.WarnOfLimit();
+            throw new CatgaException(CatgaError.Unavailable(
+                $"This node has {parts.Options.MaxKeys} claims, which is the limit set by Cluster:Tasks:MaxKeys."));
+        }
+
         try
         {
             return await run.Claim.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            _ = run.EndAsync(TimeSpan.Zero);
+            _ = run.EndAsync(KeyClaimEndReason.Disposed);
             throw;
         }
     }
 
     public async ValueTask<CatgaResult<bool>> HandleAsync(YieldKey request, CancellationToken cancellationToken)
     {
-        KeyClaimRunner[] others;
+        List<KeyClaimRunner> runs;
         lock (_lock)
-            others = [.. _runs.GetValueOrDefault(request.Resource)?.Where(run => run.Id != request.Claim) ?? []];
+            runs = [.. _runs.GetValueOrDefault(request.Resource) ?? []];
+
+        // An age omits the request's time in transit, so two claims of this node could each seem newer than the other.
+        int asking = runs.FindIndex(run => run.Id == request.Claim);
+        ILookup<bool, KeyClaimRunner> byNewer = runs.Where(run => run.Id != request.Claim).ToLookup(
+            run => !run.IsEnding && (asking < 0 ? run.Age < request.Age : runs.IndexOf(run) > asking));
 
         // The old connection is probably dead, so its commands get no time to finish.
-        ILookup<bool, KeyClaimRunner> byNewer = others.ToLookup(run => !run.IsEnding && run.Age < request.Age);
-        await Task.WhenAll(byNewer[false].Select(run => run.EndAsync(TimeSpan.Zero))).ConfigureAwait(false);
+        await Task.WhenAll(byNewer[false].Select(run => run.EndAsync(KeyClaimEndReason.Replaced)))
+            .ConfigureAwait(false);
         return !byNewer[true].Any();
     }
 
@@ -69,27 +105,26 @@ internal sealed class ClaimHost(
 
     private Task EndAllAsync(TimeSpan timeToFinish)
     {
-        KeyClaimRunner[] all;
         lock (_lock)
-            (_isStopping, all) = (true, [.. _runs.Values.SelectMany(runs => runs)]);
-        return Task.WhenAll(all.Select(run => run.EndAsync(timeToFinish)));
+            _isStopping = true;
+        return Task.WhenAll(ListClaims().Select(run => run.EndAsync(KeyClaimEndReason.NodeStopping, timeToFinish)));
     }
 
-    private void Start(KeyClaimRunner run)
+    private bool TryStart(KeyClaimRunner run)
     {
         bool startsRenewing;
         lock (_lock)
         {
             if (!_runs.TryGetValue(run.Resource, out List<KeyClaimRunner>? runs))
             {
-                _runs[run.Resource] = runs = _runs.Count < parts.Options.MaxKeys ? [] : throw new CatgaException(
-                    CatgaError.Unavailable(
-                        $"This node has {_runs.Count} claims, which is the limit set by Cluster:Tasks:MaxKeys."));
+                if (IsFull)
+                    return false;
+                _runs[run.Resource] = runs = [];
             }
 
             runs.Add(run);
-            if (_isStopping)
-                _ = run.EndAsync(TimeSpan.Zero);
+            if (_isStopping || IsDraining)
+                _ = run.EndAsync(_isStopping ? KeyClaimEndReason.NodeStopping : KeyClaimEndReason.NodeDrained);
             (startsRenewing, _isRenewing) = (!_isRenewing, true);
         }
 
@@ -100,6 +135,8 @@ internal sealed class ClaimHost(
             if (startsRenewing)
                 _ = Task.Run(RenewAsync, CancellationToken.None);
         }
+
+        return true;
     }
 
     private void Remove(KeyClaimRunner run)
@@ -110,6 +147,9 @@ internal sealed class ClaimHost(
             if (runs.Remove(run) && runs.Count == 0)
                 _runs.Remove(run.Resource);
         }
+
+        if (run is { Claim.IsCompletedSuccessfully: true, EndReason: { } reason })
+            monitor.RecordEnd(run.Name, run.Key, reason);
     }
 
     private Task RenewAsync() =>

@@ -22,7 +22,7 @@ internal sealed class KeyClaimRunner(
     private readonly long _madeAt = parts.Clock.GetTimestamp();
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource<KeyClaim> _claim = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<TimeSpan> _ending = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Ending> _ending = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KeyOwnershipSession? _owner;
@@ -31,11 +31,20 @@ internal sealed class KeyClaimRunner(
 
     public Guid Id { get; } = Guid.NewGuid();
 
+    public string Name => name;
+
+    public string Key => key;
+
     public string Resource { get; } = ClaimsOfNode.LockOf(name, key);
 
     public TimeSpan Age => parts.Clock.GetElapsedTime(_madeAt);
 
     public bool IsEnding => _ending.Task.IsCompleted;
+
+    /// <summary>Whether this node owns the key, and accepts its commands.</summary>
+    public bool IsActive => _owner is not null && !IsEnding;
+
+    public KeyClaimEndReason? EndReason => IsEnding ? _ending.Task.Result.Reason : null;
 
     /// <summary>Completes when this node owns the key, or when the claim has ended before that.</summary>
     public Task<KeyClaim> Claim => _claim.Task;
@@ -44,11 +53,13 @@ internal sealed class KeyClaimRunner(
     private TimeSpan MaxWait => parts.TimeToLive * 6;
 
     /// <summary>Ends the claim.</summary>
+    /// <param name="reason">Why it ends. The first reason counts.</param>
     /// <param name="timeToFinish">How long running commands can continue.</param>
     /// <returns>A task that completes when the lock is released.</returns>
-    public Task EndAsync(TimeSpan timeToFinish)
+    public Task EndAsync(KeyClaimEndReason reason, TimeSpan timeToFinish = default)
     {
-        _ending.TrySetResult(timeToFinish);
+        // After a process pause, a request for the key can be outdated, and can arrive before the lock's timer fires.
+        _ending.TrySetResult(new(_owner is { IsOver: true } ? KeyClaimEndReason.Expired : reason, timeToFinish));
         _ = _end.CancelAsync();
         _ = _owner?.EndAsync(timeToFinish);
         return _released.Task;
@@ -69,7 +80,7 @@ internal sealed class KeyClaimRunner(
             _claim.TrySetException(failure);
         }
 
-        _ending.TrySetResult(TimeSpan.Zero);
+        _ending.TrySetResult(new(KeyClaimEndReason.Expired));
         _claim.TrySetResult(CreateClaim(FenceOf(held), new(canceled: true)));
         if (held is not null)
             await ReleaseAsync(held).ConfigureAwait(false);
@@ -84,7 +95,7 @@ internal sealed class KeyClaimRunner(
     {
         KeyOwnershipSession owner = _owner =
             new(held, FenceOf(held), state, parts.Clock, LogCallbacks) { IsFenced = parts.Fences is not null };
-        using (held.Lost.UnsafeRegister(_ => _ending.TrySetResult(TimeSpan.Zero), state: null))
+        using (held.Lost.UnsafeRegister(_ => _ending.TrySetResult(new(KeyClaimEndReason.Expired)), state: null))
         {
             if (!IsEnding)
             {
@@ -92,7 +103,7 @@ internal sealed class KeyClaimRunner(
                 _claim.SetResult(CreateClaim(owner.Fence, owner.Lost));
             }
 
-            await owner.EndAsync(await _ending.Task.ConfigureAwait(false)).ConfigureAwait(false);
+            await owner.EndAsync((await _ending.Task.ConfigureAwait(false)).TimeToFinish).ConfigureAwait(false);
         }
 
         parts.Owned?.Remove(owner);
@@ -194,7 +205,7 @@ internal sealed class KeyClaimRunner(
         }
 
         if (!hasYielded)
-            _ = EndAsync(TimeSpan.Zero);
+            _ = EndAsync(KeyClaimEndReason.Replaced);
         return hasYielded && !holder.IsInGracePeriod;
     }
 
@@ -209,10 +220,13 @@ internal sealed class KeyClaimRunner(
     private KeyClaim CreateClaim(KeyFence fence, CancellationToken cancellationToken) => new(
         fence,
         parts.Fences is null ? null : parts.Commands,
-        () => Task.WhenAll(EndAsync(TimeSpan.Zero), _completed.Task),
+        () => Task.WhenAll(EndAsync(KeyClaimEndReason.Disposed), _completed.Task),
+        () => EndReason,
         cancellationToken);
 
     private void LogCallbacks(Task canceling) => _ = canceling.ContinueWith(
         failed => ClaimLog.CallbackFailed(logger, failed.Exception!, name, LogSafeText.Escape(key)),
         CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+
+    private readonly record struct Ending(KeyClaimEndReason Reason, TimeSpan TimeToFinish = default);
 }

@@ -25,6 +25,23 @@ internal static class ClusterInstruments
     private static readonly Counter<long> TaskRestarts = Meter.CreateCounter<long>(
         ClusterTelemetry.TaskRestarts, "{restart}", "Singleton and keyed tasks that failed and will be restarted.");
 
+    private static readonly Counter<long> EndedClaims = Meter.CreateCounter<long>(
+        ClusterTelemetry.EndedClaims, "{claim}", "The claims that have ended.");
+
+    internal static void CountClaimEnd(string node, string name, KeyClaimEndReason reason) => EndedClaims.Add(
+        1,
+        new(ClusterTelemetry.Node, node),
+        new(ClusterTelemetry.ClaimName, name),
+        new(ClusterTelemetry.ClaimEndReason, reason switch
+        {
+            KeyClaimEndReason.Disposed => "disposed",
+            KeyClaimEndReason.Replaced => "replaced",
+            KeyClaimEndReason.Expired => "expired",
+            KeyClaimEndReason.NodeStopping => "node_stopping",
+            KeyClaimEndReason.NodeDrained => "node_drained",
+            _ => throw new UnreachableException(),
+        }));
+
     internal static void CountRestart(string node, string task) =>
         TaskRestarts.Add(1, new(ClusterTelemetry.Node, node), new(ClusterTelemetry.TaskName, task));
 }

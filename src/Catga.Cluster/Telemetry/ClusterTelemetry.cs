@@ -62,6 +62,25 @@ public static class ClusterTelemetry
     public const string TaskName = "catga.cluster.task.name";
 
     /// <summary>
+    /// Gauge: the keys that this node owns through claims. Tags: <see cref="Node"/> and <see cref="ClaimName"/>.
+    /// </summary>
+    public const string ActiveClaims = "catga.cluster.claims.active";
+
+    /// <summary>
+    /// Counter: claims that have ended, including those that never got their key, unless <c>ClaimAsync</c> failed.
+    /// Tags: <see cref="Node"/>, <see cref="ClaimName"/> and <see cref="ClaimEndReason"/>.
+    /// </summary>
+    public const string EndedClaims = "catga.cluster.claims.ended";
+
+    /// <summary>Tag: the name under which <c>AddKeyClaims</c> has registered the claims.</summary>
+    public const string ClaimName = "catga.cluster.claim.name";
+
+    /// <summary>
+    /// Tag: <c>disposed</c>, <c>replaced</c>, <c>expired</c>, <c>node_stopping</c> or <c>node_drained</c>.
+    /// </summary>
+    public const string ClaimEndReason = "catga.cluster.claim.end_reason";
+
+    /// <summary>
     /// Gauge: pending messages in the replicated store's outbox. All nodes report the same number. Tag:
     /// <see cref="Node"/>.
     /// </summary>

@@ -410,6 +410,15 @@ internal enum WarningCode
     /// <summary>The replicated store deletes its oldest dead letters.</summary>
     DeadLettersFull = 7924,
 
+    /// <summary>Connections with the same key keep replacing each other's claim.</summary>
+    ClaimsReplaceEachOther = 7930,
+
+    /// <summary>A node refuses claims, because it has reached Cluster:Tasks:MaxKeys.</summary>
+    ClaimLimitReached = 7931,
+
+    /// <summary>A drained node keeps its claims.</summary>
+    DrainedNodeKeepsClaims = 7932,
+
     // RabbitMQ
 
     /// <summary>The broker refused a second connection.</summary>

@@ -33,6 +33,9 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.LeaderCommandChangesSenderContext,
         WarningCode.RolledBackAfterCancellation,
         WarningCode.DeadLettersFull,
+        WarningCode.ClaimsReplaceEachOther,
+        WarningCode.ClaimLimitReached,
+        WarningCode.DrainedNodeKeepsClaims,
     ];
 
     private readonly HashSet<string> _suppressed =
