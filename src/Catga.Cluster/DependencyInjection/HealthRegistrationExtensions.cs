@@ -26,7 +26,7 @@ public static class HealthRegistrationExtensions
         return builder.AddCheck<ClusterHealthCheck>(ClusterHealthCheck.Name);
     }
 
-    /// <summary>Adds the <c>claims</c> health check, which is degraded while this node refuses new claims.</summary>
+    /// <summary>Adds the <c>catga-claims</c> health check, which is degraded while this node refuses claims.</summary>
     /// <remarks>
     /// A node refuses claims when it has reached <see cref="KeyedTaskOptions.MaxKeys"/>, and when it is drained and
     /// <see cref="KeyedTaskOptions.ClaimDrainRate"/> is set. <c>/health/ready</c> does not run this check.

@@ -1,7 +1,6 @@
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Owners;
-using Catga.Cluster.Telemetry;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Startup;

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Health;
 /// <summary>Reports whether this node accepts claims for more keys.</summary>
 internal sealed class KeyClaimsHealthCheck(ClaimHost? host = null) : IHealthCheck
 {
-    public const string Name = "claims";
+    public const string Name = "catga-claims";
 
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(host switch

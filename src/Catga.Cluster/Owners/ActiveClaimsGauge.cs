@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Catga.Cluster.Engines;
-using Catga.Cluster.Owners;
+using Catga.Cluster.Telemetry;
 
-namespace Catga.Cluster.Telemetry;
+namespace Catga.Cluster.Owners;
 
 /// <summary>Reports how many keys of each type this node owns through claims.</summary>
 internal sealed class ActiveClaimsGauge(ClaimHost host, IClusterEngine engine, IEnumerable<ClaimDefinition> definitions)
