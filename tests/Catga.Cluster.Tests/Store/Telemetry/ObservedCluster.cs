@@ -102,7 +102,7 @@ public sealed class ObservedCluster : IAsyncLifetime
     {
         StoreClusterTests.Configure(builder);
         builder.Services.AddRequestHandler<Restock, Unit, RestockHandler>().AddJobs();
-        builder.Services.AddSingletonTasks<IdleTask>(keys: []);
+        builder.Services.AddSingletonTasks<IdleTask>(keys: []).AddKeyClaims<string>();
         builder.Services.AddOpenTelemetry()
             .WithTracing(tracing => tracing.AddCatgaInstrumentation())
             .WithMetrics(metrics => metrics.AddCatgaInstrumentation());
