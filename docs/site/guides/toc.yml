@@ -38,6 +38,8 @@
     href: ../docs/guides/cluster-tasks.md
   - name: Send a command to the node that owns its key
     href: ../docs/guides/cluster-owners.md
+  - name: Use SignalR on several nodes
+    href: ../docs/guides/signalr.md
   - name: Drain a node, and move or pause a key
     href: ../docs/guides/cluster-control.md
   - name: Leader election engines
