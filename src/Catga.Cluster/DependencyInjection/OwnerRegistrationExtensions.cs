@@ -65,9 +65,13 @@ public static class OwnerRegistrationExtensions
         services.AddKeyOptions();
         services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ClaimHost>(
             provider, KeyedTaskRegistrationExtensions.CreateParts(provider, "AddKeyClaims()")));
-        services.AddSingleton<ClaimMonitor>();
-        services.AddHostedService<ClaimDrain>();
-        services.AddHostedService<ActiveClaimsGauge>();
+
+        // With factories, the host is the first to fail without a cluster, and its error names the missing call.
+        services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ClaimMonitor>(provider));
+        services.AddHostedService(static provider =>
+            ActivatorUtilities.CreateInstance<ClaimDrain>(provider, provider.GetRequiredService<ClaimHost>()));
+        services.AddHostedService(static provider =>
+            ActivatorUtilities.CreateInstance<ActiveClaimsGauge>(provider, provider.GetRequiredService<ClaimHost>()));
         services.AddRequestHandler<YieldKey, bool, ClaimHost>();
         services.AddSingleton<IShutdownHandOverParticipant>(
             static provider => provider.GetRequiredService<ClaimHost>());

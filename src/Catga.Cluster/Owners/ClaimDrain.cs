@@ -2,7 +2,7 @@ using Catga.Cluster.Leadership;
 
 namespace Catga.Cluster.Owners;
 
-/// <summary>Ends the claims of a drained node at the configured rate, the oldest first.</summary>
+/// <summary>Ends the claims of a drained node at the configured rate.</summary>
 internal sealed class ClaimDrain(
     ClaimHost host,
     ClaimMonitor monitor,
@@ -15,12 +15,15 @@ internal sealed class ClaimDrain(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using PeriodicTimer seconds = new(TimeSpan.FromSeconds(1), clock);
+
+        // A host that is disposed without being stopped would log a cancellation as a failure.
+        using CancellationTokenRegistration stopping = stoppingToken.Register(seconds.Dispose);
         bool hasWarned = false;
-        while (await seconds.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+        while (await seconds.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
         {
             if (host.IsDraining)
             {
-                EndOldestClaims();
+                EndSomeClaims();
             }
             else if (drained is not { IncludesSelf: true })
             {
@@ -34,12 +37,9 @@ internal sealed class ClaimDrain(
         }
     }
 
-    private void EndOldestClaims()
+    private void EndSomeClaims()
     {
-        foreach (KeyClaimRunner run in host.ListClaims()
-            .Where(run => !run.IsEnding).OrderByDescending(run => run.Age).Take(options.Value.ClaimDrainRate))
-        {
+        foreach (KeyClaimRunner run in host.ListClaims().Where(run => !run.IsEnding).Take(options.Value.ClaimDrainRate))
             _ = run.EndAsync(KeyClaimEndReason.NodeDrained, cluster.Value.HandOverTimeout);
-        }
     }
 }

@@ -1,4 +1,6 @@
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Locks;
 using Catga.Cluster.Owners;
 using Catga.Cluster.Telemetry;
 using Catga.Cluster.Tests.Telemetry;
@@ -7,6 +9,7 @@ using Catga.TestKit.Logs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Cluster.Tests.Owners;
 
@@ -45,6 +48,22 @@ public sealed class ClaimEndTests : IDisposable
         Assert.Equal(expected, await seen.Task.WaitAsync(Canceled));
         await claim.DisposeAsync();
         Assert.Equal(expected, claim.EndReason);
+    }
+
+    [Fact]
+    public async Task A_request_for_the_key_that_arrives_after_a_process_pause_does_not_count_as_a_replacement()
+    {
+        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1);
+        IServiceProvider services = cluster.Leader.Services;
+        LocksWithLateTimers locks = new();
+        using ClaimHost host = ActivatorUtilities.CreateInstance<ClaimHost>(
+            services, ActivatorUtilities.CreateInstance<KeyedTaskServices>(services, locks));
+        KeyClaim claim = await host.ClaimAsync("Charger", "a", new Charger("a"), Canceled);
+
+        locks.Clock.Advance(TimeSpan.FromMinutes(1));
+        await host.HandleAsync(new YieldKey(ClaimsOfNode.LockOf("Charger", "a"), Guid.NewGuid(), TimeSpan.Zero), Canceled);
+
+        Assert.Equal(KeyClaimEndReason.Expired, claim.EndReason);
     }
 
     [Theory]
@@ -99,7 +118,7 @@ public sealed class ClaimEndTests : IDisposable
     [Fact]
     public void Replacements_are_forgotten_after_a_minute_or_when_too_many_keys_have_them()
     {
-        Microsoft.Extensions.Time.Testing.FakeTimeProvider clock = new();
+        FakeTimeProvider clock = new();
         ReplacementCounter counter = new(capacity: 2, clock);
 
         Assert.Equal([1, 2, 1, 1, 2, 1], "aabcba".Select(key => counter.Add(("Charger", $"{key}"))));
@@ -125,24 +144,18 @@ public sealed class ClaimEndTests : IDisposable
     }
 
     [Fact]
-    public async Task A_drained_node_ends_its_oldest_claims_gradually_until_it_is_resumed()
+    public async Task A_drained_node_ends_its_claims_gradually_until_it_is_resumed()
     {
         await using TestCluster cluster = await StartAsync(options => options.ClaimDrainRate = 2);
         TestNode node = cluster.Nodes[1];
-        List<KeyClaim> claims = [];
-        for (int number = 0; number < 100; number++)
-        {
-            claims.Add(await node.ClaimAsync($"{number}", new("a")));
-            cluster.Clock.Advance(TimeSpan.FromMilliseconds(1));
-        }
-
+        KeyClaim[] claims = await Task.WhenAll(Enumerable.Range(0, 40).Select(number => node.ClaimAsync($"{number}", new("a"))));
         DateTimeOffset start = cluster.Clock.GetUtcNow();
 
         Assert.True((await Control(cluster).DrainNodeAsync(node.Name, Canceled)).IsSuccess);
-        await cluster.AdvanceUntilAsync(() => claims[3].Lost.IsCancellationRequested);
+        await cluster.AdvanceUntilAsync(() => claims.Count(claim => claim.Lost.IsCancellationRequested) >= 4);
         Assert.True((await Control(cluster).ResumeNodeAsync(node.Name, Canceled)).IsSuccess);
 
-        Assert.All(claims[..4], claim => Assert.Equal(KeyClaimEndReason.NodeDrained, claim.EndReason));
+        Assert.All(claims, claim => Assert.True(claim.EndReason is null or KeyClaimEndReason.NodeDrained));
         Assert.InRange(
             claims.Count(claim => claim.EndReason is not null), 4, 2 * ((cluster.Clock.GetUtcNow() - start).TotalSeconds + 2));
         Assert.Null((await node.ClaimAsync("new", new("new"))).EndReason);
@@ -191,4 +204,40 @@ public sealed class ClaimEndTests : IDisposable
     private string[] Warnings(string code) => [.. _log.Lines.Where(line => line.Contains(code, StringComparison.Ordinal))];
 
     private sealed class Counted;
+
+    /// <summary>Grants every lock. A lock expires with the clock, but its timer never fires.</summary>
+    private sealed class LocksWithLateTimers : IBatchedLockClient, ILockGrant
+    {
+        public FakeTimeProvider Clock { get; } = new();
+
+        public Task NextRelease => throw new NotSupportedException();
+
+        public bool IsBatched => true;
+
+        public Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken) =>
+            Task.FromResult<DistributedLock?[]>(
+            [
+                .. resources.Select(resource => new DistributedLock(
+                    resource, new(1), TimeSpan.FromSeconds(5), Clock.GetTimestamp(), this, Clock, new FakeTimeProvider())),
+            ]);
+
+        public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task<CatgaResult<KeyHoldersSnapshot>> ReadAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
+        public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public Task NotifyAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public ValueTask ReleaseAsync() => default;
+
+        public void Lose(CancellationTokenSource lost) => lost.Cancel();
+    }
 }
