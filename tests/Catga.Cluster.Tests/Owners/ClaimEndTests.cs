@@ -13,6 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Cluster.Tests.Owners;
 
+[Trait("Suite", "Full")]
 public sealed class ClaimEndTests : IDisposable
 {
     private readonly LogLines _log = new();
