@@ -14,6 +14,8 @@ internal sealed class MemberProcess : IAsyncDisposable
             new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >> \"$0\" 2>&1", log, .. command]))!;
     }
 
+    public int Id => _process.Id;
+
     public async ValueTask DisposeAsync()
     {
         _process.Kill();
