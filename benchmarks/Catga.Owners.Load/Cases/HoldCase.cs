@@ -35,10 +35,10 @@ internal static class HoldCase
 
         Console.WriteLine();
         Console.WriteLine($"| Claims, {cluster.Side} | Time of the step | Failed | Lost so far | Leader | All nodes "
-            + "| Per added claim |");
-        Console.WriteLine("|---:|---:|---:|---:|---:|---:|---:|");
+            + "| Per added claim | Fences |");
+        Console.WriteLine("|---:|---:|---:|---:|---:|---:|---:|---:|");
         (long leader, long all) = await ReadMemoryAsync(cluster);
-        Console.WriteLine($"| 0 | | | | {leader / Megabyte:0.0} MB | {all / Megabyte:0.0} MB | |");
+        Console.WriteLine($"| 0 | | | | {leader / Megabyte:0.0} MB | {all / Megabyte:0.0} MB | | |");
 
         // Each step is a multiple of the cluster's size, so that a key has the same node in its step as in all keys.
         int stepSize = (int)Math.Ceiling((double)keys.Length / steps / OwnerCluster.Size) * OwnerCluster.Size;
@@ -51,9 +51,10 @@ internal static class HoldCase
             claimed += step.Length;
             long before = all;
             (leader, all) = await ReadMemoryAsync(cluster);
+            int fences = await cluster.Nodes[0].GetAsync<int>(NodePaths.Fences);
             Console.WriteLine($"| {claimed:N0} | {elapsed.TotalSeconds:0.0} s | {failed:N0} "
                 + $"| {await cluster.CountLostAsync(keys):N0} | {leader / Megabyte:0.0} MB | {all / Megabyte:0.0} MB "
-                + $"| {(all - before) / step.Length:N0} bytes |");
+                + $"| {(all - before) / step.Length:N0} bytes | {fences:N0} |");
         }
     }
 

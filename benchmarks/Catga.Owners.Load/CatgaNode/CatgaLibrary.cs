@@ -8,7 +8,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Owners.Load.CatgaNode;
 
-/// <summary>A node with the recommended setup: on PostgreSQL if it has a connection string, otherwise on Raft.</summary>
+/// <summary>A node with the recommended setup. It uses Raft unless it has a connection string.</summary>
 internal sealed class CatgaLibrary(
     IClusterCoordinator coordinator, IKeyClaims<Device> claims, ISender sender, IServiceProvider services)
     : IOwnerLibrary
