@@ -27,4 +27,10 @@ public sealed class KeyedTaskOptions
     /// </summary>
     /// <value>1 ms to 1 day. Default: 1 s.</value>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether a command for a paused key fails immediately with <c>catga.no_owner</c>.</summary>
+    /// <value>
+    /// Default: false, so the command waits up to <c>Cluster:Forwarding:Timeout</c> for the key to be resumed.
+    /// </value>
+    public bool RejectsCommandsWhilePaused { get; set; }
 }

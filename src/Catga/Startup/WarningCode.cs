@@ -419,6 +419,12 @@ internal enum WarningCode
     /// <summary>A drained node keeps its claims.</summary>
     DrainedNodeKeepsClaims = 7932,
 
+    /// <summary>A command for a paused key waits for the key to be resumed.</summary>
+    CommandWaitsForPausedKey = 7940,
+
+    /// <summary>A DotNext node joins a cluster without knowing its members.</summary>
+    JoinsWithoutMembers = 7941,
+
     // RabbitMQ
 
     /// <summary>The broker refused a second connection.</summary>

@@ -30,6 +30,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.EnqueuedBeforeSave,
         WarningCode.TimerAlreadyRunning,
         WarningCode.FailureRepeated,
+        WarningCode.CommandWaitsForPausedKey,
         WarningCode.LeaderCommandChangesSenderContext,
         WarningCode.RolledBackAfterCancellation,
         WarningCode.DeadLettersFull,
