@@ -1,3 +1,4 @@
+using Catga.Startup;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
@@ -8,7 +9,8 @@ namespace Catga.Cluster.DotNext;
 
 /// <summary>Sets up a DotNext cluster with Catga's settings, for an application that has none.</summary>
 internal sealed class DotNextClusterSetup(
-    RaftClusterConfiguration settings, IClusterConfigurationStorage<UriEndPoint> members) : IStartupFilter
+    RaftClusterConfiguration settings, IClusterConfigurationStorage<UriEndPoint> members, RuntimeWarnings? runtimeWarnings)
+    : IStartupFilter
 {
     private const string Path = "/cluster-consensus/raft";
 
@@ -51,7 +53,16 @@ internal sealed class DotNextClusterSetup(
         // A joining node becomes a member when the leader adds it. It must know the others before that, because DotNext
         // votes only for known members. Otherwise, a leader that steps down just after the change is never re-elected.
         Uri self = AddressOf(settings.LocalNodeEndpoint);
-        IEnumerable<Uri> others = settings.Members.Select(AddressOf).Except([self]);
+        Uri[] others = [.. settings.Members.Select(AddressOf).Except([self])];
+        if (settings.JoinsExisting && others.Length == 0)
+        {
+            runtimeWarnings?.Warn(
+                WarningCode.JoinsWithoutMembers,
+                "Cluster:JoinsExisting is set, but Cluster:Members lists no other node. DotNext votes only for members "
+                + "that it knows, so if the leader steps down just after it has added this node, the cluster may never "
+                + "elect another one. List the current members in Cluster:Members.");
+        }
+
         foreach (Uri address in settings.JoinsExisting ? others : others.Append(self))
             known = known.Add(new UriEndPoint(address));
         await members.SaveConfigurationAsync(known, 0, cancellationToken).ConfigureAwait(false);

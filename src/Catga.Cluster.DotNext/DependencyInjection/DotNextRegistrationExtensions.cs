@@ -4,6 +4,7 @@ using Catga.Cluster.Listeners;
 using Catga.Cluster.Telemetry;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
+using Catga.Startup;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Microsoft.AspNetCore.Connections;
@@ -35,7 +36,9 @@ public static class DotNextRegistrationExtensions
         services.AddSingleton(static provider => DotNextClusterSetup.CreateLog(SettingsOf(provider)));
         services.AddSingleton(static provider => DotNextClusterSetup.CreateMemberStorage(SettingsOf(provider)));
         services.AddSingleton(static provider => new DotNextClusterSetup(
-            SettingsOf(provider), provider.GetRequiredService<IClusterConfigurationStorage<UriEndPoint>>()));
+            SettingsOf(provider),
+            provider.GetRequiredService<IClusterConfigurationStorage<UriEndPoint>>(),
+            provider.GetService<RuntimeWarnings>()));
         services.AddEndpointOfNodes<DotNextClusterSetup>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
