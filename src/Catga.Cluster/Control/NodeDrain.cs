@@ -79,15 +79,34 @@ internal sealed class NodeDrain(
             .Select(member => member.NodeId).OfType<string>())
         {
             // A node of an earlier release cannot be drained.
-            CatgaResult<Unit> answer =
-                (await messenger.SendToNodeAsync(node, new ConfirmService(), cancellationToken).ConfigureAwait(false))
-                .Result;
-            if (answer.Error?.Code is null or ClusterErrorCodes.UnknownMessage)
+            if (await ConfirmAsync(node, cancellationToken).ConfigureAwait(false)
+                is null or ClusterErrorCodes.UnknownMessage)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // The locks still list a node that is being drained. A node that gets no messages cannot be drained, so it stays.
+    private async Task<bool> IsAnyStayingAsync(IEnumerable<string> nodes, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ClusterMember> members = engine.Status.Members;
+        foreach (string node in nodes.OrderByDescending(
+            node => members.Any(member => member.NodeId == node && member.IsHealthy)))
+        {
+            if (await ConfirmAsync(node, cancellationToken).ConfigureAwait(false) != CatgaErrorCodes.Conflict)
                 return true;
         }
 
         return false;
     }
+
+    /// <summary>Asks a node whether it stays in service, and returns the error code; null if it does.</summary>
+    private async Task<string?> ConfirmAsync(string node, CancellationToken cancellationToken) =>
+        (await messenger.SendToNodeAsync(node, new ConfirmService(), cancellationToken).ConfigureAwait(false))
+        .Result.Error?.Code;
 
     private async Task<CatgaError?> FindConflictAsync(CancellationToken cancellationToken)
     {
@@ -98,19 +117,30 @@ internal sealed class NodeDrain(
             return CatgaError.Conflict($"{self} was not drained, because no other node can lead, or stays in service.");
         }
 
-        if (keys?.Tasks.Where(task => task.Runs.Count > 0).ToArray() is not { Length: > 0 } tasks)
+        if (keys?.Tasks.Where(task => task.Runs.Count > 0 || task.Keys?.Count > 0).ToArray() is not [_, ..] tasks)
             return null;
         if (!(await locks.ReadAsync(cancellationToken).ConfigureAwait(false))
             .TryGetValue(out KeyHoldersSnapshot? view, out CatgaError? error))
         {
-            return error;
+            return Array.Exists(tasks, task => task.Runs.Count > 0) ? error : null;
         }
 
-        // A new leader may not know the other nodes yet.
-        return Array.Find(tasks, task => view.Tasks.GetValueOrDefault(task.Definition.Name)?.Nodes.Any(
-            node => node != self) != true) is not { Definition.Name: var alone } ? null
-            : view.IsInGracePeriod ? CatgaError.Unavailable("The leader has just changed. Try again in a few seconds.")
-            : CatgaError.Conflict($"{self} was not drained, because no other node runs {alone}.");
+        foreach (KeyedTaskCoordinator task in tasks)
+        {
+            // Even if this node has no keys yet, another node may be handing its keys over to it.
+            string name = task.Definition.Name;
+            SortedSet<string> nodes = view.Tasks.GetValueOrDefault(name)?.Nodes ?? [];
+            if ((task.Runs.Count > 0 || nodes.Contains(self))
+                && !await IsAnyStayingAsync(nodes.Where(node => node != self), cancellationToken).ConfigureAwait(false))
+            {
+                // A new leader may not know the other nodes yet.
+                return view.IsInGracePeriod
+                    ? CatgaError.Unavailable("The leader has just changed. Try again in a few seconds.")
+                    : CatgaError.Conflict($"{self} was not drained, because no other node runs {name}.");
+            }
+        }
+
+        return null;
     }
 
     // Keys go first, because a new leader grants no locks during its grace period.

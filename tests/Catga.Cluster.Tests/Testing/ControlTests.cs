@@ -75,6 +75,45 @@ public sealed class ControlTests
     }
 
     [Fact]
+    public async Task Concurrent_drains_leave_a_node_for_a_task_that_the_leader_does_not_have()
+    {
+        SlowKeys keys = new();
+        await using TestCluster cluster = await StartOnFollowersAsync(
+            services => services.AddSingleton(keys).AddSingletonTasks<Reader, SlowKeys>());
+        (TestNode first, TestNode second) = (cluster.Followers[0], cluster.Followers[1]);
+
+        // While the nodes wait for their keys, the locks still list a drained one.
+        keys.IsSlow = true;
+        await cluster.AdvanceUntilAsync(() => keys.Waiting >= 2);
+        Task<CatgaResult<Unit>> draining = first.Control().DrainNodeAsync(first.Name, Cancelled).AsTask();
+        await Poll.UntilAsync("the first node is drained", async () =>
+            (await first.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(first.Name, Cancelled)).Value.IsDrained);
+        CatgaResult<Unit> refused = await second.Control().DrainNodeAsync(second.Name, Cancelled);
+        keys.Answer.SetResult();
+        await draining;
+
+        Assert.Equal(CatgaErrorCodes.Conflict, refused.Error?.Code);
+        Assert.Equal(2, (await _feeds.CountAsync(cluster)).Sum());
+    }
+
+    [Fact]
+    public async Task A_node_without_keys_is_not_drained_while_it_is_the_only_one_to_take_over_a_key()
+    {
+        await using TestCluster cluster = await StartOnFollowersAsync(static services => services.AddSingletonTasks<Reader>(["stubborn"]));
+        Run run = _feeds.Find("stubborn");
+        Task<CatgaResult<Unit>> first = cluster.Leader.Control().DrainNodeAsync(run.Node, Cancelled).AsTask();
+        await Poll.UntilAsync("the task is canceled", () => Task.FromResult(run.Cancelled.IsCancellationRequested));
+
+        CatgaResult<Unit> second =
+            await cluster.Leader.Control().DrainNodeAsync(cluster.Followers.Single(node => node.Name != run.Node).Name, Cancelled);
+        _feeds.GiveIn.SetResult();
+        await first;
+
+        Assert.Equal(CatgaErrorCodes.Conflict, second.Error?.Code);
+        Assert.Equal(1, (await _feeds.CountAsync(cluster)).Sum());
+    }
+
+    [Fact]
     public async Task A_follower_is_not_drained_if_all_other_nodes_are()
     {
         await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
@@ -165,6 +204,43 @@ public sealed class ControlTests
         Assert.All(unknown, result => Assert.Equal(CatgaErrorCodes.NotFound, result.Error?.Code));
         Assert.Equal(CatgaErrorCodes.Conflict, toDrained.Error?.Code);
         Assert.Equal(starts, _feeds.Starts.Count);
+    }
+
+    private async Task<TestCluster> StartOnFollowersAsync(Action<IServiceCollection> addTask)
+    {
+        int started = 0;
+        TestCluster cluster = await TestCluster.StartAsync(
+            services =>
+            {
+                services.AddCatga().AddSingleton(_feeds);
+                if (++started > 1)
+                    addTask(services);
+            },
+            cancellationToken: Cancelled);
+        await cluster.SpreadKeysAsync<Reader>();
+        return cluster;
+    }
+
+    private sealed class SlowKeys : IKeySource
+    {
+        private int _waiting;
+
+        public bool IsSlow { get; set; }
+
+        public int Waiting => Volatile.Read(ref _waiting);
+
+        public TaskCompletionSource Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async Task<IEnumerable<string>> ListKeysAsync(CancellationToken cancellationToken)
+        {
+            if (IsSlow)
+            {
+                Interlocked.Increment(ref _waiting);
+                await Answer.Task.WaitAsync(cancellationToken);
+            }
+
+            return ["a", "b"];
+        }
     }
 
     /// <summary>A store in which an earlier process paused the key. It responds only when the test allows it.</summary>
