@@ -3,7 +3,10 @@ namespace Catga.Cluster;
 /// <summary>
 /// A background task that runs once per key, distributed across the nodes. Register it with <c>AddSingletonTasks</c>.
 /// </summary>
-/// <remarks>Catga resolves the task from a new service scope each time it starts.</remarks>
+/// <remarks>
+/// Catga resolves the task from a new service scope each time it starts. To load state before commands arrive,
+/// implement <see cref="IStatefulKeyedTask"/>.
+/// </remarks>
 public interface IKeyedTask
 {
     /// <summary>Performs the work for one key until canceled.</summary>

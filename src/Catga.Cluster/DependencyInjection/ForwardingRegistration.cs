@@ -63,6 +63,7 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<NodeSender>();
         services.TryAddSingleton<IClusterForwarder, HttpClusterForwarder>();
         services.TryAddSingleton<HttpClusterForwarder>();
+        services.TryAddSingleton<StoredReplyFinder>();
         services.TryAddSingleton<IForwardingProtocol, CustomForwarderAdapter>();
         services.TryAddSingleton<IncomingCommandDispatcher>();
 

@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Telemetry;
 
@@ -7,21 +8,26 @@ namespace Catga.Cluster.KeyedTasks;
 /// <summary>Runs and restarts the task of one key on this node, until it is stopped or loses its lock.</summary>
 internal sealed class KeyedTaskRunner : IDisposable
 {
+    /// <summary>The <see cref="Obstacle"/> of a task that has not failed, so that nothing else logs it.</summary>
+    public const string StillLoading = "is still loading its state";
+
     private const int FailuresUntilMove = 3;
 
     private readonly KeyedTaskDefinition _task;
     private readonly KeyedTaskServices _parts;
-    private readonly KeyFence _fence;
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly KeyPauseGate _pause = new();
     private readonly Lock _lock = new();
+    private volatile KeyFence _fence;
     private long _downSince;
     private long _startedAt;
-    private int _failures;
+    private volatile int _failures;
     private long? _endedAt;
     private bool _isRemoved;
+    private bool _needsNewToken;
     private volatile bool _isFenced;
+    private volatile bool _isLoading;
     private volatile bool _isRunning;
     private volatile bool _keepsFailing;
     private volatile string? _failure;
@@ -58,7 +64,10 @@ internal sealed class KeyedTaskRunner : IDisposable
     /// <summary>Whether the task has failed so often, and for so long, that another node should try.</summary>
     public bool KeepsFailing => _keepsFailing && !IsSteady && !IsPaused;
 
-    /// <summary>Completes when the task has reached its first await, has failed, or has ended for good.</summary>
+    /// <summary>Whether the task is loading, or has failed since it last ran steadily.</summary>
+    public bool MayKeepFailing => (_isLoading || _failures > 0) && !IsSteady && !IsPaused;
+
+    /// <summary>Completes when <c>RunAsync</c> has reached its first await, or the task has failed or ended.</summary>
     public Task Started => _started.Task;
 
     /// <summary>How long ago the task was cancelled; null if it was not.</summary>
@@ -75,7 +84,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     public string? Obstacle =>
         !_isRunning && !IsPaused && Ending is null
         && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.DowntimeThreshold
-            ? _failure ?? "is waiting for the store to accept its fencing token"
+            ? _isLoading ? StillLoading : _failure ?? "is waiting for the store to accept its fencing token"
             : null;
 
     /// <summary>Cancels the task. The callbacks of its token run on the thread pool.</summary>
@@ -122,6 +131,7 @@ internal sealed class KeyedTaskRunner : IDisposable
 
     private async Task RunAsync()
     {
+        _parts.Owned?.AddRefusal(Held.Resource, FindRefusal);
         using (Held.Lost.UnsafeRegister(_ => End(), state: null))
         {
             await new RestartingTaskRunner(_parts.Options.RetryDelay, OnFailure, _parts.Clock)
@@ -130,6 +140,7 @@ internal sealed class KeyedTaskRunner : IDisposable
         }
 
         End();
+        _parts.Owned?.RemoveRefusal(Held.Resource);
         _started.TrySetResult();
         if (_isRemoved && Held.IsValid)
             await _parts.RemoveFenceAsync(_fence).ConfigureAwait(false);
@@ -137,6 +148,8 @@ internal sealed class KeyedTaskRunner : IDisposable
 
     private async Task AttemptAsync(CancellationToken cancellationToken)
     {
+        if (_needsNewToken && Held.IsValid)
+            await TakeNewTokenAsync(cancellationToken).ConfigureAwait(false);
         if (Held.IsValid && _parts.Fences is { } fences)
         {
             await _parts.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
@@ -145,23 +158,25 @@ internal sealed class KeyedTaskRunner : IDisposable
             _isFenced = true;
         }
 
-        // After a pause of the process, the timer of the lock may not have fired yet.
-        if (!Held.IsValid)
-            End();
-        if (Ending is not null || IsPaused || cancellationToken.IsCancellationRequested)
+        if (!TryMarkRunning(cancellationToken))
             return;
 
-        Volatile.Write(ref _startedAt, _parts.Clock.GetTimestamp());
-        _isRunning = true;
         try
         {
             AsyncServiceScope scope = _parts.Scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
                 IKeyedTask task = (IKeyedTask)scope.ServiceProvider.GetRequiredService(_task.Type);
+                if (task is IStatefulKeyedTask stateful)
+                {
+                    await LoadAsync(stateful, cancellationToken).ConfigureAwait(false);
+                    if (!TryMarkRunning(cancellationToken))
+                        return;
+                }
+
                 Task running = _parts.Owned is { } owned
                     ? RunAsOwnerAsync(task, owned, cancellationToken)
-                    : task.RunAsync(Key, Held.FencingToken, cancellationToken);
+                    : task.RunAsync(Key, new(_fence.Token), cancellationToken);
                 _started.TrySetResult();
                 await running.ConfigureAwait(false);
             }
@@ -177,6 +192,53 @@ internal sealed class KeyedTaskRunner : IDisposable
             throw new Failure("returned without being canceled");
     }
 
+    private bool TryMarkRunning(CancellationToken cancellationToken)
+    {
+        // After a pause of the process, the timer of the lock may not have fired yet.
+        if (!Held.IsValid)
+            End();
+        if (Ending is not null || IsPaused || cancellationToken.IsCancellationRequested)
+            return false;
+
+        Volatile.Write(ref _startedAt, _parts.Clock.GetTimestamp());
+        return _isRunning = true;
+    }
+
+    // Loading does not count as running. Otherwise, a load that fails slowly would never make the key move.
+    private async Task LoadAsync(IStatefulKeyedTask task, CancellationToken cancellationToken)
+    {
+        (_needsNewToken, _isLoading, _isRunning) = (true, true, false);
+        try
+        {
+            _parts.Owned?.MarkCallerAsLoading(Held.Resource, () => _isLoading);
+            await task.LoadAsync(Key, new(_fence.Token), cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _isLoading = false;
+        }
+    }
+
+    // With the same token, a late commit of the previous instance could change the state after the next has loaded it.
+    // Any new lock has a greater token than the key's lock, and a smaller one than the key's next holder gets.
+    private async Task TakeNewTokenAsync(CancellationToken cancellationToken)
+    {
+        if (await _parts.Locks.TryTakeAsync([$"catga.tokens/{Guid.NewGuid():N}"], cancellationToken)
+            .ConfigureAwait(false) is not [{ } other])
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new FenceFailure("The leader has not issued a new token for the restart.", cause: null);
+        }
+
+        await _parts.Locks.ReleaseAsync([other], cancellationToken).ConfigureAwait(false);
+        (_fence, _needsNewToken) = (_fence with { Token = other.FencingToken.Value }, false);
+    }
+
+    private ForwardedCommandResponse? FindRefusal() =>
+        IsPaused ? KeyedTaskRefusals.Paused(_fence, _parts)
+        : _isLoading ? KeyedTaskRefusals.Loading(_fence)
+        : null;
+
     // Running commands finish before the task is canceled, and end before its scope and its lock do.
     private async Task RunAsOwnerAsync(IKeyedTask task, OwnedKeys owned, CancellationToken cancellationToken)
     {
@@ -185,7 +247,7 @@ internal sealed class KeyedTaskRunner : IDisposable
         {
             using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_parts.TimeToFinish), state: null))
             {
-                Task running = task.RunAsync(Key, Held.FencingToken, owner.Lost);
+                Task running = task.RunAsync(Key, new(_fence.Token), owner.Lost);
                 if (!running.IsCompleted)
                     owned.Add(owner);
                 await running.ConfigureAwait(false);

@@ -3,6 +3,7 @@ using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Locks;
 using Catga.Raft.Hosting.Transport;
+using Catga.Startup;
 
 namespace Catga.Cluster.KeyedTasks;
 
@@ -18,7 +19,8 @@ internal sealed class KeyedTaskServices(
     TimeProvider clock,
     ILogger<IKeyedTask> logger,
     IKeyFences? fences = null,
-    OwnedKeys? owned = null)
+    OwnedKeys? owned = null,
+    RuntimeWarnings? runtimeWarnings = null)
 {
     // Limits concurrent fence writes: hundreds of keys can arrive at once, and the application also needs connections.
     private const int MaxConcurrentFenceChanges = 8;
@@ -37,6 +39,8 @@ internal sealed class KeyedTaskServices(
     public TimeProvider Clock => clock;
 
     public ILogger Logger => logger;
+
+    public RuntimeWarnings? RuntimeWarnings => runtimeWarnings;
 
     /// <summary>The fences; null if the application has no store.</summary>
     public IKeyFences? Fences => fences;

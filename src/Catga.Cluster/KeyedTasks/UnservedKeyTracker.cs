@@ -68,12 +68,25 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
         if (holders.Nodes.Contains(parts.Node) && !holders.FindWorkingNodes().Contains(parts.Node))
             sentences.Add($"{task} keeps failing on {parts.Node}, so other nodes run its keys. See that node's log.");
 
-        // These failures are already logged, so they are only listed here.
-        sentences.AddRange(runs.Values.Select(run => (run.Key, run.Obstacle)).Where(run => run.Obstacle is not null)
-            .GroupBy(run => run.Obstacle, run => run.Key, StringComparer.Ordinal)
-            .Select(keys => $"No node is running these keys of {task} because the task {keys.Key}: "
-                + $"{KeyListFormatter.Join([.. keys])}."));
+        AddObstacles(sentences, runs.Values);
         _sentences = [.. sentences];
+    }
+
+    private void AddObstacles(List<string> sentences, IEnumerable<KeyedTaskRunner> runs)
+    {
+        foreach (IGrouping<string?, string> keys in runs.Select(run => (run.Key, run.Obstacle))
+            .Where(run => run.Obstacle is not null)
+            .GroupBy(run => run.Obstacle, run => run.Key, StringComparer.Ordinal))
+        {
+            string sentence = $"No node is running these keys of {task} because the task {keys.Key}: "
+                + $"{KeyListFormatter.Join([.. keys])}.";
+
+            // Failures are already logged, so they are only listed here.
+            if (keys.Key == KeyedTaskRunner.StillLoading)
+                Add(sentences, LogLevel.Warning, "loading", sentence);
+            else
+                sentences.Add(sentence);
+        }
     }
 
     private void Add(List<string> sentences, LogLevel level, string kind, string sentence)

@@ -1,3 +1,4 @@
+using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.KeyedTasks;
 using Catga.Execution;
@@ -13,6 +14,7 @@ namespace Catga.Cluster.Owners;
 internal sealed class KeyOwnerRouter(
     ForwardToOwnerAttributeReader rules,
     OwnerDirectory directory,
+    OwnedKeys owned,
     HttpClusterForwarder forwarder,
     CommandScope commands,
     CommandCallerResolver caller,
@@ -44,6 +46,12 @@ internal sealed class KeyOwnerRouter(
         IOwnerRoute route = directory.RouteTo(rule, key!);
         if (running?.Owner?.Resource == route.Resource)
             return null;
+        if (owned.IsCallerLoading(route.Resource))
+        {
+            throw new InvalidOperationException(
+                $"{rule.Type.Name}.LoadAsync sends {messageType.Name} to its own key, which accepts no commands until "
+                + "that method completes. Send the command from RunAsync.");
+        }
 
         if (commands.Context is { Transaction: not null } or { SenderHasTransaction: true }
             && targets.Find(messageType) is { IsTransactional: true })

@@ -113,6 +113,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<TransactionServices>();
         services.AddSingleton(TransactionLimiter.LimitBackground);
         services.AddSingleton<IRecordsReplies>(static provider => provider.GetRequiredService<TransactionServices>());
+        services.AddSingleton<IReadsStoredReplies, StoredReplyReader<TDbContext>>();
         services.AddScoped(static provider => new TransactionRunner(
             provider.GetRequiredService<TDbContext>(), provider.GetRequiredService<TransactionServices>(), provider));
         services.AddScoped<ITransactionRunner>(static provider => provider.GetRequiredService<TransactionRunner>());

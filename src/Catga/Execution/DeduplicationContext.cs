@@ -27,5 +27,16 @@ internal sealed record DeduplicationContext(
 /// </summary>
 internal interface IRecordsReplies;
 
+/// <summary>A store in which every node can read the replies that transactions have recorded.</summary>
+internal interface IReadsStoredReplies
+{
+    /// <summary>Returns the reply to a command; null if there is none.</summary>
+    /// <param name="scope">The services of the command, which select its database.</param>
+    /// <param name="key">The <see cref="DeduplicationContext.Key"/> of the command.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    Task<CatgaResult<TResponse>?> FindAsync<TResponse>(
+        IServiceProvider scope, InboxKey key, CancellationToken cancellationToken);
+}
+
 /// <summary>A marker service that is registered if only the leader can commit a transaction.</summary>
 internal sealed class OnlyLeaderWrites;

@@ -20,14 +20,18 @@ internal sealed class Replicas : IAsyncDisposable
     private static readonly TimeSpan Turn = Lease / 8;
 
     private readonly LockstepClock? _clock;
+    private readonly Func<int, WebApplication> _build;
+    private readonly WebApplication[] _nodes;
 
     private Replicas(DatabaseKind kind, string connection, int count, Action<IServiceCollection>? more, LockstepClock? clock)
     {
         _clock = clock;
-        Nodes = [.. FreePorts.Choose(count).Select(port => Build(port, kind, connection, more))];
+        int[] ports = [.. FreePorts.Choose(count)];
+        _build = index => Build(ports[index], kind, connection, more);
+        _nodes = [.. Enumerable.Range(0, count).Select(_build)];
     }
 
-    public IReadOnlyList<WebApplication> Nodes { get; }
+    public IReadOnlyList<WebApplication> Nodes => _nodes;
 
     /// <summary>The log lines of the replicas, using the log levels of the template.</summary>
     public ConcurrentQueue<string> Log { get; } = [];
@@ -41,6 +45,15 @@ internal sealed class Replicas : IAsyncDisposable
         Replicas replicas = new(kind, connection, count, more, usesRealTime ? null : new LockstepClock(count));
         await Task.WhenAll(replicas.Nodes.Select(node => node.StartAsync()));
         return replicas;
+    }
+
+    /// <summary>Stops a node, and starts a new application at the same address, as a deployment does.</summary>
+    public async Task RestartAsync(int node)
+    {
+        await _nodes[node].StopAsync();
+        await _nodes[node].DisposeAsync();
+        _nodes[node] = _build(node);
+        await _nodes[node].StartAsync();
     }
 
     /// <summary>Sends a request on one of the nodes.</summary>

@@ -1,3 +1,4 @@
+using Catga.Cluster.DependencyInjection;
 using Catga.Jobs;
 using Catga.Testing;
 using Catga.TestKit.Waiting;
@@ -65,6 +66,35 @@ public sealed class ResendTests
         await cluster.Nodes[1].ClaimAsync("a", new("new"));
 
         Assert.Equal("new", (await cluster.Leader.SendAsync(_command, Canceled)).Value);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_exception_after_the_end_of_the_claim_is_an_unknown_outcome_unless_it_is_forwarded(bool isForwarded)
+    {
+        await using TestCluster cluster = await Chargers.StartAsync(nodes: 2, services =>
+        {
+            if (isForwarded)
+                services.AddForwardedException<IOException, string>(static failure => failure.Message, static text => new(text));
+        });
+        Charger leaving = new("leaving", async (_, token) =>
+        {
+            await new TaskCompletionSource().Task.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new IOException("The socket is closed.");
+        });
+        KeyClaim claim = await cluster.Leader.ClaimAsync("a", leaving);
+        Task<CatgaResult<string>> interrupted = cluster.Followers[0].SendAsync(_command, Canceled);
+        await leaving.Reached.Task.WaitAsync(Canceled);
+
+        await claim.DisposeAsync();
+
+        if (isForwarded)
+            await Assert.ThrowsAsync<IOException>(() => interrupted);
+        else
+            Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await interrupted).Error?.Code);
+        await cluster.Leader.ClaimAsync("a", new("returned"));
+        Assert.Equal("returned", (await cluster.Followers[0].SendAsync(_command, Canceled)).Value);
     }
 
     [Fact]

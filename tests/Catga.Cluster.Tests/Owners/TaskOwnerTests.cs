@@ -1,5 +1,8 @@
 using Catga.Cluster.Tests.Testing;
 using Catga.Testing;
+using Catga.TestKit.Logs;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Tests.Owners;
 
@@ -38,6 +41,31 @@ public sealed class TaskOwnerTests
 
         Assert.Equal(ClusterErrorCodes.NoOwner, (await refused).Error?.Code);
         Assert.Equal($"north on {owner.Name}", (await waiting).Value);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_error_for_a_paused_key_mentions_the_pause_and_a_wait_causes_a_warning(bool rejects)
+    {
+        using LogLines log = new();
+        await using TestCluster cluster = await Chargers.StartAsync(nodes: 2, services => services
+            .Configure<KeyedTaskOptions>(options => options.RejectsCommandsWhilePaused = rejects)
+            .AddLogging(logging => logging.AddProvider(log)));
+        TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
+        Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
+
+        // A request to another node could time out while the clock jumps.
+        TestNode sender = rejects ? cluster.Nodes.First(node => node != owner) : owner;
+        long start = cluster.Clock.GetTimestamp();
+        Task<CatgaResult<string>> refused = sender.SendAsync(new ReadMeter("north"), Canceled);
+        await cluster.AdvanceUntilAsync(() => refused.IsCompleted, TimeSpan.FromSeconds(rejects ? 0 : 1));
+
+        Assert.Equal(rejects, cluster.Clock.GetElapsedTime(start) < TimeSpan.FromSeconds(10));
+        Assert.Equal(ClusterErrors.NoOwner("An operator has paused the key 'north' of Meter."), (await refused).Error);
+        Assert.Equal(!rejects, log.Lines.Any(line => line.Contains("CATGA7940", StringComparison.Ordinal)));
+        Assert.True((await owner.Control().ResumeKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
+        await AssertOwnerAsync(cluster, owner);
     }
 
     [Fact]

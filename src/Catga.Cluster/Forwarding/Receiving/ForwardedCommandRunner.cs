@@ -71,6 +71,16 @@ internal sealed class ForwardedCommandRunner(
             ? command with { RecordedSince = status.CommitIndex }
             : command;
 
+    /// <summary>Creates the HTTP context in which the services of a command find the sender's user.</summary>
+    public static HttpContext CreateHttpContext(
+        ForwardedCommand command, IServiceProvider services, CancellationToken cancellationToken) =>
+        new DefaultHttpContext
+        {
+            RequestServices = services,
+            RequestAborted = cancellationToken,
+            User = command.User?.ToPrincipal() ?? new(),
+        };
+
     private bool RecordsAnswers(CommandTarget? target) => target?.IsTransactional == true && transactions is not null;
 
     private async ValueTask<ForwardedCommandResponse> RunWithinLimitsAsync(
@@ -117,6 +127,8 @@ internal sealed class ForwardedCommandRunner(
 
         ClusterStatus status = coordinator.Status;
         KeyOwnershipSession? owner = command.Owner is { } resource ? owned.Find(resource) : null;
+        if (owner is null && command.Owner is { } held && owned.FindRefusal(held) is { } refusal)
+            return refusal;
         if (command.Owner is null ? status.LeadershipTerm is null && !command.IsForThisNode : owner is null)
             return ForwardedResponseFactory.Redirect(command, status);
 
@@ -223,7 +235,7 @@ internal sealed class ForwardedCommandRunner(
             return;
         }
 
-        ForwardedCommandResponse answer = _writer.Describe(command, outcome) with { Node = coordinator.NodeId };
+        ForwardedCommandResponse answer = _writer.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
 
         // A queue repeats a failed message with the same ID, and so does a bus if the handler has a transaction.
         bool isRepeated = command.IsDelivery || (command.Delivery is not null && received.History is not null);
@@ -249,12 +261,7 @@ internal sealed class ForwardedCommandRunner(
         IServiceProvider services,
         CancellationToken cancellationToken)
     {
-        http.HttpContext = new DefaultHttpContext
-        {
-            RequestServices = services,
-            RequestAborted = cancellationToken,
-            User = command.User?.ToPrincipal() ?? new(),
-        };
+        http.HttpContext = CreateHttpContext(command, services, cancellationToken);
         try
         {
             CatgaResult<object?> result =

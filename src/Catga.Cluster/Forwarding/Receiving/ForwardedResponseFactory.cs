@@ -30,9 +30,11 @@ internal sealed class ForwardedResponseFactory(
         };
     }
 
-    public ForwardedCommandResponse Describe(ForwardedCommand command, CommandOutcome<byte[]> outcome) => outcome switch
+    public ForwardedCommandResponse Describe(
+        ForwardedCommand command, CommandOutcome<byte[]> outcome, KeyOwnershipSession? owner) => outcome switch
     {
-        { Exception: { } failure } => Failed(command, failure, outcome.Result.Error!),
+        { Exception: { } failure } =>
+            Failed(command, failure, outcome.Result.Error!, hasLostKey: owner?.IsOver == true && !outcome.IsCertain),
         { End: CommandOutcomeKind.TimedOut } =>
             ForwardedCommandResponse.Unknown(command, $"The handler exceeded {command.Limit}."),
         { End: CommandOutcomeKind.Unknown } =>
@@ -41,11 +43,15 @@ internal sealed class ForwardedResponseFactory(
         _ => new() { Outcome = ForwardedOutcome.Succeeded, Value = outcome.Result.Value },
     };
 
-    private ForwardedCommandResponse Failed(ForwardedCommand command, Exception failure, CatgaError error)
+    private ForwardedCommandResponse Failed(ForwardedCommand command, Exception failure, CatgaError error, bool hasLostKey)
     {
         bool isRegistered = exceptions.TryWrite(failure, out string? name, out ReadOnlyMemory<byte> data);
         if (!isRegistered)
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
+
+        // A closed socket or an ended database session interrupts a handler with an exception of its own type.
+        if (hasLostKey && !isRegistered && error.Code == CatgaErrorCodes.HandlerFailed)
+            return ForwardedCommandResponse.Unknown(command, "The owner lost its key while the handler ran.");
 
         // Without an origin, the response may reach a client, which must not see the details of the exception.
         return new ForwardedCommandResponse

@@ -6,6 +6,8 @@ namespace Catga.Cluster.Forwarding.Receiving;
 internal sealed class OwnedKeys
 {
     private readonly ConcurrentDictionary<string, KeyOwnershipSession> _byResource = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Func<ForwardedCommandResponse?>> _refusals = new(StringComparer.Ordinal);
+    private readonly AsyncLocal<(string Resource, Func<bool> IsLoading)?> _loader = new();
 
     /// <summary>Whether any handler of this node has <c>[ForwardToOwner]</c>.</summary>
     public required bool HaveHandlers { get; init; }
@@ -16,4 +18,18 @@ internal sealed class OwnedKeys
     public void Add(KeyOwnershipSession owner) => _byResource[owner.Resource] = owner;
 
     public void Remove(KeyOwnershipSession owner) => _byResource.TryRemove(KeyValuePair.Create(owner.Resource, owner));
+
+    /// <summary>Says why this node rejects the commands for a key that it holds; null if no reason is known.</summary>
+    public ForwardedCommandResponse? FindRefusal(string resource) => _refusals.GetValueOrDefault(resource)?.Invoke();
+
+    public void AddRefusal(string resource, Func<ForwardedCommandResponse?> find) => _refusals[resource] = find;
+
+    public void RemoveRefusal(string resource) => _refusals.TryRemove(resource, out _);
+
+    /// <summary>Marks the calling method, and everything that it starts, as the code that loads a key.</summary>
+    public void MarkCallerAsLoading(string resource, Func<bool> isLoading) => _loader.Value = (resource, isLoading);
+
+    /// <summary>Whether the caller is loading the key, so that it would wait for its own command forever.</summary>
+    public bool IsCallerLoading(string resource) =>
+        _loader.Value is { } loader && loader.Resource == resource && loader.IsLoading();
 }

@@ -10,6 +10,7 @@ internal sealed class HttpClusterForwarder(
     IClusterCoordinator coordinator,
     CommandSender sender,
     CommandSerializer serializer,
+    StoredReplyFinder replies,
     CommandCallerResolver caller,
     IOptions<RaftClusterConfiguration> cluster,
     SerializationLossCheck values,
@@ -63,7 +64,10 @@ internal sealed class HttpClusterForwarder(
         try
         {
             answer = await sender.SendAsync(command, destination, cancellationToken).ConfigureAwait(false);
-            return serializer.Read<TResponse>(command, answer);
+            return MayBeDuplicateWithoutOwner(request, command, answer)
+                && await replies.FindAsync<TResponse>(command, cancellationToken).ConfigureAwait(false) is { } reply
+                    ? reply
+                    : serializer.Read<TResponse>(command, answer);
         }
         finally
         {
@@ -80,4 +84,9 @@ internal sealed class HttpClusterForwarder(
             }
         }
     }
+
+    // Only a sender that chooses the ID, or a job or a bus that repeats its command, can send a duplicate.
+    private static bool MayBeDuplicateWithoutOwner(object request, ForwardedCommand command, ForwardedCommandResponse answer) =>
+        answer is { Outcome: ForwardedOutcome.NotExecuted, Error.Code: ClusterErrorCodes.NoOwner }
+        && ((request is IIdentified && !command.HasNoMessageId) || command.IsDelivery || command.Origin is not null);
 }

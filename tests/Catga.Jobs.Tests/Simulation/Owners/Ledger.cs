@@ -15,12 +15,15 @@ internal sealed class Ledger(World world, Tally<OwnerCoverageCounter> tally)
     private readonly List<Owner> _owners = [];
     private readonly Dictionary<string, Owner> _newest = [];
     private readonly Dictionary<Order, List<long>> _effects = [];
+    private readonly Dictionary<string, int> _writes = [];
 
     internal IEnumerable<Send> Unanswered => _sends.Where(send => send is { IsQueued: false, IsAnswered: false, Node.IsDead: false });
 
     internal Order[] Unconfirmed => [.. _sends.Where(send => send.IsUnknown).Select(send => send.Order).Distinct()];
 
     internal Owner? NewestOf(string key) => _newest.GetValueOrDefault(key);
+
+    internal int CountWrites(string key) => _writes.GetValueOrDefault(key);
 
     internal Send FindSend(CommandScope commands) => FindSend(commands.Headers);
 
@@ -40,7 +43,8 @@ internal sealed class Ledger(World world, Tally<OwnerCoverageCounter> tally)
         world.Note($"{owner} begins");
         Owner? former = NewestOf(owner.Key);
         world.Require(
-            former is null || owner.Token > former.Token || (owner is Feed && (owner.Token, owner.Node) == (former.Token, former.Node)),
+            former is null || owner.Token > former.Token
+                || (owner is Feed and not StatefulFeed && (owner.Token, owner.Node) == (former.Token, former.Node)),
             $"The token of {owner.Key} has not risen.");
         _owners.RemoveAll(each => each.Lost.IsCancellationRequested || each.Node.IsDead);
         if (_owners.Find(each => each.Key == owner.Key && each.Node.IsAwake) is { } rival)
@@ -57,6 +61,8 @@ internal sealed class Ledger(World world, Tally<OwnerCoverageCounter> tally)
     {
         if (command.Owner is not { State: Owner owner, IsOver: false } || owner.Node != node || IsFormer(owner))
             world.Require(false, $"A handler starts on {node} without a valid lock.");
+        if (command.Owner?.State is StatefulFeed { Writes: null })
+            world.Require(false, $"A handler starts on {node} before its task has loaded its state.");
     }
 
     /// <summary>Records that a transaction has committed, or that a handler without a transaction is running.</summary>
@@ -71,6 +77,13 @@ internal sealed class Ledger(World world, Tally<OwnerCoverageCounter> tally)
         world.Require(send.Order.IsWrite ? isFirst : send.IsQueued || send.Effect is null, $"{send} takes effect twice.");
         world.Require(!IsFormer(owner), $"{send} takes effect with the former owner {owner}.");
         world.Require(send.From is null || !IsFormer(send.From), $"{send} is committed for the former owner {send.From}.");
+        if (send.Order.IsWrite && owner is StatefulFeed feed)
+        {
+            // The task stores its own count, which erases every write that it does not know of.
+            world.Require(feed.Writes == CountWrites(feed.Key), $"{send} overwrites a write that {owner} has not loaded.");
+            _writes[feed.Key] = (++feed.Writes).GetValueOrDefault();
+        }
+
         send.Effect = owner.Token;
         _effects[send.Order].Add(owner.Token);
         if (!isFirst && !send.IsQueued)

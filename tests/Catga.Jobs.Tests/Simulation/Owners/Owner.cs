@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Jobs.Tests.Simulation.Worlds;
 
 namespace Catga.Jobs.Tests.Simulation.Owners;
 
@@ -23,7 +24,7 @@ internal abstract class Owner(OwnerNode node)
 }
 
 /// <summary>A keyed task that sometimes fails, and sends commands to devices under its own fence.</summary>
-internal sealed class Feed(OwnerScenario scenario, OwnerNode node) : Owner(node), IKeyedTask
+internal class Feed(OwnerScenario scenario, OwnerNode node) : Owner(node), IKeyedTask
 {
     internal static readonly string[] Keys = ["feed1", "feed2", "feed3", "feed4"];
 
@@ -39,6 +40,30 @@ internal sealed class Feed(OwnerScenario scenario, OwnerNode node) : Owner(node)
         }
 
         throw new IOException("The feed is down.");
+    }
+}
+
+/// <summary>A feed that first loads the number of writes to its key. The load can be slow, fail, or ignore its token.</summary>
+internal sealed class StatefulFeed(OwnerScenario scenario, OwnerNode node) : Feed(scenario, node), IStatefulKeyedTask
+{
+    private readonly OwnerScenario _scenario = scenario;
+
+    /// <summary>The number of writes that this instance knows of; null until it has loaded that number.</summary>
+    internal int? Writes { get; set; }
+
+    public async Task LoadAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
+    {
+        World world = _scenario.World;
+        world.Note($"{key} is loading on {Node} with the token {fencingToken}");
+        int stored = _scenario.Ledger.CountWrites(key);
+        await Node.Clock.PassAsync(
+            world.UpTo(_scenario.HasFaults ? world.Choose(0.01, 0.5, 3) : 0.01),
+            world.Chance(0.5) ? cancellationToken : CancellationToken.None);
+        if (world.Chance(world.Failures))
+            throw new IOException("The state cannot be read.");
+
+        Writes = stored;
+        _scenario.Tally.Add(OwnerCoverageCounter.Loads);
     }
 }
 

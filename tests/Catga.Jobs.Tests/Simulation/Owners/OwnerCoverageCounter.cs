@@ -30,6 +30,9 @@ internal enum OwnerCoverageCounter
     /// <summary>Keyed tasks that have moved to another node.</summary>
     Moves,
 
+    /// <summary>Keyed tasks that have loaded their state.</summary>
+    Loads,
+
     /// <summary>Claims that were granted while an earlier connection of the device was open.</summary>
     Takeovers,
 

@@ -40,6 +40,7 @@ internal sealed class OwnerNode : ClusterNode
             .AddSingleton(scenario.Ledger)
             .AddSingleton(this)
             .AddSingleton<TimeProvider>(Clock)
+            .AddScoped(_ => scenario.LoadsState ? new StatefulFeed(scenario, this) : new Feed(scenario, this))
             .AddSingleton<IKeyFences>(new StoredFences(scenario, this))
             .BuildServiceProvider();
     }
@@ -98,6 +99,7 @@ internal sealed class OwnerNode : ClusterNode
             .AddSingleton<ICommandTransport, OwnerNetwork>()
             .AddSingleton<ITransactionRunner, OwnerStore>()
             .AddSingleton<IRecordsReplies, OwnerStore>()
+            .AddSingleton<IReadsStoredReplies, OwnerStore>()
             .AddSingleton<IJobStore, OwnerJobs>()
             .AddCatgaCluster()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))

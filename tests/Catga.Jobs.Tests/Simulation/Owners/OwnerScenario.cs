@@ -40,6 +40,9 @@ internal sealed class OwnerScenario : ClusterScenario<OwnerNode>
     /// <summary>The newest process of each name, even if it is dead.</summary>
     internal IEnumerable<OwnerNode> Members => Nodes.AsEnumerable().Reverse().DistinctBy(node => node.Name);
 
+    /// <summary>Whether the keyed task has a step that loads its state.</summary>
+    internal bool LoadsState => World.Seed % 2 == 1;
+
     internal bool HasFaults { get; private set; } = true;
 
     /// <summary>How often other nodes have asked the leader for the owner of a key.</summary>

@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Execution;
+using Catga.Inbox;
 using Catga.Jobs.Tests.Simulation.Worlds;
 
 namespace Catga.Jobs.Tests.Simulation.Owners;
@@ -7,7 +8,8 @@ namespace Catga.Jobs.Tests.Simulation.Owners;
 /// <summary>
 /// Runs transactions as the EF Core store does. It records a reply and checks fences only if the product asks for that.
 /// </summary>
-internal sealed class OwnerStore(OwnerScenario scenario, OwnerNode node, CommandScope commands) : ITransactionRunner, IRecordsReplies
+internal sealed class OwnerStore(OwnerScenario scenario, OwnerNode node, CommandScope commands)
+    : ITransactionRunner, IRecordsReplies, IReadsStoredReplies
 {
     private World World => scenario.World;
 
@@ -46,6 +48,12 @@ internal sealed class OwnerStore(OwnerScenario scenario, OwnerNode node, Command
         if (result.IsSuccess)
             command.Reach(CommandProgress.Answered);
         return result;
+    }
+
+    public async Task<CatgaResult<TResponse>?> FindAsync<TResponse>(IServiceProvider scope, InboxKey key, CancellationToken cancellationToken)
+    {
+        await node.ReachAsync(cancellationToken);
+        return (CatgaResult<TResponse>?)scenario.Replies.GetValueOrDefault(key);
     }
 
     // The database makes the second transaction wait for the first. Dropping its changes here has the same effect.
