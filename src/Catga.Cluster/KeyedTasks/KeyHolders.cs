@@ -13,6 +13,9 @@ namespace Catga.Cluster.KeyedTasks;
 /// </remarks>
 internal sealed class KeyHolders
 {
+    /// <summary>The key of a placement hint that describes its node instead of one key.</summary>
+    public const string NoKey = "";
+
     private const string NodeKind = "node";
     private const string KeyKind = "key";
 
@@ -125,6 +128,9 @@ internal enum PlacementHint
 
     /// <summary>This node holds the key, but does not run its task.</summary>
     Paused,
+
+    /// <summary>Keys keep failing on this node, and more may follow. Other nodes give up no keys for it.</summary>
+    MoreMayFail,
 }
 
 /// <summary>The holders of all keyed tasks at one moment.</summary>

@@ -257,10 +257,12 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
         KeyedTaskRunner[] running =
             [.. _current.Where(run => run.Ending is null && !holders.Has(PlacementHint.Failed, run.Key, self))];
+        string[] receivers =
+            [.. plan.Receivers.Where(node => !holders.Has(PlacementHint.MoreMayFail, KeyHolders.NoKey, node))];
         return
         [
             .. running.Where(run => !_givenUp.Contains(run.Key) && holders.FindMoveTarget(run.Key) is null
-                    && Array.Exists(plan.Receivers, node => !holders.Has(PlacementHint.Failed, run.Key, node)))
+                    && Array.Exists(receivers, node => !holders.Has(PlacementHint.Failed, run.Key, node)))
                 .OrderBy(run => KeyAssignmentPlan.Hash(run.Key))
                 .Take(running.Length - most),
         ];

@@ -73,15 +73,19 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
     }
 
     /// <summary>Releases the locks of outdated placement hints, and takes those of new ones.</summary>
-    public async Task PublishAsync(IEnumerable<KeyedTaskRunner> runs, bool mayTake, CancellationToken cancellationToken)
+    public async Task PublishAsync(KeyedTaskRunner[] runs, bool mayTake, CancellationToken cancellationToken)
     {
         HashSet<string> wanted =
         [
-            .. _failedAt.Keys.Select(key => KeyHolders.LockOfHint(task, PlacementHint.Failed, self, key)),
+            .. _failedAt.Keys.Select(LockOfFailure),
             .. _requested.Keys.Select(key => KeyHolders.LockOfHint(task, PlacementHint.Claimed, self, key)),
             .. runs.Where(run => run.IsPaused)
                 .Select(run => KeyHolders.LockOfHint(task, PlacementHint.Paused, self, run.Key)),
         ];
+
+        // A run counts until its own hint is held, so that other nodes always see one of the two hints.
+        if (!_failedAt.IsEmpty && runs.Any(run => run.MayKeepFailing && !_locks.ContainsKey(LockOfFailure(run.Key))))
+            wanted.Add(KeyHolders.LockOfHint(task, PlacementHint.MoreMayFail, self, KeyHolders.NoKey));
         DistributedLock[] former = [.. _locks.Values.Where(held => !held.IsValid || !wanted.Contains(held.Resource))];
         foreach (DistributedLock held in former)
             _locks.Remove(held.Resource);
@@ -98,4 +102,6 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
 
         ArePublished = former.Length == 0 && missing.Length == 0;
     }
+
+    private string LockOfFailure(string key) => KeyHolders.LockOfHint(task, PlacementHint.Failed, self, key);
 }

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Telemetry;
 using Catga.Testing;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -43,7 +44,7 @@ public sealed class PlacementTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 12);
         Run[] healthy = [.. _feeds.Running.Where(run => run.Node != "node3")];
 
-        await cluster.AdvanceUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
+        await PassUntilAsync(cluster, () => _feeds.Running.Count(run => run.Node != "node3") == 12);
         int starts = _feeds.Starts.Count;
         await cluster.PassAsync(steps: 6, secondsEach: 20);
 
@@ -52,6 +53,20 @@ public sealed class PlacementTests
         Assert.Equal(starts, _feeds.Starts.Count);
         Assert.DoesNotContain(healthy, run => run.Cancelled.IsCancellationRequested);
         Assert.StartsWith("Reader keeps failing on node3", health.Entries["catga-tasks"].Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_key_is_interrupted_for_a_failing_node_on_which_one_key_fails_later_than_the_others()
+    {
+        _feeds.Fails = static (node, _) => node == "node3";
+        await using TestCluster cluster = await _feeds.StartAsync(
+            keys: 12, hasStore: false, services => services.AddSingleton<IKeyFences, FencesThatDelayOneRestart>());
+        Run[] healthy = [.. _feeds.Running];
+
+        await PassUntilAsync(cluster, () => _feeds.Running.Length >= 11);
+        await cluster.PassAsync(steps: 1, secondsEach: 20);
+
+        Assert.DoesNotContain(healthy, run => run.Cancelled.IsCancellationRequested);
     }
 
     [Fact]
@@ -90,6 +105,14 @@ public sealed class PlacementTests
         Run[] Tries() => [.. _feeds.Starts.Where(run => run.Key == "bad")];
     }
 
+    // All nodes act after each step. Otherwise, a slow thread would look like a node that ignores its free keys for
+    // seconds, so another node would take too many and then rebalance.
+    private static Task PassUntilAsync(TestCluster cluster, Func<bool> condition) => Poll.UntilAsync("the keys have moved", async () =>
+    {
+        await cluster.PassAsync(steps: 1, secondsEach: 2);
+        return condition();
+    });
+
     private static MeterListener Listen(string task, ConcurrentDictionary<string, long> values)
     {
         MeterListener listener = new()
@@ -107,5 +130,19 @@ public sealed class PlacementTests
         });
         listener.Start();
         return listener;
+    }
+
+    /// <summary>Never responds to the first key of a node that restarts, as if its attempts took much longer.</summary>
+    private sealed class FencesThatDelayOneRestart : IKeyFences
+    {
+        private readonly ConcurrentDictionary<KeyFence, bool> _raised = new();
+        private int _restarts;
+
+        public Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) =>
+            !_raised.TryAdd(fence, value: true) && Interlocked.Increment(ref _restarts) == 1
+                ? new TaskCompletionSource<CatgaError?>().Task.WaitAsync(cancellationToken)
+                : Task.FromResult<CatgaError?>(null);
+
+        public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }
