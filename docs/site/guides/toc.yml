@@ -40,6 +40,8 @@
     href: ../docs/guides/cluster-owners.md
   - name: Use SignalR on several nodes
     href: ../docs/guides/signalr.md
+  - name: Keep state in a keyed task
+    href: ../docs/guides/cluster-state.md
   - name: Drain a node, and move or pause a key
     href: ../docs/guides/cluster-control.md
   - name: Leader election engines
