@@ -19,6 +19,9 @@ public sealed partial class CompletenessTests
 
         // ExecuteIfLeaderAsync runs a delegate, which is not a command.
         ["ClusterCoordinator"] = [],
+
+        // It runs no handler, and uses the executor only for the scope in which it reads a reply.
+        ["StoredReplyFinder"] = [],
     };
 
     /// <summary>The scheduler's methods that take a command.</summary>
