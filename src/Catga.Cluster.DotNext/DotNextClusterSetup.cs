@@ -9,7 +9,8 @@ namespace Catga.Cluster.DotNext;
 
 /// <summary>Sets up a DotNext cluster with Catga's settings, for an application that has none.</summary>
 internal sealed class DotNextClusterSetup(
-    RaftClusterConfiguration settings, IClusterConfigurationStorage<UriEndPoint> members, RuntimeWarnings? runtimeWarnings)
+    RaftClusterConfiguration settings, IClusterConfigurationStorage<UriEndPoint> members,
+    RuntimeWarnings? runtimeWarnings)
     : IStartupFilter
 {
     private const string Path = "/cluster-consensus/raft";

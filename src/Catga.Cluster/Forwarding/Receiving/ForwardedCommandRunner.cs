@@ -235,7 +235,8 @@ internal sealed class ForwardedCommandRunner(
             return;
         }
 
-        ForwardedCommandResponse answer = _writer.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
+        ForwardedCommandResponse answer =
+            _writer.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
 
         // A queue repeats a failed message with the same ID, and so does a bus if the handler has a transaction.
         bool isRepeated = command.IsDelivery || (command.Delivery is not null && received.History is not null);

@@ -43,7 +43,8 @@ internal sealed class ForwardedResponseFactory(
         _ => new() { Outcome = ForwardedOutcome.Succeeded, Value = outcome.Result.Value },
     };
 
-    private ForwardedCommandResponse Failed(ForwardedCommand command, Exception failure, CatgaError error, bool hasLostKey)
+    private ForwardedCommandResponse Failed(
+        ForwardedCommand command, Exception failure, CatgaError error, bool hasLostKey)
     {
         bool isRegistered = exceptions.TryWrite(failure, out string? name, out ReadOnlyMemory<byte> data);
         if (!isRegistered)

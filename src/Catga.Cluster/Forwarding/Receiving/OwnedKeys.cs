@@ -6,7 +6,8 @@ namespace Catga.Cluster.Forwarding.Receiving;
 internal sealed class OwnedKeys
 {
     private readonly ConcurrentDictionary<string, KeyOwnershipSession> _byResource = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, Func<ForwardedCommandResponse?>> _refusals = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Func<ForwardedCommandResponse?>> _refusals =
+        new(StringComparer.Ordinal);
     private readonly AsyncLocal<(string Resource, Func<bool> IsLoading)?> _loader = new();
 
     /// <summary>Whether any handler of this node has <c>[ForwardToOwner]</c>.</summary>

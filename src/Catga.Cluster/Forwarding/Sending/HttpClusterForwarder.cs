@@ -86,7 +86,8 @@ internal sealed class HttpClusterForwarder(
     }
 
     // Only a sender that chooses the ID, or a job or a bus that repeats its command, can send a duplicate.
-    private static bool MayBeDuplicateWithoutOwner(object request, ForwardedCommand command, ForwardedCommandResponse answer) =>
+    private static bool MayBeDuplicateWithoutOwner(
+        object request, ForwardedCommand command, ForwardedCommandResponse answer) =>
         answer is { Outcome: ForwardedOutcome.NotExecuted, Error.Code: ClusterErrorCodes.NoOwner }
         && ((request is IIdentified && !command.HasNoMessageId) || command.IsDelivery || command.Origin is not null);
 }
