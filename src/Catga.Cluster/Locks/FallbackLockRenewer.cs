@@ -50,7 +50,7 @@ internal sealed class FallbackLockRenewer
         EngineStatus status = _engine.Status;
         if (_engine.Leadership is not null)
         {
-            Locks.Extend(_service.Renew(Locks.FindOverdue()));
+            Locks.RenewOverdue(_service.Renew);
             foreach (ClusterMember member in status.Members)
             {
                 bool hasServer = member.Endpoint != RaftClusterConfiguration.NoEndpoint;
@@ -80,16 +80,17 @@ internal sealed class FallbackLockRenewer
         }
     }
 
-    private void Renew(string leader)
-    {
-        if (_sender.Send(leader, Locks.FindOverdue()) is { } answer)
-            Locks.Extend(answer);
-    }
+    private void Renew(string leader) => Locks.RenewOverdue(overdue => _sender.Send(leader, overdue));
 
     private void Collect(string node)
     {
-        if (_sender.Send(node, new CollectRenewals(Answer: null)) is { Locks.Length: > 0 } overdue)
-            _sender.Send(node, new CollectRenewals(_service.Renew(overdue)));
+        RenewLocks? overdue = _sender.Send(node, new CollectRenewals(Answer: null));
+        while (overdue is { Locks.Length: > 0 })
+        {
+            Renewals answer = _service.Renew(overdue);
+            RenewLocks? next = _sender.Send(node, new CollectRenewals(answer));
+            overdue = NodeLocks.MayHaveMore(overdue, answer) ? next : null;
+        }
     }
 
     // Each call has its own thread, so that an unresponsive node does not delay the others.

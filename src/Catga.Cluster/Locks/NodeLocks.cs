@@ -10,6 +10,8 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     private const int MaxPerRequest = 1000;
 
     private readonly ConcurrentDictionary<Guid, (DistributedLock Lock, LockRequest Renewal)> _held = new();
+    private readonly Lock _lock = new();
+    private readonly Queue<(DistributedLock Lock, LockRequest Renewal)> _overdue = [];
 
     public bool HasOverdue => _held.Any(static each => each.Value.Lock.IsOverdue);
 
@@ -17,10 +19,47 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
 
     public void Remove(Guid holder) => _held.TryRemove(holder, out _);
 
+    /// <summary>Whether another request should follow, because this one was full and had an effect.</summary>
+    public static bool MayHaveMore(RenewLocks request, Renewals answer) =>
+        request.Locks.Length == MaxPerRequest && answer.Holders.Length > 0;
+
     /// <summary>Creates the request for the locks whose usual renewal got no response in time.</summary>
-    public RenewLocks FindOverdue() => new(
-        [.. _held.Values.Where(each => each.Lock.IsOverdue).Select(each => each.Renewal).Take(MaxPerRequest)],
-        clock.GetTimestamp());
+    /// <remarks>If there are too many, the next call continues with the rest, and does not search them again.</remarks>
+    public RenewLocks FindOverdue()
+    {
+        Dictionary<Guid, LockRequest> found = [];
+        lock (_lock)
+        {
+            TakeOverdue(found);
+            if (found.Count < MaxPerRequest)
+            {
+                foreach ((_, (DistributedLock Lock, LockRequest Renewal) held) in _held)
+                {
+                    if (held.Lock.IsOverdue && !found.ContainsKey(held.Renewal.Holder))
+                        _overdue.Enqueue(held);
+                }
+
+                TakeOverdue(found);
+            }
+        }
+
+        return new([.. found.Values], clock.GetTimestamp());
+    }
+
+    /// <summary>Renews all overdue locks, with as many requests as they need.</summary>
+    /// <param name="renew">Returns the leader's response; null if there is none.</param>
+    public void RenewOverdue(Func<RenewLocks, Renewals?> renew)
+    {
+        // On a slow node, the first locks can be overdue again, which must not keep the calling thread forever.
+        for (int left = _held.Count; left > 0; left -= MaxPerRequest)
+        {
+            if (FindOverdue() is not { Locks.Length: > 0 } overdue || renew(overdue) is not { } answer)
+                return;
+            Extend(answer);
+            if (!MayHaveMore(overdue, answer))
+                return;
+        }
+    }
 
     /// <summary>Extends the locks that the leader has renewed.</summary>
     public void Extend(Renewals answer)
@@ -44,5 +83,14 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
         if (request.Answer is { } answer)
             Extend(answer);
         return new(FindOverdue());
+    }
+
+    private void TakeOverdue(Dictionary<Guid, LockRequest> found)
+    {
+        while (found.Count < MaxPerRequest && _overdue.TryDequeue(out (DistributedLock Lock, LockRequest Renewal) held))
+        {
+            if (held.Lock.IsOverdue)
+                found[held.Renewal.Holder] = held.Renewal;
+        }
     }
 }
