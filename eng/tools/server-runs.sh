@@ -6,7 +6,8 @@ run_contracts() {
     local phase=$1 kind=$2
     shift 2
     run_project "$phase" Catga.EntityFrameworkCore.Tests -class "*.${kind}InboxTests" -class "*.${kind}OutboxTests" \
-        -class "*.${kind}JobTests" -class "*.${kind}TransactionTests" -class '*.DialectContract' "$@"
+        -class "*.${kind}JobTests" -class "*.${kind}TransactionTests" -class '*.DialectContract' \
+        -class '*.FenceBatchTests' "$@"
     run_project "$phase" Catga.Jobs.Tests -class "*.QueuesOn$kind"
     run_project "$phase" Catga.Cluster.Database.Tests -parallel none -class "*.${kind}LeaseTests" \
         -class "*.${kind}EngineTests"
@@ -55,7 +56,7 @@ run_on_server() {
             run_project sqlserver Catga.EntityFrameworkCore.Tests -parallel none -class '*SqlServer*' \
                 -class '*.DialectContract' -class '*.DifficultTextTests' -class '*.DomainEventTests' \
                 -class '*.ForwardedCommandTests' -class '*.IsolationLevelTests' -class '*.KeyOrderTests' \
-                -class '*.ReceivedCommandTests' -class '*.RelayTests' -class '*.SavingTests'
+                -class '*.ReceivedCommandTests' -class '*.RelayTests' -class '*.SavingTests' -class '*.FenceBatchTests'
             run_project sqlserver Catga.Jobs.Tests -parallel none -class '*SqlServer*' \
                 -class '*.ConcurrentCallTests' -class '*.FairRelayTests' -class '*.OwnTransactionTests' \
                 -class '*.PausedQueueTests' -class '*.WorkerTests'

@@ -105,7 +105,9 @@ public static class StoreRegistrationExtensions
     private static void AddKeyFences(IServiceCollection services)
     {
         services.AddRequestHandler<ChangeKeyFence, Unit, StoreKeyFences>()
-            .AddForwardToLeaderBehavior<ChangeKeyFence, Unit>();
+            .AddForwardToLeaderBehavior<ChangeKeyFence, Unit>()
+            .AddRequestHandler<ChangeKeyFences, bool[], StoreKeyFences>()
+            .AddForwardToLeaderBehavior<ChangeKeyFences, bool[]>();
         services.TryAddSingleton<IKeyFences>(static provider => provider.GetRequiredService<StoreKeyFences>());
         services.Configure<Messaging.MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, KeyFenceJson.Default));

@@ -124,6 +124,9 @@ internal class Dialect
     /// <summary>Forces an Entity Framework update or delete to find its rows by primary key only.</summary>
     internal virtual string ForcePrimaryKey(string change) => change;
 
+    /// <summary>Writes a statement that skips locked rows, or fails soon; null if the database has none.</summary>
+    internal virtual string? ChangeWithoutWaiting(RowsChange change) => null;
+
     /// <summary>Creates an ID that the database sorts by time, so that an index grows at its end.</summary>
     internal virtual Guid CreateId(DateTimeOffset now) => Guid.CreateVersion7(now);
 

@@ -72,6 +72,17 @@ internal sealed partial class MySqlDialect(string provider) : Dialect, INamedLoc
             + $" {head.Groups["table"]} FORCE INDEX (PRIMARY)\n",
         count: 1);
 
+    // The limit makes the server run the inner query first, and the join then reads only the rows that it has locked.
+    internal override string ChangeWithoutWaiting(RowsChange change)
+    {
+        string table = $"{change.Table} FORCE INDEX (PRIMARY)";
+        string rows = $"(SELECT {change.Key} AS catga_key FROM {table} WHERE {change.HasKey} LIMIT {int.MaxValue} "
+            + $"FOR UPDATE SKIP LOCKED) AS unlocked STRAIGHT_JOIN {table} ON {change.Key} = catga_key";
+        return change.Assignment is null
+            ? $"DELETE {change.Table} FROM {rows} WHERE {change.Condition}"
+            : $"UPDATE {rows} SET {change.Assignment} WHERE {change.Condition}";
+    }
+
     internal override string[] LimitIdleTime(TimeSpan limit)
     {
         long seconds = (long)Math.Ceiling(limit.TotalSeconds);

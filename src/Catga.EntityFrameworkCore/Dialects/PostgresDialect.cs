@@ -168,6 +168,10 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
         void PassOn(object sender, NpgsqlNotificationEventArgs sent) => receive(sent.Channel, sent.Payload, sent.PID);
     }
 
+    internal override string ChangeWithoutWaiting(RowsChange change) =>
+        $"{change.Head} WHERE {change.Key} = ANY (ARRAY(SELECT {change.Key} FROM {change.Table} "
+        + $"WHERE {change.HasKey} FOR UPDATE SKIP LOCKED)) AND {change.Condition}";
+
     internal override string IsBehindPooler(DbConnection connection) => $"SELECT NOT {IsOwnSession(connection)}";
 
     internal override async Task<TimeSpan?> ReadIdleLimitAsync(

@@ -46,6 +46,13 @@ internal sealed partial class SqlServerDialect : Dialect
 
     internal override string ForcePrimaryKey(string change) => ChangedTable.Replace(change, $"$0 {SeekOnly}", count: 1);
 
+    // READPAST would not skip a row with a shared lock, which is compatible with the update lock of the search. The
+    // timeout, in milliseconds, outlasts a usual commit, and ends with the statement, which has parameters.
+    internal override string ChangeWithoutWaiting(RowsChange change) =>
+        "SET LOCK_TIMEOUT 200; "
+        + (change.Assignment is null ? "DELETE FROM [r]" : $"UPDATE [r] SET {change.Assignment}")
+        + $" FROM {change.Table} AS [r] {SeekOnly} WHERE {change.HasKey} AND {change.Condition}";
+
     // After a deadlock or a conflict of snapshots, the driver runs further commands without a transaction.
     internal override bool EndsTransactionSilently(Exception failure) =>
         Find(failure)?.Data[SqlServerErrorNumber] is "1205" or "3960";

@@ -11,6 +11,10 @@ internal sealed class SqliteDialect : Dialect
 
     internal override bool ReleasesSavepoints => true;
 
+    // There are no row locks. A transaction that writes blocks the change of any row.
+    internal override string ChangeWithoutWaiting(RowsChange change) =>
+        $"{change.Head} WHERE {change.HasKey} AND {change.Condition}";
+
     internal override Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) =>
         row => EF.Property<string>(row!, column) + "." == EF.Functions.Collate(valueWithDot, "BINARY");
 

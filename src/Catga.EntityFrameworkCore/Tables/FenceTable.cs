@@ -15,14 +15,22 @@ internal static class FenceTable
     /// <returns>
     /// Null when the token was accepted. Otherwise the newer token, or its lower bound if a snapshot hides it.
     /// </returns>
-    internal static async Task<FencingToken?> EnterAsync(
-        DbContext context, string resource, FencingToken token, CancellationToken cancellationToken)
+    internal static Task<FencingToken?> EnterAsync(
+        DbContext context, string resource, FencingToken token, CancellationToken cancellationToken) =>
+        EnterAsync(context, [resource, CreateOtherName(resource)], token, cancellationToken);
+
+    /// <summary>Does the same for a resource whose name is a digest, which no database confuses with another.</summary>
+    internal static Task<FencingToken?> EnterDigestAsync(
+        DbContext context, string resource, FencingToken token, CancellationToken cancellationToken) =>
+        EnterAsync(context, [resource], token, cancellationToken);
+
+    private static async Task<FencingToken?> EnterAsync(
+        DbContext context, string[] names, FencingToken token, CancellationToken cancellationToken)
     {
-        string otherName = CreateOtherName(resource);
-        string name = resource;
+        string name = names[0];
         while (true)
         {
-            foreach (string candidate in (string[])[resource, otherName])
+            foreach (string candidate in names)
             {
                 // Only updates are reliable. A query can read a snapshot that is older than the next holder's token.
                 int accepted = await Rows(context, candidate)
@@ -33,7 +41,7 @@ internal static class FenceTable
                 {
                     // The handler has turned the row counts of its session off.
                     await RowCountInterceptor.ShowAsync(context, cancellationToken).ConfigureAwait(false);
-                    return await EnterAsync(context, resource, token, cancellationToken).ConfigureAwait(false);
+                    return await EnterAsync(context, names, token, cancellationToken).ConfigureAwait(false);
                 }
 
                 if (accepted == 1)
@@ -56,7 +64,7 @@ internal static class FenceTable
 
             // Another process has added the row at the same time, and the next iteration compares the tokens. Or the
             // database ignores case, and the row of another resource, such as "Orders" instead of "orders", is there.
-            name = otherName;
+            name = names[^1];
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class KeyedTaskCommitFence(
     // Without a transaction, so that a frozen node keeps no lock.
     public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) =>
         await database.RunAsync(
-            (context, token) => FenceTable.EnterAsync(context, RowOf(fence), new(fence.Token), token),
+            (context, token) => FenceTable.EnterDigestAsync(context, RowOf(fence), new(fence.Token), token),
             cancellationToken).ConfigureAwait(false) is not { } newer ? null
             : newer.Value == KeyFence.PausedToken ? KeyFence.Paused
             : new CatgaError(
@@ -36,6 +36,14 @@ internal sealed class KeyedTaskCommitFence(
             cancellationToken);
     }
 
+    public Task<bool[]> TryRaiseAllAsync(IReadOnlyList<KeyFence> fences, CancellationToken cancellationToken) =>
+        database.RunAsync(
+            (context, token) => new FenceBatch(context).RaiseAsync(RowsOf(fences), token), cancellationToken);
+
+    public Task<bool[]> TryRemoveAllAsync(IReadOnlyList<KeyFence> fences, CancellationToken cancellationToken) =>
+        database.RunAsync(
+            (context, token) => new FenceBatch(context).RemoveAsync(RowsOf(fences), token), cancellationToken);
+
     /// <summary>Checks the key of the running task, if there is one, as the last statement before a commit.</summary>
     /// <returns>Null if the transaction can be committed.</returns>
     public ValueTask<CatgaError?> PassAsync(DbContext context, IdleTransactionTimeout limit) =>
@@ -46,6 +54,9 @@ internal sealed class KeyedTaskCommitFence(
 
     // Databases differ in how they compare and limit texts, so the row has a digest of the key.
     private static string RowOf(KeyFence fence) => FenceName.OwnedKey + fence.CreateId();
+
+    private static FenceRow[] RowsOf(IReadOnlyList<KeyFence> fences) =>
+        [.. fences.Select(fence => new FenceRow { Resource = RowOf(fence), Token = fence.Token })];
 
     private KeyFence? FindFence(DbContext? context) =>
         commands.Context.Fence is { } fence && database.IsUsedByApplication(context) ? fence : null;

@@ -16,7 +16,7 @@ internal sealed class TableStatements(DbContext context, Type row)
     private readonly IEntityType _table = context.Model.FindEntityType(row)!;
     private readonly ISqlGenerationHelper _sql = context.GetService<ISqlGenerationHelper>();
 
-    private string Table => _sql.DelimitIdentifier(_table.GetTableName()!, _table.GetSchema());
+    internal string Table => _sql.DelimitIdentifier(_table.GetTableName()!, _table.GetSchema());
 
     private string? BeforeChange => context.Dialect().BeforeChange;
 
@@ -97,7 +97,7 @@ internal sealed class TableStatements(DbContext context, Type row)
         return command;
     }
 
-    private DbCommand Create(string text)
+    internal DbCommand Create(string text)
     {
         DbCommand command = context.Database.GetDbConnection().CreateCommand();
         command.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
@@ -108,7 +108,7 @@ internal sealed class TableStatements(DbContext context, Type row)
     private string Condition(DbCommand command, (string Column, object? Value)[] where) =>
         string.Join(" AND ", where.Select(value => $"{NameOf(value.Column)} = {Add(command, value)}"));
 
-    private string Add(DbCommand command, (string Column, object? Value) value)
+    internal string Add(DbCommand command, (string Column, object? Value) value)
     {
         string name = _sql.GenerateParameterName($"p{command.Parameters.Count}");
         command.Parameters.Add(_table.FindProperty(value.Column)!.GetRelationalTypeMapping()

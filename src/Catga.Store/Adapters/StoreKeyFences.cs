@@ -9,7 +9,7 @@ namespace Catga.Store.Adapters;
 /// <remarks>Each transaction of the task reads the entry, so it conflicts if a new holder writes first.</remarks>
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner transactions)
-    : IKeyFences, IRequestHandler<ChangeKeyFence>
+    : IKeyFences, IRequestHandler<ChangeKeyFence>, IRequestHandler<ChangeKeyFences, bool[]>
 {
     /// <summary>Returns the fence, or a sender's fence, whose token is not the stored one; else null.</summary>
     public static KeyFence? FindLost(StoreTransaction transaction, KeyFence fence) =>
@@ -29,8 +29,31 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
     public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) =>
         mediator.SendAsync(new ChangeKeyFence(fence, IsRemoved: true), cancellationToken).AsTask();
 
+    public Task<bool[]> TryRaiseAllAsync(IReadOnlyList<KeyFence> fences, CancellationToken cancellationToken) =>
+        SendAsync(new([.. fences], IsRemoved: false), cancellationToken);
+
+    public Task<bool[]> TryRemoveAllAsync(IReadOnlyList<KeyFence> fences, CancellationToken cancellationToken) =>
+        SendAsync(new([.. fences], IsRemoved: true), cancellationToken);
+
     public ValueTask<CatgaResult<Unit>> HandleAsync(ChangeKeyFence request, CancellationToken cancellationToken) =>
         transactions.RunAsync<Unit>((transaction, _) => new(Change(transaction, request)), cancellationToken);
+
+    public ValueTask<CatgaResult<bool[]>> HandleAsync(ChangeKeyFences request, CancellationToken cancellationToken) =>
+        transactions.RunAsync<bool[]>((transaction, _) => new(ChangeAll(transaction, request)), cancellationToken);
+
+    // A leader of an earlier release does not know the message, and gets one request per fence.
+    private async Task<bool[]> SendAsync(ChangeKeyFences request, CancellationToken cancellationToken)
+    {
+        CatgaResult<bool[]> done = await mediator.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        return done.Error?.Code == ClusterErrorCodes.UnknownMessage
+            ? new bool[request.Fences.Length]
+            : done.GetValueOrThrow();
+    }
+
+    // A newer token refuses a removal, but it also means that the older token is gone.
+    private static CatgaResult<bool[]> ChangeAll(StoreTransaction transaction, ChangeKeyFences request) =>
+        Array.ConvertAll(
+            request.Fences, fence => Change(transaction, new(fence, request.IsRemoved)).IsSuccess || request.IsRemoved);
 
     private static CatgaResult<Unit> Change(StoreTransaction transaction, ChangeKeyFence request)
     {
@@ -63,5 +86,12 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
 [MessageName("catga.keys.fence.v1")]
 internal sealed record ChangeKeyFence(KeyFence Fence, bool IsRemoved) : ICommand, Cluster.Forwarding.IIdempotentRequest;
 
+/// <summary>Asks the leader to change many fences in one transaction. The result says which ones are done.</summary>
+[MessageName("catga.keys.fences.v1")]
+internal sealed record ChangeKeyFences(KeyFence[] Fences, bool IsRemoved)
+    : ICommand<bool[]>, Cluster.Forwarding.IIdempotentRequest;
+
 [JsonSerializable(typeof(ChangeKeyFence))]
+[JsonSerializable(typeof(ChangeKeyFences))]
+[JsonSerializable(typeof(bool[]))]
 internal sealed partial class KeyFenceJson : JsonSerializerContext;

@@ -68,4 +68,15 @@ internal interface IKeyFences
 
     /// <summary>Removes the token of a key that no longer exists, unless there is a newer one.</summary>
     Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken);
+
+    /// <summary>Stores many tokens, without waiting for the commit of a former holder.</summary>
+    /// <remarks>After an exception, any of the tokens can be stored, even later.</remarks>
+    /// <returns>Whether each token is stored. The others need <see cref="RaiseAsync"/>.</returns>
+    Task<bool[]> TryRaiseAllAsync(IReadOnlyList<KeyFence> fences, CancellationToken cancellationToken) =>
+        Task.FromResult(new bool[fences.Count]);
+
+    /// <summary>Removes many tokens, without waiting for the commit of a former holder.</summary>
+    /// <returns>Whether each token is gone. The others need <see cref="RemoveAsync"/>.</returns>
+    Task<bool[]> TryRemoveAllAsync(IReadOnlyList<KeyFence> fences, CancellationToken cancellationToken) =>
+        Task.FromResult(new bool[fences.Count]);
 }
