@@ -235,6 +235,7 @@ public static class ClusterRegistrationExtensions
             .AddRequestHandler<LockBatch, LockBatchReply, LockService>()
             .AddRequestHandler<ListHolders, HolderList, LockService>()
             .AddRequestHandler<FindHolder, KeyHolder, LockService>()
+            .AddRequestHandler<FindHolders, KeyHolder[], LockService>()
             .AddRequestHandler<ListClaims, ClaimsOfNode[], LockService>()
             .AddForwardToLeaderBehavior<LockRequest, LockReply>()
             .AddForwardToLeaderBehavior<LockBatch, LockBatchReply>();

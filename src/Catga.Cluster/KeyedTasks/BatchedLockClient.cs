@@ -22,7 +22,6 @@ internal sealed class BatchedLockClient(
 {
     // With the longest keys, a batch still fits into a request between nodes.
     private const int MaxPerBatch = 2_000;
-    private const int MaxSingleRequests = 100;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NotifyTimeout = TimeSpan.FromMilliseconds(500);
@@ -69,6 +68,15 @@ internal sealed class BatchedLockClient(
             Message = "The leader runs an earlier version of Catga, which cannot find the owner of a key. Nothing was "
                 + "done; retry after that node is updated.",
         };
+    }
+
+    public async Task<CatgaResult<KeyHolder>[]> FindAllAsync(FindHolder[] queries, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(RequestTimeout, clock, cancellationToken);
+        return await BatchFallback.SendAsync(
+            queries,
+            all => QueryAsync(new FindHolders(all), cancellationToken),
+            one => FindAsync(one, limit.Token)).ConfigureAwait(false);
     }
 
     public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) =>
@@ -184,7 +192,7 @@ internal sealed class BatchedLockClient(
     {
         using TimeLimit limit = new(RequestTimeout, clock, cancellationToken);
         LockReply?[] replies = new LockReply?[batch.Locks.Length];
-        foreach (int[] part in Enumerable.Range(0, replies.Length).Chunk(MaxSingleRequests))
+        foreach (int[] part in Enumerable.Range(0, replies.Length).Chunk(BatchFallback.MaxSingleRequests))
         {
             if (limit.Token.IsCancellationRequested)
                 break;

@@ -14,6 +14,10 @@ internal interface IBatchedLockClient
     /// <summary>Asks the leader which node holds one lock.</summary>
     Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken);
 
+    /// <summary>Asks the leader which nodes hold many locks. The results have the same order.</summary>
+    Task<CatgaResult<KeyHolder>[]> FindAllAsync(FindHolder[] queries, CancellationToken cancellationToken) =>
+        Task.WhenAll(queries.Select(query => FindAsync(query, cancellationToken)));
+
     /// <summary>Asks the leader which nodes have claimed which keys.</summary>
     Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken);
 

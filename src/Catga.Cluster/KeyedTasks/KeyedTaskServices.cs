@@ -1,4 +1,3 @@
-using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Locks;
@@ -45,6 +44,11 @@ internal sealed class KeyedTaskServices(
     /// <summary>The fences; null if the application has no store.</summary>
     public IKeyFences? Fences => fences;
 
+    /// <summary>Changes fences in batches; null if the application has no store.</summary>
+    public FenceWriter? FenceWriter => fences is null
+        ? null
+        : field ?? LazyInitializer.EnsureInitialized(ref field, () => new(fences, FenceChanges, TimeToLive, clock));
+
     /// <summary>The keys that accept commands; null if no handler asks for an owner.</summary>
     public OwnedKeys? Owned => owned is { HaveHandlers: true } ? owned : null;
 
@@ -86,13 +90,5 @@ internal sealed class KeyedTaskServices(
     }
 
     /// <summary>Removes the fence of a key that has no next owner. A leftover fence only wastes storage.</summary>
-    public async Task RemoveFenceAsync(KeyFence fence)
-    {
-        if (fences is null)
-            return;
-
-        using TimeLimit limit = new(TimeToLive, clock, CancellationToken.None);
-        await ChangeFenceAsync(() => fences.RemoveAsync(fence, limit.Token), limit.Token)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    public Task RemoveFenceAsync(KeyFence fence) => FenceWriter?.RemoveAsync(fence) ?? Task.CompletedTask;
 }

@@ -14,6 +14,10 @@ internal sealed record FindHolder(string Resource, bool IsWanted = false) : IQue
 /// <param name="IsWanted">Whether a node is about to take the lock.</param>
 internal sealed record KeyHolder(string? Node, bool IsInGracePeriod, bool IsWanted);
 
+/// <summary>Asks the leader which nodes hold many locks.</summary>
+[MessageName("catga.locks.find.v1")]
+internal sealed record FindHolders(FindHolder[] Queries) : IQuery<KeyHolder[]>, ICarriesMessage, IIdempotentRequest;
+
 /// <summary>Asks the leader which nodes have claimed which keys.</summary>
 [MessageName("catga.locks.claims.v1")]
 internal sealed record ListClaims : IQuery<ClaimsOfNode[]>, IIdempotentRequest;

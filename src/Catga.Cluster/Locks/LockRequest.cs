@@ -49,6 +49,8 @@ internal sealed record LockReply(bool IsHeld, long Token = 0, bool IsInGracePeri
 [JsonSerializable(typeof(HolderList))]
 [JsonSerializable(typeof(FindHolder))]
 [JsonSerializable(typeof(KeyHolder))]
+[JsonSerializable(typeof(FindHolders))]
+[JsonSerializable(typeof(KeyHolder[]))]
 [JsonSerializable(typeof(ListClaims))]
 [JsonSerializable(typeof(ClaimsOfNode[]))]
 [JsonSerializable(typeof(RenewLocks))]

@@ -16,6 +16,7 @@ internal sealed class LockService(
     IRequestHandler<LockBatch, LockBatchReply>,
     IRequestHandler<ListHolders, HolderList>,
     IRequestHandler<FindHolder, KeyHolder>,
+    IRequestHandler<FindHolders, KeyHolder[]>,
     IRequestHandler<ListClaims, ClaimsOfNode[]>,
     IRequestHandler<RenewLocks, Renewals>,
     IRequestHandler<ListLocks, IReadOnlyList<HeldLock>>
@@ -78,6 +79,9 @@ internal sealed class LockService(
 
     public ValueTask<CatgaResult<KeyHolder>> HandleAsync(FindHolder request, CancellationToken cancellationToken) =>
         new(Read(table => table.Find(request)));
+
+    public ValueTask<CatgaResult<KeyHolder[]>> HandleAsync(FindHolders request, CancellationToken cancellationToken) =>
+        new(Read(table => Array.ConvertAll(request.Queries, table.Find)));
 
     // Sorting thousands of keys must not delay renewals.
     public ValueTask<CatgaResult<ClaimsOfNode[]>> HandleAsync(

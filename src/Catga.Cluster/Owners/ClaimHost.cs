@@ -18,11 +18,16 @@ internal sealed class ClaimHost(
     ClaimMonitor monitor,
     ILogger<KeyClaim> logger,
     DrainedNodes? drained = null)
-    : IRequestHandler<YieldKey, bool>, IShutdownHandOverParticipant, IStartupCheck, IDisposable
+    : IRequestHandler<YieldKey, bool>,
+    IRequestHandler<YieldKeys, bool[]>,
+    IShutdownHandOverParticipant,
+    IStartupCheck,
+    IDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<KeyClaimRunner>> _runs = new(StringComparer.Ordinal);
-    private readonly ClaimLockBatcher _locks = new(parts.Locks);
+    private readonly ClaimLockBatcher _locks = new(parts.Locks, parts.TimeToLive, parts.Clock);
+    private readonly ClaimYieldBatcher _yields = new(messenger);
     private readonly CancellationTokenSource _disposed = new();
     private bool _isRenewing;
     private bool _isStopping;
@@ -56,7 +61,7 @@ internal sealed class ClaimHost(
 
     public async Task<KeyClaim> ClaimAsync(string name, string key, object state, CancellationToken cancellationToken)
     {
-        KeyClaimRunner run = new(name, key, state, parts, _locks, messenger, logger);
+        KeyClaimRunner run = new(name, key, state, parts, _locks, _yields, logger);
         if (!TryStart(run))
         {
             monitor.WarnOfLimit();
@@ -75,7 +80,24 @@ internal sealed class ClaimHost(
         }
     }
 
-    public async ValueTask<CatgaResult<bool>> HandleAsync(YieldKey request, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<bool>> HandleAsync(YieldKey request, CancellationToken cancellationToken) =>
+        await YieldAsync(request).ConfigureAwait(false);
+
+    public async ValueTask<CatgaResult<bool[]>> HandleAsync(YieldKeys request, CancellationToken cancellationToken) =>
+        await Task.WhenAll(request.Requests.Select(YieldAsync)).ConfigureAwait(false);
+
+    public async Task HandOverAsync(CancellationToken cancellationToken) =>
+        await EndAllAsync(parts.TimeToFinish).WaitAsync(parts.TimeToFinish, parts.Clock, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    // The token source needs no disposal, because it has no timer.
+    public void Dispose()
+    {
+        _ = EndAllAsync(TimeSpan.Zero);
+        _ = _disposed.CancelAsync();
+    }
+
+    private async Task<bool> YieldAsync(YieldKey request)
     {
         List<KeyClaimRunner> runs;
         lock (_lock)
@@ -90,17 +112,6 @@ internal sealed class ClaimHost(
         await Task.WhenAll(byNewer[false].Select(run => run.EndAsync(KeyClaimEndReason.Replaced)))
             .ConfigureAwait(false);
         return !byNewer[true].Any();
-    }
-
-    public async Task HandOverAsync(CancellationToken cancellationToken) =>
-        await EndAllAsync(parts.TimeToFinish).WaitAsync(parts.TimeToFinish, parts.Clock, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    // The token source needs no disposal, because it has no timer.
-    public void Dispose()
-    {
-        _ = EndAllAsync(TimeSpan.Zero);
-        _ = _disposed.CancelAsync();
     }
 
     private Task EndAllAsync(TimeSpan timeToFinish)
@@ -182,6 +193,12 @@ internal sealed class KeyClaims<TState>(ClaimHost host, string name) : IKeyClaim
 [MessageName("catga.claims.yield.v1")]
 internal sealed record YieldKey(string Resource, Guid Claim, TimeSpan Age) : ICommand<bool>, IIdempotentRequest;
 
+/// <summary>Asks a node to release many keys. The results are those of <see cref="YieldKey"/>.</summary>
+[MessageName("catga.claims.yields.v1")]
+internal sealed record YieldKeys(YieldKey[] Requests) : ICommand<bool[]>, ICarriesMessage, IIdempotentRequest;
+
 [JsonSerializable(typeof(YieldKey))]
+[JsonSerializable(typeof(YieldKeys))]
+[JsonSerializable(typeof(bool[]))]
 [JsonSerializable(typeof(bool))]
 internal sealed partial class ClaimJson : JsonSerializerContext;

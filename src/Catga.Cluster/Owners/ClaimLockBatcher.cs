@@ -1,63 +1,61 @@
+using Catga.Background;
 using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Locks;
 
 namespace Catga.Cluster.Owners;
 
-/// <summary>Takes the locks of claims, with one request for all that wait at the same time.</summary>
+/// <summary>Takes, finds and releases the locks of claims, with one request for all that wait at once.</summary>
 /// <remarks>
-/// The leader stores a fencing token for each request. When a thousand devices connect at once, single requests would
-/// wait for each other until they time out, and so would their retries.
+/// Only one request of each kind is sent at a time. Thousands of single requests would fill the queue to the leader and
+/// its concurrency limit, and the renewals of existing claims would have to wait behind them.
 /// </remarks>
-internal sealed class ClaimLockBatcher(IBatchedLockClient locks)
+internal sealed class ClaimLockBatcher(IBatchedLockClient locks, TimeSpan timeToLive, TimeProvider clock)
 {
-    private readonly Lock _lock = new();
-    private readonly List<(string Resource, TaskCompletionSource<DistributedLock?> Granted)> _waiting = [];
-    private bool _isTaking;
+    // If no response arrives, the call releases the locks again, which a cancellation would prevent.
+    private readonly CallBatcher<string, DistributedLock?> _takes = new(
+        KeyedTaskCoordinator.MaxLocksPerAcquire, slots: 1, (all, _) => locks.TryTakeAsync(all, CancellationToken.None));
 
-    /// <summary>Takes a lock if it is free.</summary>
+    private readonly CallBatcher<FindHolder, CatgaResult<KeyHolder>> _finds =
+        new(KeyedTaskCoordinator.MaxLocksPerAcquire, slots: 1, locks.FindAllAsync);
+
+    private readonly CallBatcher<DistributedLock, Unit> _releases = new(int.MaxValue, slots: 1, async (all, _) =>
+    {
+        using TimeLimit limit = new(timeToLive, clock, CancellationToken.None);
+        await locks.ReleaseAsync(all, limit.Token).ConfigureAwait(false);
+        return new Unit[all.Length];
+    });
+
+    /// <summary>Takes a lock if it is free. A cancellation has no effect once the leader is asked.</summary>
     /// <returns>The lock; null if it was not granted.</returns>
-    public Task<DistributedLock?> TryTakeAsync(string resource)
+    public async Task<DistributedLock?> TryTakeAsync(string resource, CancellationToken cancellationToken)
     {
-        TaskCompletionSource<DistributedLock?> granted = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        bool isFirst;
-        lock (_lock)
+        try
         {
-            _waiting.Add((resource, granted));
-            (isFirst, _isTaking) = (!_isTaking, true);
+            return await _takes.AddAsync(resource, cancellationToken).ConfigureAwait(false);
         }
-
-        if (isFirst)
-            _ = TakeAllAsync();
-        return granted.Task;
-    }
-
-    private async Task TakeAllAsync()
-    {
-        while (NextBatch() is [_, ..] batch)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            try
-            {
-                // If no response arrives, the call releases the locks again, which a cancellation would prevent.
-                DistributedLock?[] taken = await locks
-                    .TryTakeAsync([.. batch.Select(each => each.Resource)], CancellationToken.None)
-                    .ConfigureAwait(false);
-                for (int index = 0; index < batch.Count; index++)
-                    batch[index].Granted.SetResult(taken[index]);
-            }
-            catch (Exception failure)
-            {
-                batch.ForEach(each => each.Granted.TrySetException(failure));
-            }
+            return null;
         }
     }
 
-    private List<(string Resource, TaskCompletionSource<DistributedLock?> Granted)> NextBatch()
+    /// <summary>Asks the leader which node holds a lock, and tells it that this node wants the lock.</summary>
+    /// <remarks>As with <see cref="IBatchedLockClient.FindAsync"/>, a cancellation is returned as an error.</remarks>
+    public async Task<CatgaResult<KeyHolder>> FindWantedAsync(string resource, CancellationToken cancellationToken)
     {
-        lock (_lock)
+        try
         {
-            var batch = _waiting.GetRange(0, int.Min(_waiting.Count, KeyedTaskCoordinator.MaxLocksPerAcquire));
-            _waiting.RemoveRange(0, batch.Count);
-            _isTaking = batch.Count > 0;
-            return batch;
+            return await _finds.AddAsync(new(resource, IsWanted: true), cancellationToken).WaitAsync(cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (OperationCanceledException canceled)
+        {
+            return CatgaError.Unavailable(canceled.Message);
         }
     }
+
+    /// <summary>Releases a lock. If that fails, its time to live ends it.</summary>
+    public async Task ReleaseAsync(DistributedLock held) =>
+        await ((Task)_releases.AddAsync(held, CancellationToken.None))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -12,7 +12,7 @@ internal sealed class KeyClaimRunner(
     object state,
     KeyedTaskServices parts,
     ClaimLockBatcher locks,
-    IClusterMessenger messenger,
+    ClaimYieldBatcher yields,
     ILogger logger)
 #pragma warning restore CA1001
 {
@@ -27,6 +27,7 @@ internal sealed class KeyClaimRunner(
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KeyOwnershipSession? _owner;
     private bool _isInGracePeriod;
+    private int _fenceFailures;
     private string _obstacle = "The leader has not granted its lock.";
 
     public Guid Id { get; } = Guid.NewGuid();
@@ -83,7 +84,7 @@ internal sealed class KeyClaimRunner(
         _ending.TrySetResult(new(KeyClaimEndReason.Expired));
         _claim.TrySetResult(CreateClaim(FenceOf(held), new(canceled: true)));
         if (held is not null)
-            await ReleaseAsync(held).ConfigureAwait(false);
+            await locks.ReleaseAsync(held).ConfigureAwait(false);
         whenReleased(this);
         _released.SetResult();
         if (held is not null)
@@ -142,27 +143,28 @@ internal sealed class KeyClaimRunner(
 
     private async Task<DistributedLock?> TryTakeAsync(CancellationToken cancellationToken)
     {
-        if (await locks.TryTakeAsync(Resource).ConfigureAwait(false) is not { } held)
+        if (await locks.TryTakeAsync(Resource, cancellationToken).ConfigureAwait(false) is not { } held)
             return null;
 
         string? refusal = null;
         try
         {
-            if (parts.Fences is { } fences)
+            if (parts.FenceWriter is { } fences)
             {
-                await parts.ChangeFenceAsync(
-                    async () => refusal =
-                        (await fences.RaiseAsync(FenceOf(held), cancellationToken).ConfigureAwait(false))?.Message,
-                    cancellationToken).ConfigureAwait(false);
+                refusal = (await fences.RaiseAsync(FenceOf(held), _fenceFailures, cancellationToken)
+                    .ConfigureAwait(false))?.Message;
             }
         }
         catch (Exception failure)
         {
             refusal = failure.Message;
+            _fenceFailures++;
         }
 
         if (refusal is null && held.IsValid)
             return held;
+        if (refusal is null)
+            _ = parts.RemoveFenceAsync(FenceOf(held));
 
         // The next attempt has a new token, so a write that arrives late cannot reopen the fence of a former owner.
         if (refusal is not null)
@@ -172,7 +174,7 @@ internal sealed class KeyClaimRunner(
                 : $"The store has not accepted its fencing token. {refusal}";
         }
 
-        await ReleaseAsync(held).ConfigureAwait(false);
+        await locks.ReleaseAsync(held).ConfigureAwait(false);
         return null;
     }
 
@@ -180,8 +182,7 @@ internal sealed class KeyClaimRunner(
     /// <returns>Whether the leader may grant the lock now.</returns>
     private async Task<bool> MakeFreeAsync(CancellationToken cancellationToken)
     {
-        CatgaResult<KeyHolder> found =
-            await parts.Locks.FindAsync(new(Resource, IsWanted: true), cancellationToken).ConfigureAwait(false);
+        CatgaResult<KeyHolder> found = await locks.FindWantedAsync(Resource, cancellationToken).ConfigureAwait(false);
         if (!found.TryGetValue(out KeyHolder? holder, out CatgaError? error))
         {
             if (!cancellationToken.IsCancellationRequested)
@@ -195,24 +196,11 @@ internal sealed class KeyClaimRunner(
 
         _obstacle = $"{node} has not released it.";
         using TimeLimit limit = new(YieldTimeout, parts.Clock, cancellationToken);
-        Task<NodeAnswer<bool>> asking =
-            messenger.SendToNodeAsync(node, new YieldKey(Resource, Id, Age), limit.Token).AsTask();
-        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!asking.IsCompletedSuccessfully
-            || !(await asking.ConfigureAwait(false)).Result.TryGetValue(out bool hasYielded, out _))
-        {
-            return false;
-        }
-
-        if (!hasYielded)
+        bool? hasYielded = await yields.AskAsync(node, () => new(Resource, Id, Age), limit.Token).ConfigureAwait(false);
+        if (hasYielded == false)
             _ = EndAsync(KeyClaimEndReason.Replaced);
-        return hasYielded && !holder.IsInGracePeriod;
+        return hasYielded == true && !holder.IsInGracePeriod;
     }
-
-    // If the release fails, the time to live ends the lock.
-    private async Task ReleaseAsync(DistributedLock held) =>
-        await parts.Locks.ReleaseAsync([held], CancellationToken.None)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private KeyFence FenceOf(DistributedLock? held) =>
         new($"{KeyFence.ClaimPrefix}{name}", key, held?.FencingToken.Value ?? 0);
