@@ -45,7 +45,7 @@ internal sealed class KeyClaimRunner(
     /// <summary>Whether this node owns the key, and accepts its commands.</summary>
     public bool IsActive => _owner is not null && !IsEnding;
 
-    public KeyClaimEndReason? EndReason => IsEnding ? _ending.Task.Result.Reason : null;
+    public KeyClaimEndReason? EndReason => IsEnding ? _ending.Task.GetAwaiter().GetResult().Reason : null;
 
     /// <summary>Completes when this node owns the key, or when the claim has ended before that.</summary>
     public Task<KeyClaim> Claim => _claim.Task;

@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Catga.Raft.Identity;
 
 /// <summary>The position of an entry in the log (Raft §5.3).</summary>
-/// <param name="Value">The first entry of a new cluster has index 1.</param>
+/// <param name="Value">At least 1 for an entry. A hosted cluster starts its log at a higher index.</param>
 public readonly record struct LogIndex(long Value)
     : IComparable<LogIndex>, IComparisonOperators<LogIndex, LogIndex, bool>
 {
