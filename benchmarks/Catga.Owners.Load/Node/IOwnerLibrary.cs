@@ -18,10 +18,12 @@ internal interface IOwnerLibrary
     Task<int> CountFencesAsync(CancellationToken cancellationToken);
 }
 
+/// <summary>The state of a node during startup.</summary>
 /// <param name="IsReady">Whether the node has joined its cluster.</param>
 /// <param name="IsLeader">Whether the node is the leader. Orleans has none.</param>
 internal sealed record NodeReadiness(bool IsReady, bool IsLeader);
 
+/// <summary>A key that a node owns.</summary>
 /// <param name="ReleaseAsync">Disposes the claim, or deactivates the grain.</param>
 /// <param name="Lost">Canceled when the claim ends.</param>
 internal sealed record HeldKey(Func<ValueTask> ReleaseAsync, CancellationToken Lost);

@@ -216,5 +216,5 @@ internal sealed class KeyClaimRunner(
         failed => ClaimLog.CallbackFailed(logger, failed.Exception!, name, LogSafeText.Escape(key)),
         CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
 
-    private readonly record struct Ending(KeyClaimEndReason Reason, TimeSpan TimeToFinish = default);
+    private sealed record Ending(KeyClaimEndReason Reason, TimeSpan TimeToFinish = default);
 }

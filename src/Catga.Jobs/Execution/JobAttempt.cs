@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Catga.Background;
 using Catga.Cluster;
-using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Catga.Telemetry;

@@ -13,6 +13,7 @@ internal sealed class SignalRCluster : IAsyncDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly bool _hasDatabase;
 
+    /// <summary>Prepares the nodes, without starting them.</summary>
     /// <param name="database">A connection string for PostgreSQL; null for the replicated store.</param>
     /// <param name="maxKeys">The limit of claims per node.</param>
     public SignalRCluster(string? database, int maxKeys)
