@@ -4,6 +4,7 @@ using Catga.Cluster.Tests.Testing;
 using Catga.Store;
 using Catga.Testing;
 using Catga.TestKit.Logs;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
@@ -128,7 +129,10 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
 
         _accounts.First().Failure.SetException(new IOException("The feed is down."));
-        await cluster.AdvanceUntilAsync(() => _accounts.Count(account => account.HasRun) == 2);
+        await cluster.AdvanceUntilAsync(() => _gate.Task.IsCompleted);
+
+        // The clock must stop during the two commands, or it would run past their timeouts on a busy machine.
+        await Poll.UntilAsync("the second instance runs", () => Task.FromResult(_accounts.Count(account => account.HasRun) == 2));
 
         Assert.Equal((CatgaErrorCodes.Fenced, 1), ((await late!).Error?.Code, current.Value));
         Assert.Single(_accounts.DistinctBy(account => account.Node));
