@@ -55,6 +55,24 @@ public sealed class CountersWithLoadedState(TestServers servers)
     }
 
     [Fact]
+    public async Task The_next_save_does_not_store_an_increment_whose_save_has_failed()
+    {
+        string connection = await CreateDatabaseAsync(servers);
+        await using NoteContext database = Open(connection);
+        Counter counter = new(database);
+        await counter.LoadAsync("contoso", new FencingToken(1), Canceled);
+        database.SavingChanges += Reject;
+        await Assert.ThrowsAsync<IOException>(() => counter.IncrementAsync(Canceled));
+        database.SavingChanges -= Reject;
+
+        await counter.IncrementAsync(Canceled);
+
+        Assert.Equal(1, await database.Set<CounterRow>().Select(row => row.Value).SingleAsync(Canceled));
+
+        static void Reject(object? sender, SavingChangesEventArgs saving) => throw new IOException("The database is down.");
+    }
+
+    [Fact]
     public async Task A_counter_that_saves_only_when_it_stops_loses_nothing_in_drains_moves_and_shutdowns()
     {
         string connection = await CreateDatabaseAsync(servers);

@@ -78,6 +78,12 @@ internal static class GuideSamples
                 await database.SaveChangesAsync(cancellationToken);
                 return _row.Value;
             }
+            catch
+            {
+                // Otherwise, the next save would store the failed increment.
+                _row.Value--;
+                throw;
+            }
             finally
             {
                 _oneAtATime.Release();
