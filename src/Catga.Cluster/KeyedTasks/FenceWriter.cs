@@ -6,14 +6,14 @@ namespace Catga.Cluster.KeyedTasks;
 /// <summary>Stores and removes fences, with one call to the store for all that wait at the same time.</summary>
 /// <remarks>
 /// A batch skips a fence that it cannot change at once, such as one whose former owner is committing. That fence then
-/// gets a call of its own, so the others do not wait for it.
+/// gets a separate call, so the others do not wait for it.
 /// </remarks>
 internal sealed class FenceWriter
 {
     /// <summary>With two parameters per fence, a statement stays far below the limit of every database.</summary>
     public const int MaxPerBatch = 250;
 
-    // One bad key can fail a batch, so a fence then gets a call of its own. But a leader change fails a batch too, and
+    // One bad key can fail a batch, so a fence then gets a separate call. But a leader change fails a batch too, and
     // must not turn all batches into single calls.
     private const int BatchAttempts = 2;
 

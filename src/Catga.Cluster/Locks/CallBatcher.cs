@@ -12,7 +12,7 @@ internal sealed class CallBatcher<TItem, TResult>(
     private readonly Queue<Waiting> _waiting = [];
     private bool _isStarting;
 
-    /// <summary>Creates a batcher that has slots of its own.</summary>
+    /// <summary>Creates a batcher that does not share its slots.</summary>
     public CallBatcher(int maxSize, int slots, Func<TItem[], CancellationToken, Task<TResult[]>> call)
         : this(maxSize, new SemaphoreSlim(slots), call)
     {

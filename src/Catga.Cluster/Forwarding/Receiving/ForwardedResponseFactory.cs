@@ -50,7 +50,7 @@ internal sealed class ForwardedResponseFactory(
         if (!isRegistered)
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
 
-        // A closed socket or an ended database session interrupts a handler with an exception of its own type.
+        // A closed socket or an ended database session interrupts a handler with a driver-specific exception.
         if (hasLostKey && !isRegistered && error.Code == CatgaErrorCodes.HandlerFailed)
             return ForwardedCommandResponse.Unknown(command, "The owner lost its key while the handler ran.");
 
