@@ -105,12 +105,13 @@ internal sealed class ClaimHost(
 
         // An age omits the request's time in transit, so two claims of this node could each seem newer than the other.
         int asking = runs.FindIndex(run => run.Id == request.Claim);
-        ILookup<bool, KeyClaimRunner> byNewer = runs.Where(run => run.Id != request.Claim).ToLookup(
+
+        // A claim that is asking may have lost already, so only the response to its request decides about it.
+        ILookup<bool, KeyClaimRunner> byNewer = runs.Where(run => run.Id != request.Claim && !run.IsAsking).ToLookup(
             run => !run.IsEnding && (asking < 0 ? run.Age < request.Age : runs.IndexOf(run) > asking));
 
         // The old connection is probably dead, so its commands get no time to finish.
-        await Task.WhenAll(byNewer[false].Select(run => run.EndAsync(KeyClaimEndReason.Replaced)))
-            .ConfigureAwait(false);
+        await Task.WhenAll(byNewer[false].Select(run => run.YieldAsync())).ConfigureAwait(false);
         return !byNewer[true].Any();
     }
 

@@ -25,7 +25,9 @@ internal sealed class KeyClaimRunner(
     private readonly TaskCompletionSource<Ending> _ending = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _lock = new();
     private volatile KeyOwnershipSession? _owner;
+    private volatile bool _isAsking;
     private bool _isInGracePeriod;
     private int _fenceFailures;
     private string _obstacle = "The leader has not granted its lock.";
@@ -41,6 +43,9 @@ internal sealed class KeyClaimRunner(
     public TimeSpan Age => parts.Clock.GetElapsedTime(_madeAt);
 
     public bool IsEnding => _ending.Task.IsCompleted;
+
+    /// <summary>Whether this claim waits for the response to its request for the key.</summary>
+    public bool IsAsking => _isAsking;
 
     /// <summary>Whether this node owns the key, and accepts its commands.</summary>
     public bool IsActive => _owner is not null && !IsEnding;
@@ -64,6 +69,14 @@ internal sealed class KeyClaimRunner(
         _ = _end.CancelAsync();
         _ = _owner?.EndAsync(timeToFinish);
         return _released.Task;
+    }
+
+    /// <summary>Ends the claim in favor of a newer one, unless it is asking for the key itself.</summary>
+    /// <remarks>Otherwise, its request could arrive later and end the newer claim, so that none would remain.</remarks>
+    public Task YieldAsync()
+    {
+        lock (_lock)
+            return _isAsking ? Task.CompletedTask : EndAsync(KeyClaimEndReason.Replaced);
     }
 
     /// <summary>Runs the claim from its beginning to its end. It never fails.</summary>
@@ -195,11 +208,25 @@ internal sealed class KeyClaimRunner(
             return !holder.IsInGracePeriod;
 
         _obstacle = $"{node} has not released it.";
+        return await AskAsync(node, cancellationToken).ConfigureAwait(false) && !holder.IsInGracePeriod;
+    }
+
+    /// <summary>Returns whether a node has released the key. If that node has a newer claim, this one ends.</summary>
+    private async Task<bool> AskAsync(string node, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (IsEnding)
+                return false;
+            _isAsking = true;
+        }
+
         using TimeLimit limit = new(YieldTimeout, parts.Clock, cancellationToken);
         bool? hasYielded = await yields.AskAsync(node, () => new(Resource, Id, Age), limit.Token).ConfigureAwait(false);
         if (hasYielded == false)
             _ = EndAsync(KeyClaimEndReason.Replaced);
-        return hasYielded == true && !holder.IsInGracePeriod;
+        _isAsking = false;
+        return hasYielded == true;
     }
 
     private KeyFence FenceOf(DistributedLock? held) =>

@@ -82,6 +82,25 @@ public sealed class ClaimEndTests : IDisposable
     }
 
     [Fact]
+    public async Task A_late_request_of_an_older_claim_does_not_end_the_newest_one()
+    {
+        FirstRequestDelay delay = new();
+        await using TestCluster cluster = await Chargers.StartAsync(
+            nodes: 1, services => services.AddSingleton(delay).AddPipelineBehavior<YieldKey, bool, DelayingBehavior>());
+        KeyClaim oldest = await cluster.Leader.ClaimAsync("a", new("oldest"));
+        Task<KeyClaim> late = cluster.Leader.ClaimAsync("a", new("late"));
+        await delay.Arrived.Task.WaitAsync(Canceled);
+        KeyClaim newest = await cluster.Leader.ClaimAsync("a", new("newest"));
+
+        delay.Released.SetResult();
+        await delay.Handled.Task.WaitAsync(Canceled);
+
+        Assert.Equal(
+            [KeyClaimEndReason.Replaced, KeyClaimEndReason.Replaced, null],
+            new[] { oldest, await late, newest }.Select(claim => claim.EndReason));
+    }
+
+    [Fact]
     public async Task Claims_and_their_ends_are_counted()
     {
         await using TestCluster cluster = await Chargers.StartAsync(nodes: 1, services => services.AddKeyClaims<Counted>());
@@ -240,5 +259,30 @@ public sealed class ClaimEndTests : IDisposable
         public ValueTask ReleaseAsync() => default;
 
         public void Lose(CancellationTokenSource lost) => lost.Cancel();
+    }
+
+    private sealed class FirstRequestDelay
+    {
+        public TaskCompletionSource Arrived { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Handled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    private sealed class DelayingBehavior(FirstRequestDelay delay) : IPipelineBehavior<YieldKey, bool>
+    {
+        public async ValueTask<CatgaResult<bool>> HandleAsync<TNext>(
+            YieldKey request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<YieldKey, bool>
+        {
+            if (!delay.Arrived.TrySetResult())
+                return await next.InvokeAsync(request, cancellationToken);
+
+            await delay.Released.Task;
+            CatgaResult<bool> result = await next.InvokeAsync(request, CancellationToken.None);
+            delay.Handled.SetResult();
+            return result;
+        }
     }
 }
