@@ -105,4 +105,8 @@ public sealed class JobOptions
     }
 
     internal static bool IsRate(int perHour) => perHour is >= 1 and <= 3_600_000;
+
+    /// <summary>Whether a queue has a limit for all replicas together, which each claim must check.</summary>
+    internal bool HasSharedLimit(string queue) =>
+        TotalQueueLimits.ContainsKey(queue) || QueueRatesPerHour.ContainsKey(queue);
 }

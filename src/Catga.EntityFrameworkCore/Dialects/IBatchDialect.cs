@@ -19,6 +19,14 @@ internal interface IBatchDialect
     /// <param name="findPause"><see cref="FindPause"/>, with the names of its table.</param>
     string Claim(string findPause);
 
+    /// <summary>Inserts a new run without a key, and makes a <see cref="Catga.Jobs.NewRunClaimRequest"/>.</summary>
+    /// <remarks>
+    /// The values are those of <see cref="Claim"/> with the run's ID instead of the limit, and then its message,
+    /// content, headers, caller, trace, due time and start time. The statement returns the row, unless it exists.
+    /// </remarks>
+    /// <param name="findPause"><see cref="FindPause"/>, with the names of its table.</param>
+    string AddAndClaim(string findPause);
+
     /// <summary>
     /// Ends a run and makes a <see cref="Catga.Jobs.NextRunClaimRequest"/>. Fails if the run has changed.
     /// </summary>

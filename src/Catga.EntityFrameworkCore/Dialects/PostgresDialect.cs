@@ -27,6 +27,22 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
         RETURNING [*]
         """;
 
+    // The number of starts is 1 for a claimed run, and 0 for a waiting one. Sorting makes the server use the index.
+    public string AddAndClaim(string findPause) => $"""
+        INSERT INTO [] ([Id], [Queue], [Message], [Content], [Headers], [Caller], [TraceParent], [DueAt], [StartAt],
+            [Retried], [Failures], [HoldsKey], [HasOwnId], [Starts], [Version], [Stage], [State],
+            [Worker], [Node], [BeganAt])
+        SELECT $4, $1, $9, $10, $11, $12, $13, $14, $15, 0, 0, false, false, starts, starts + 1,
+            starts * {RunStage.Running:D}, starts * {JobRunState.Running:D},
+            CASE starts WHEN 1 THEN $5 END, CASE starts WHEN 1 THEN $6 END, CASE starts WHEN 1 THEN $2 END
+        FROM (SELECT (NOT EXISTS ({findPause}) AND (
+            SELECT [StartAt] FROM []
+            WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] BETWEEN $7 AND $2
+                AND [Message] <> ALL ($3)
+            ORDER BY [StartAt] LIMIT 1) IS NULL)::int OFFSET 0) claim (starts){SkipDuplicate}
+        RETURNING [*]
+        """;
+
     // If another transaction has locked the first blocked run, the second one must not overtake it.
     public string HandOver(string findPause, string[] columns) => $"""
         WITH successor AS (

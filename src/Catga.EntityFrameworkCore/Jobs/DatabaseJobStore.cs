@@ -207,6 +207,9 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         return await _insertion.TryAddAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
     }
 
+    public ValueTask<JobRun?> TryAddAndClaimAsync(JobRun run, IFreeSlot slot, CancellationToken cancellationToken) =>
+        _insertion.TryAddAndClaimAsync(run, slot, cancellationToken);
+
     public async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(changes);

@@ -24,6 +24,19 @@ internal sealed class QueueCursor
     /// <summary>Whether an empty claim should trigger a poll of the whole queue.</summary>
     internal bool MayPoll => Stopwatch.GetElapsedTime(_lastPoll) > MinPollInterval;
 
+    /// <summary>The earliest time that the next claim would read.</summary>
+    internal DateTimeOffset Position
+    {
+        get
+        {
+            lock (_lock)
+            {
+                DateTimeOffset overlap = _newest.Count < RunsToOverlap ? DateTimeOffset.MinValue : _newest.Peek();
+                return overlap < _earliest ? overlap : _earliest;
+            }
+        }
+    }
+
     internal void RecordPoll() => _lastPoll = Stopwatch.GetTimestamp();
 
     /// <summary>Moves the cursor back if necessary, so that the next claim includes a ready run.</summary>
@@ -38,8 +51,7 @@ internal sealed class QueueCursor
     {
         lock (_lock)
         {
-            Include(_newest.Count < RunsToOverlap ? DateTimeOffset.MinValue : _newest.Peek());
-            (DateTimeOffset earliest, _earliest) = (_earliest, DateTimeOffset.MaxValue);
+            (DateTimeOffset earliest, _earliest) = (Position, DateTimeOffset.MaxValue);
             return earliest;
         }
     }

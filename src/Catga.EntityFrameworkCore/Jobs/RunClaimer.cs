@@ -21,6 +21,34 @@ internal sealed class RunClaimer(
         RunQuery line, string worker, string node, CancellationToken cancellationToken) =>
         database.RunAsync((context, token) => ClaimAsync(context, line, worker, node, token), cancellationToken);
 
+    /// <summary>Stores a new run in the shared batch, and claims it if it is next. Returns the stored run.</summary>
+    internal async Task<JobRun?> TryAddAndClaimAsync(
+        DbContext context, JobRun run, IFreeSlot slot, CancellationToken cancellationToken)
+    {
+        // The interceptors of the application would not see the claim.
+        if (BatchTable.Find(context, typeof(WorkRow)) is not { IsPlain: true } table
+            || BatchedCommit.HasOtherInterceptors(context))
+        {
+            return null;
+        }
+
+        JobRun? stored = null;
+        JobRun? confirmed = await slot.TryUseAsync(
+            run,
+            async request => await group!
+                .TrySendAsync([CreateAddAndClaim(context, table, run, request)], ReadAsync, cancellationToken)
+                .ConfigureAwait(false) ? stored : null).ConfigureAwait(false);
+        if (confirmed is not null)
+            RecordStored(confirmed);
+        return confirmed;
+
+        async Task ReadAsync(DbDataReader rows)
+        {
+            if (await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+                stored = WorkRow.Read(table, rows).ToRun();
+        }
+    }
+
     /// <summary>Records the first runs that a poll of the whole queue has found.</summary>
     internal void RecordPoll(string queue, IEnumerable<(RunStage Stage, DateTimeOffset StartAt)> first)
     {
@@ -45,6 +73,30 @@ internal sealed class RunClaimer(
             transaction.OnEnded(_ => cursor.Include(startAt));
         else
             cursor.Include(startAt);
+    }
+
+    private Statement CreateAddAndClaim(DbContext context, BatchTable table, JobRun run, NewRunClaimRequest request)
+    {
+        const string Time = nameof(WorkRow.StartAt);
+        (var dialect, var row) = ((IBatchDialect)context.Dialect(), WorkRow.Create(run));
+        DateTimeOffset from = _cursors.GetValueOrDefault(row.Queue)?.Position ?? DateTimeOffset.MinValue;
+        return table.Create(
+            dialect.AddAndClaim(BatchTable.Find(context, typeof(WorkMarkRow))!.Create(dialect.FindPause).Text),
+            (null, row.Queue),
+            (Time, request.Due.Until!.Value.UtcDateTime),
+            (null, request.Due.Except.ToArray()),
+            (nameof(WorkRow.Id), row.Id),
+            (null, request.Worker),
+            (null, request.Node),
+            (Time, from.UtcDateTime),
+            (null, CoordinationRecord.PauseOf(row.Queue)),
+            (nameof(WorkRow.Message), row.Message),
+            (nameof(WorkRow.Content), row.Content),
+            (nameof(WorkRow.Headers), row.Headers),
+            (nameof(WorkRow.Caller), row.Caller),
+            (nameof(WorkRow.TraceParent), row.TraceParent),
+            (nameof(WorkRow.DueAt), row.DueAt),
+            (Time, row.StartAt));
     }
 
     private async Task<IReadOnlyList<JobRun>?> ClaimAsync(

@@ -32,11 +32,27 @@ internal sealed class RunInsertion(
         return isAdded;
     }
 
+    /// <inheritdoc cref="IRunStore.TryAddAndClaimAsync"/>
+    internal async ValueTask<JobRun?> TryAddAndClaimAsync(
+        JobRun run, IFreeSlot slot, CancellationToken cancellationToken) => !CanShare(run)
+        ? null
+        : await database.RunAsync(
+            async (context, token) => await CanShareAsync(context, token).ConfigureAwait(false)
+                ? await claims.TryAddAndClaimAsync(context, run, slot, token).ConfigureAwait(false)
+                : null,
+            cancellationToken).ConfigureAwait(false);
+
+    // A generated ID conflicts with no other row, so its statement never waits, and can be repeated.
+    private bool CanShare(JobRun run) => group is not null && current.Transaction is null && Transaction.Current is null
+        && run is { HasOwnId: false, IsDelivery: false, Content.Length: <= MaxBatchedLength };
+
+    private async ValueTask<bool> CanShareAsync(DbContext context, CancellationToken cancellationToken) =>
+        SessionSetupComparison.IsPlain(context)
+        && !await served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false);
+
     private async Task<bool> StoreAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
     {
-        // A generated ID conflicts with no other row, so its statement never waits, and its result does not matter.
-        if (group is not null && current.Transaction is null && Transaction.Current is null
-            && run is { HasOwnId: false, IsDelivery: false, Content.Length: <= MaxBatchedLength }
+        if (CanShare(run)
             && await database.RunAsync((context, token) => TryShareAsync(context, run, token), cancellationToken)
                 .ConfigureAwait(false))
         {
@@ -72,8 +88,7 @@ internal sealed class RunInsertion(
     }
 
     private async Task<bool> TryShareAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
-        SessionSetupComparison.IsPlain(context)
-        && !await served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false)
+        await CanShareAsync(context, cancellationToken).ConfigureAwait(false)
         && CreateBatch(context, run, checksOtherTable: false) is { } batch
         && await group!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
 

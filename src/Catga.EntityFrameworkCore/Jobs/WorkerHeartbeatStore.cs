@@ -43,10 +43,13 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
             ? null
             : new(heartbeat, defaults.RescueWaitsForLease ? options.RelayLease : null, clock);
 
-    public ValueTask PrepareAsync(CancellationToken cancellationToken)
+    public ValueTask PrepareAsync(CancellationToken cancellationToken) =>
+        TryPrepare() ? default : new(_heartbeat.BeatNowAsync(_answered.Next, cancellationToken));
+
+    public bool TryPrepare()
     {
         _needsConnection = _isWanted = true;
-        return _heartbeat.IsConnected ? default : new(_heartbeat.BeatNowAsync(_answered.Next, cancellationToken));
+        return _heartbeat.IsConnected;
     }
 
     public async Task<IReadOnlyList<RunClaim>> BeatAsync(

@@ -12,7 +12,7 @@ internal sealed class NextRunClaimPolicy(
     /// <summary>Returns null if the key must take the usual path, which checks the limits for all replicas.</summary>
     internal NextRunClaimRequest? Offer(ActiveRun active, BackgroundHandlerDescriptor rule) =>
         active is { Run: { HoldsKey: true, Job: "", Queue: { } queue }, Hold: null } && !process.IsStopping
-        && !options.Value.TotalQueueLimits.ContainsKey(queue) && !options.Value.QueueRatesPerHour.ContainsKey(queue)
+        && !options.Value.HasSharedLimit(queue)
             ? new(_accepted.GetOrAdd((queue, rule.NeedsLeader), static (key, self) => self.List(key), this))
             : null;
 

@@ -12,6 +12,7 @@ internal sealed class RunChangeHandler(
     ActiveRuns process,
     DuplicateRunIdPolicy repeats,
     CurrentRun current,
+    JobSignals signals,
     TimeProvider clock)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
         IRequestHandler<ChangeRuns, int>
@@ -36,6 +37,9 @@ internal sealed class RunChangeHandler(
             if (stored is not null && (stored.State != JobRunState.Cancelled || !repeats.ReplacesCancelled(run)))
                 return repeats.ResolveDuplicate(stored, run);
 
+            if (found.Count == 0 && await TryAddAndClaimAsync(run, cancellationToken).ConfigureAwait(false))
+                return Unit.Value;
+
             bool isAdded = stored is null
                 ? await store.TryAddAsync(run with { SharesId = found.Count > 0 }, cancellationToken)
                     .ConfigureAwait(false)
@@ -48,6 +52,20 @@ internal sealed class RunChangeHandler(
         }
 
         return JobChangeHandler.KeepsChanging;
+    }
+
+    private async ValueTask<bool> TryAddAndClaimAsync(JobRun run, CancellationToken cancellationToken)
+    {
+        if (run is not { Queue: { } queue, Key: null } || run.StartAt > clock.GetUtcNow()
+            || signals.FindFreeSlot(queue) is not { } slot
+            || await store.TryAddAndClaimAsync(run, slot, cancellationToken).ConfigureAwait(false) is not { } stored)
+        {
+            return false;
+        }
+
+        if (stored.State == JobRunState.Waiting)
+            store.Announce(queue);
+        return true;
     }
 
     private async ValueTask<bool> ReplaceAsync(JobRun stored, JobRun run, CancellationToken cancellationToken)

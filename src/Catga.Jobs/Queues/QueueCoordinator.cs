@@ -35,6 +35,9 @@ internal sealed class QueueCoordinator(
         return [.. claims.Where(claim => claim.Worker == beat.Worker)];
     }
 
+    /// <summary>Whether a worker in this process can claim runs without waiting for its heartbeat.</summary>
+    internal bool CanClaimNow() => store.Queues.Heartbeats?.TryPrepare() != false;
+
     /// <summary>Stores the outcomes that a worker reports, and claims runs for it.</summary>
     /// <param name="request">What the worker reports and wants.</param>
     /// <param name="mustRead">Whether the outcomes' runs arrived without their content, and must be read.</param>

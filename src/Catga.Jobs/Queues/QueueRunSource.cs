@@ -39,6 +39,7 @@ internal sealed class QueueRunSource(
 
     private readonly int _commands = rules.ByName.Count();
     private readonly List<string> _unknown = [];
+    private FreeSlot? _slot;
     private DateTimeOffset _nextCheck;
     private DateTimeOffset _nextPoll;
     private DateTimeOffset _nextComparison;
@@ -54,12 +55,17 @@ internal sealed class QueueRunSource(
 
     public TimeSpan TimeToFinish => TimeSpan.Zero;
 
+    /// <summary>The commands that this process leaves to the leader at the moment.</summary>
+    private string[] ForLeader => access.Leadership is null ? _ofLeader : [];
+
     // An expired leadership term rejects the command, and the run returns to its queue.
     public LeadershipTerm? FindLeadership(JobRun run) =>
         rules.Find(run.Message)!.NeedsLeader ? access.Leadership ?? new(0, new(canceled: true)) : null;
 
     public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
     {
+        if (process.IsStopping && await WithdrawSlotAsync(cancellationToken).ConfigureAwait(false) is [var late])
+            ended = [.. ended, new(late, AttemptOutcomeKind.Interrupted)];
         await SendEndsAsync(ended, mustRead: false, cancellationToken).ConfigureAwait(false);
 
         // A run can be detached until its outcome is stored, so the copies are completed last. Most runs have no copy.
@@ -71,14 +77,70 @@ internal sealed class QueueRunSource(
     public async Task<TakenRuns> ExchangeAsync(
         IReadOnlyList<AttemptOutcome> ended, IReadOnlyCollection<JobRun> running, CancellationToken cancellationToken)
     {
+        JobRun[] added = await WithdrawSlotAsync(cancellationToken).ConfigureAwait(false);
+        TakenRuns taken;
+        try
+        {
+            taken = await ClaimAsync(ended, [.. running, .. added], cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception) when (added.Length > 0)
+        {
+            ExpectLostRun();
+            throw;
+        }
+
+        taken = taken with { Runs = [.. added, .. taken.Runs] };
+        if (running.Count + taken.Runs.Count < concurrencyLimit && !options.Value.HasSharedLimit(queue))
+        {
+            string[] unknown = [.. _unknown];
+            Signal.FreeSlot = _slot = new(Signal, run => CreateClaimRequest(run, unknown), cancellationToken);
+        }
+
+        return taken;
+    }
+
+    private NewRunClaimRequest? CreateClaimRequest(JobRun run, string[] unknown)
+    {
+        string[] except = [.. ForLeader, .. unknown];
+        return process.IsStopping || except.Contains(run.Message, StringComparer.Ordinal)
+            || (options.Value.MaxConcurrency is { } most && process.All.Count >= most) || !coordinator.CanClaimNow()
+            ? null
+            : new(
+                new(queue, RunStage.Ready, Max: 1) { Until = clock.GetUtcNow(), Except = except, IsForWorker = true },
+                process.Worker,
+                access.Node);
+    }
+
+    /// <summary>Ends the offer of a free slot, and returns the run that was claimed for it, if any.</summary>
+    /// <remarks>It waits for the slot's user, so that this worker still has only one request at a time.</remarks>
+    private async ValueTask<JobRun[]> WithdrawSlotAsync(CancellationToken cancellationToken)
+    {
+        JobRun? stored = null;
+        if (_slot is { } slot && !slot.TryWithdraw()
+            && (stored = await slot.Stored.WaitAsync(cancellationToken).ConfigureAwait(false)) is null)
+        {
+            ExpectLostRun();
+        }
+
+        _slot = null;
+        return stored is { State: JobRunState.Running } ? [stored] : [];
+    }
+
+    /// <summary>Makes the next requests look for a run that is claimed for this worker, but has not started.</summary>
+    private void ExpectLostRun() =>
+        (_reconcileUntil, _nextComparison, _nextCheck) = (clock.GetUtcNow() + ReconciliationWindow, default, default);
+
+    private async Task<TakenRuns> ClaimAsync(
+        IReadOnlyList<AttemptOutcome> ended, JobRun[] running, CancellationToken cancellationToken)
+    {
         await EndAsync(ended, cancellationToken).ConfigureAwait(false);
         DateTimeOffset now = clock.GetUtcNow();
 
         // The response to a commit that has claimed the next run can get lost too.
         if (ended.Any(each => each.Run.HoldsKey))
             _reconcileUntil = now + ReconciliationWindow;
-        string[] except = access.Leadership is null ? _ofLeader : [];
-        int free = CountFree(running.Count, ended.Count);
+        string[] except = ForLeader;
+        int free = CountFree(running.Length, ended.Count);
         _isDrained &= free > 0
             && ended.All(each =>
                 each is { End: AttemptOutcomeKind.Committed or AttemptOutcomeKind.Succeeded, Run.HoldsKey: false });
@@ -94,7 +156,7 @@ internal sealed class QueueRunSource(
             Free = free,
             IsSure = (isWoken || _isDrained) && !_hasKeys && now < _nextPoll,
             Except = [.. except, .. _unknown],
-            Known = (running.Count + ended.Count > 0 || _isDrained || now < _reconcileUntil) && now >= _nextComparison
+            Known = (running.Length + ended.Count > 0 || _isDrained || now < _reconcileUntil) && now >= _nextComparison
                 ? [.. running.SelectMany(DetachedTimerRuns.FormsOf).Select(run => run.Id)]
                 : null,
         };

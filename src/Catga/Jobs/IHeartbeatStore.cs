@@ -16,6 +16,9 @@ internal interface IHeartbeatStore : IAsyncDisposable
     /// <summary>Opens the connection, if it is not open. A worker calls this before it takes runs.</summary>
     ValueTask PrepareAsync(CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="PrepareAsync"/>, but returns false instead of opening the connection.</summary>
+    bool TryPrepare();
+
     /// <summary>Writes a worker's heartbeat, and returns the claims of all workers.</summary>
     Task<IReadOnlyList<RunClaim>> BeatAsync(string worker, string? progress, CancellationToken cancellationToken);
 

@@ -25,6 +25,10 @@ internal interface IRunStore : IJobStore
     ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
         SaveAsync(new() { Runs = [run] }, cancellationToken);
 
+    /// <summary>Adds a run outside any transaction, and claims it for a free slot of this process if it can.</summary>
+    /// <returns>The run as it is stored; null if the caller must use <see cref="TryAddAsync"/>.</returns>
+    ValueTask<JobRun?> TryAddAndClaimAsync(JobRun run, IFreeSlot slot, CancellationToken cancellationToken) => default;
+
     /// <summary>Whether the transaction of a handler can also end a run that is in no queue.</summary>
     bool CanEndInTransaction(JobRun run);
 

@@ -13,6 +13,9 @@ internal sealed class JobSignals
     /// <summary>Signals the loop of a queue to poll the store, if this process runs that loop.</summary>
     internal void Wake(string queue) => _queues.GetValueOrDefault(queue)?.SetStoreChanged();
 
+    /// <summary>Returns the free slot of a queue's loop; null if this process has none at the moment.</summary>
+    internal IFreeSlot? FindFreeSlot(string queue) => _queues.GetValueOrDefault(queue)?.FreeSlot;
+
     internal void WakeAll()
     {
         foreach (JobSignal signal in _queues.Values)
@@ -26,6 +29,9 @@ internal sealed class JobSignal
     private int _isStoreChanged;
 
     internal ChangeSignal Changed { get; } = new();
+
+    /// <summary>The slot that the loop offers to the next new run, if any.</summary>
+    internal IFreeSlot? FreeSlot { get; set; }
 
     /// <summary>Wakes the loop, and signals it to poll the store.</summary>
     internal void SetStoreChanged()

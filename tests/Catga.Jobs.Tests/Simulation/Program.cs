@@ -54,6 +54,7 @@ internal static class Program
             {
                 await using MemoryDeployment deployment = new(world);
                 await new Scenario(world, deployment, ofWork).RunAsync();
+                ofWork.AddIf(deployment.ImmediateClaims > 0, WorkCoverageCounter.ImmediateClaims);
             }
 
             if (only is not null || (world.Violation is not null && failures == 0))

@@ -25,8 +25,24 @@ internal sealed class MemoryDatabase(World world)
 
     internal List<Replica> Replicas { get; } = [];
 
-    /// <summary>Whether a process can wake the others, as with PostgreSQL.</summary>
+    /// <summary>Whether a process can wake the others, and claim a run while it stores it, as with PostgreSQL.</summary>
     internal bool Notifies { get; } = world.Chance(0.5);
+
+    /// <summary>How many runs were claimed while they were stored.</summary>
+    internal int ImmediateClaims { get; private set; }
+
+    internal async ValueTask<JobRun?> AddAndClaimAsync(Replica replica, JobRun run, NewRunClaimRequest request)
+    {
+        bool isPaused = (await Jobs.Queues.ReadCoordinationRecordsAsync(CancellationToken.None))
+            .Any(record => record.Name == CoordinationRecord.PauseOf(request.Due.Queue));
+        bool isNext = !isPaused && await Jobs.Queues.FindAsync(request.Due, CancellationToken.None) is [];
+        JobRun stored = isNext ? run.Claim(request.Worker, request.Node, request.Due.Until!.Value) : run;
+        if (!await SaveAsync(replica, new() { Runs = [stored] }))
+            return null;
+
+        ImmediateClaims += isNext ? 1 : 0;
+        return stored with { Version = 1 };
+    }
 
     internal async ValueTask<bool> SaveAsync(Replica replica, JobChanges changes)
     {

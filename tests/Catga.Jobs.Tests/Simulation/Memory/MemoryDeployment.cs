@@ -22,6 +22,8 @@ internal sealed class MemoryDeployment(World world) : Deployment
 
     internal override bool HasExactTime => true;
 
+    internal int ImmediateClaims => _database.ImmediateClaims;
+
     internal override async Task StartAsync(Replica replica)
     {
         replica.Services = Registered.GetOrAdd(replica.Release, Register).BuildServiceProvider();

@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Simulation.Memory;
 
 /// <summary>One process's connection to the shared run store.</summary>
 internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, CommandScope commands)
-    : OrderedJobStore, ISharedJobStore
+    : OrderedJobStore, ISharedJobStore, IRunStore
 {
     public override bool IsInTransaction => Transaction is not null;
 
@@ -43,6 +43,22 @@ internal sealed class MemoryJobs(Replica replica, MemoryDatabase database, Comma
 
         world.Time.Add(world.Time.Now + world.UpTo(2), () => _ = database.SaveAsync(replica, changes).AsTask());
         throw new IOException("The caller has stopped waiting, but its request is still on its way.");
+    }
+
+    public async ValueTask<JobRun?> TryAddAndClaimAsync(JobRun run, IFreeSlot slot, CancellationToken cancellationToken)
+    {
+        World world = replica.World;
+        if (IsInTransaction || !database.Notifies)
+            return null;
+
+        return await slot.TryUseAsync(run, async request =>
+        {
+            if (replica.IsSilent || !world.Chance(world.Failures * 5))
+                return await replica.CallAsync(() => database.AddAndClaimAsync(replica, run, request), cancellationToken);
+
+            world.Time.Add(world.Time.Now + world.UpTo(2), () => _ = database.AddAndClaimAsync(replica, run, request).AsTask());
+            throw new IOException("The caller has stopped waiting, but its request is still on its way.");
+        });
     }
 
     public override void Announce(string queue)

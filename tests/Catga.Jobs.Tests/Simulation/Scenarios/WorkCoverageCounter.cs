@@ -47,4 +47,7 @@ internal enum WorkCoverageCounter
 
     /// <summary>Runs that have succeeded after a failure event and a manual retry.</summary>
     SuccessfulRetries,
+
+    /// <summary>Histories in which a run was claimed while it was stored.</summary>
+    ImmediateClaims,
 }
