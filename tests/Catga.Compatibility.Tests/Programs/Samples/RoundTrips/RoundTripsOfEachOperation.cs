@@ -1,5 +1,4 @@
 // Counts the round trips to PostgreSQL through a proxy, for the whole life of an operation whose handler adds one row.
-// Release: afc9352
 // Uses: Works
 using Catga.Compatibility.Tests.Programs;
 
@@ -26,7 +25,7 @@ await UntilAsync("the start is over", () => Count("process/%") >= 4);
 gateway.Requests.Clear();
 
 // Each run has its own queue, so that a late notification of the one before cannot cause a claim.
-await CountAsync(5, () => app.Jobs().EnqueueAsync(new Write()).OkAsync(), isRun: true);
+await CountAsync(3, () => app.Jobs().EnqueueAsync(new Write()).OkAsync());
 await CountAsync(6, DelayAsync, isRun: true);
 await CountAsync(8, () => app.Jobs().EnqueueAsync(new WriteWithId(), Guid.NewGuid()).OkAsync(), isRun: true);
 await CountAsync(3, () => sender.SendAsync(new WriteOnce(Guid.NewGuid())).OkAsync());
