@@ -26,6 +26,12 @@ internal sealed record LoadSettings(
     /// <summary>How many two-second measurements each library gets when queues are compared. Default: 9.</summary>
     public required int Turns { get; init; }
 
+    /// <summary>Whether PostgreSQL flushes each commit to the disk. Default: false.</summary>
+    public required bool Fsync { get; init; }
+
+    /// <summary>Whether the commands of Catga and Wolverine are logged and validated. Default: false.</summary>
+    public required bool Behaviors { get; init; }
+
     public static LoadSettings Read(string[] arguments)
     {
         Dictionary<string, string> given = CommandLineOptions.Read(arguments);
@@ -39,6 +45,8 @@ internal sealed record LoadSettings(
                 .Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
             Queues = given.GetValueOrDefault("queues", AllQueues).Split(',', StringSplitOptions.RemoveEmptyEntries),
+            Fsync = bool.Parse(given.GetValueOrDefault("fsync", "false")),
+            Behaviors = bool.Parse(given.GetValueOrDefault("behaviors", "false")),
             Turns = int.Parse(given.GetValueOrDefault("turns", "9"), CultureInfo.InvariantCulture),
             Seconds = double.Parse(given.GetValueOrDefault("seconds", "8"), CultureInfo.InvariantCulture),
         };

@@ -9,6 +9,7 @@ internal static class Peers
         "no-transaction" => "Catga with `[NotTransactional]`",
         "release" => "Catga, the earlier release",
         "keyed" => "Catga, 1,000 commands with one key",
+        "mariadbkeyed" => "Catga on MariaDB, 1,000 commands with one key",
         "releasekeyed" => "The earlier release, 1,000 commands with one key",
         "quartz" => "Quartz.NET",
         "hangfire" => "Hangfire",

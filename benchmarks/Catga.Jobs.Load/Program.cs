@@ -23,11 +23,16 @@ var comparison = Comparison.Read(args);
 string folder = Directory.CreateTempSubdirectory("catga-jobs-").FullName;
 try
 {
-    await using PostgresServer server = await PostgresServer.StartAsync(folder);
+    await using PostgresServer server = await PostgresServer.StartAsync(folder, settings.Fsync);
+    await using MariaDbServer mariaDb = new(folder);
     List<Measurement> measurements = [];
     List<(string Name, QueueFigures Figures)> queues = await Alternation.RunAsync<QueueFigures>(
         settings.Queues.Where(QueueRun.TakesTurns),
-        async library => new("queue", library, await server.CreateDatabaseAsync(), args),
+        async library => new(
+            "queue",
+            library,
+            await (library == QueueRun.OnMariaDb ? mariaDb.StartAsync() : server.CreateDatabaseAsync()),
+            args),
         loads: [""],
         settings.Turns);
     for (int round = 1; round <= settings.Rounds; round++)

@@ -18,7 +18,7 @@ internal sealed class PostgresServer : IAsyncDisposable
         _port = port;
     }
 
-    public static async Task<PostgresServer> StartAsync(string folder)
+    public static async Task<PostgresServer> StartAsync(string folder, bool flushes = false)
     {
         // The server refuses to run as root.
         if (Environment.UserName == "root")
@@ -26,8 +26,10 @@ internal sealed class PostgresServer : IAsyncDisposable
         PostgresServer server = new(FindPrograms(), Path.Combine(folder, "data"), FreePorts.Find(1)[0]);
         await server.RunAsUserAsync(
             "initdb", "-D", server._data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync");
+        string flush = flushes ? "on" : "off";
         string options = $"-p {server._port} -c listen_addresses=127.0.0.1 -c unix_socket_directories={folder} "
-            + "-c fsync=off -c full_page_writes=off -c shared_buffers=512MB -c max_wal_size=4GB -c max_connections=900";
+            + $"-c fsync={flush} -c full_page_writes={flush} "
+            + "-c shared_buffers=512MB -c max_wal_size=4GB -c max_connections=900";
         await server.RunAsUserAsync(
             "pg_ctl", "-D", server._data, "-w", "-t", "60", "-l", Path.Combine(folder, "log"), "-o", options, "start");
         return server;

@@ -12,15 +12,29 @@ internal sealed class CatgaQueue : IQueueLibrary
     private readonly IHost _host;
 
     internal CatgaQueue(
-        string connection, Tally tally, int places = QueueHosts.Workers, Runs? runs = null, bool isRelease = false)
+        string connection,
+        Tally tally,
+        int places = QueueHosts.Workers,
+        Runs? runs = null,
+        bool isRelease = false,
+        bool isMariaDb = false,
+        bool hasBehaviors = false)
     {
         HostApplicationBuilder builder = QueueHosts.Create(tally);
         if (!isRelease)
             builder.Configuration["Catga:Defaults"] = "2";
         builder.Services.AddSingleton(runs ?? new()).AddCatga()
-            .AddDbContextPool<QueueContext>(options => options.UseNpgsql(connection))
+            .AddDbContextPool<QueueContext>(options => _ = isMariaDb
+                ? options.UseMySql(connection, new MariaDbServerVersion("10.11"))
+                : options.UseNpgsql(connection))
             .UseDatabase<QueueContext>()
             .AddJobs(jobs => jobs.AddQueue(BackgroundAttribute.DefaultQueue, places));
+        if (hasBehaviors)
+        {
+            builder.Services.AddPipelineBehavior<AddReceipt, Unit, LoggingBehavior>()
+                .AddPipelineBehavior<AddReceipt, Unit, ValidatingBehavior>();
+        }
+
         _host = builder.Build();
     }
 
@@ -65,5 +79,28 @@ internal sealed class AddReceiptInTurnHandler(QueueContext context, Tally tally)
     {
         tally.Handle(context, request.Number);
         return new(Unit.Value);
+    }
+}
+
+internal sealed class LoggingBehavior(CommandChecks checks) : IPipelineBehavior<AddReceipt, Unit>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync<TNext>(
+        AddReceipt request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<AddReceipt, Unit>
+    {
+        CatgaResult<Unit> result = await next.InvokeAsync(request, cancellationToken);
+        checks.LogHandled(request.Number);
+        return result;
+    }
+}
+
+internal sealed class ValidatingBehavior : IPipelineBehavior<AddReceipt, Unit>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync<TNext>(
+        AddReceipt request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<AddReceipt, Unit>
+    {
+        CommandChecks.Validate(request.Number);
+        return await next.InvokeAsync(request, cancellationToken);
     }
 }

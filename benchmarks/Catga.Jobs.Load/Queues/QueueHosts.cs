@@ -13,8 +13,9 @@ internal static class QueueHosts
     internal static HostApplicationBuilder Create(Tally tally)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.Services.AddSingleton(tally);
+        builder.Logging.SetMinimumLevel(LogLevel.Warning)
+            .AddFilter(typeof(CommandChecks).FullName, LogLevel.Information);
+        builder.Services.AddSingleton(tally).AddSingleton<CommandChecks>();
         return builder;
     }
 

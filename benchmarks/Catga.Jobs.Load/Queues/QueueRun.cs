@@ -7,6 +7,8 @@ namespace Catga.Jobs.Load.Queues;
 /// <summary>Measures one case of the queues, in a process and a database of its own.</summary>
 internal sealed class QueueRun(string connection, LoadSettings settings)
 {
+    internal const string OnMariaDb = "mariadbkeyed";
+
     private const int Producers = 4;
     private const int MostWaiting = 500;
     private const int IdleCommands = 21;
@@ -31,15 +33,15 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             await DrainAsync(kind == "key", int.Parse(count, provider: null)),
         ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
         ["many", var count] => await CompareManyAsync(int.Parse(count, provider: null)),
-        ["keyed" or "releasekeyed"] => await CompareKeyAsync(),
+        ["keyed" or "releasekeyed" or OnMariaDb] => await CompareKeyAsync(name == OnMariaDb),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
         ["long", "transaction"] => await CompareBesideTransactionAsync(),
         _ => await CompareAsync(_library ??= name switch
         {
-            "catga" => new CatgaQueue(connection, _tally),
+            "catga" => new CatgaQueue(connection, _tally, hasBehaviors: settings.Behaviors),
             "release" => new CatgaQueue(connection, _tally, isRelease: true),
             "loop" => new LoopQueue(connection, _tally),
-            "wolverine" => new WolverineQueue(connection, _tally),
+            "wolverine" => new WolverineQueue(connection, _tally, settings.Behaviors),
             "hangfire" => new HangfireQueue(connection, _tally),
             _ => throw new InvalidOperationException($"There is no case {name}."),
         }),
@@ -60,18 +62,18 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         return figures with { Delay = _delay.Value };
     }
 
-    private async Task<QueueFigures> CompareKeyAsync()
+    private async Task<QueueFigures> CompareKeyAsync(bool isMariaDb)
     {
         _tally.IsResting = false;
         if (_library is null)
         {
-            CatgaQueue library = new(connection, _tally);
+            CatgaQueue library = new(connection, _tally, isMariaDb: isMariaDb);
             await (_library = library).StartAsync();
             await RunAllAsync();
             await RunAllAsync();
         }
 
-        QueueFigures figures = await MeasureAsync(RunAllAsync);
+        QueueFigures figures = await (isMariaDb ? MeasureProcessAsync(RunAllAsync) : MeasureAsync(RunAllAsync));
         _tally.IsResting = true;
         return figures;
 
@@ -224,14 +226,22 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         await using NpgsqlConnection database = new(connection);
         await database.OpenAsync();
         ServerProcesses server = new(database.ProcessID);
-        (TimeSpan ofServer, TimeSpan ofProcess) = (server.ReadProcessorTime(), Environment.CpuUsage.TotalTime);
-        (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
+        (TimeSpan time, int before) = (server.ReadProcessorTime(), _tally.Count);
+        return await MeasureProcessAsync(load) with
+        {
+            Server = (server.ReadProcessorTime() - time).TotalMicroseconds / int.Max(1, _tally.Count - before),
+        };
+    }
+
+    private async Task<QueueFigures> MeasureProcessAsync(Func<Task> load)
+    {
+        (TimeSpan time, int before, long start) =
+            (Environment.CpuUsage.TotalTime, _tally.Count, Stopwatch.GetTimestamp());
         await load();
         int count = int.Max(1, _tally.Count - before);
         return new(count / Stopwatch.GetElapsedTime(start, _tally.LastStart).TotalSeconds)
         {
-            Process = (Environment.CpuUsage.TotalTime - ofProcess).TotalMicroseconds / count,
-            Server = (server.ReadProcessorTime() - ofServer).TotalMicroseconds / count,
+            Process = (Environment.CpuUsage.TotalTime - time).TotalMicroseconds / count,
         };
     }
 

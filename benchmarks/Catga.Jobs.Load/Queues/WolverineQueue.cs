@@ -14,7 +14,7 @@ internal sealed class WolverineQueue : IQueueLibrary
     private readonly IHost _host;
     private readonly string _connection;
 
-    internal WolverineQueue(string connection, Tally tally)
+    internal WolverineQueue(string connection, Tally tally, bool hasBehaviors)
     {
         HostApplicationBuilder builder = QueueHosts.Create(tally);
         builder.UseWolverine(options =>
@@ -27,6 +27,8 @@ internal sealed class WolverineQueue : IQueueLibrary
             options.UseEntityFrameworkCoreTransactions();
             options.Policies.AutoApplyTransactions();
             options.Policies.UseDurableLocalQueues();
+            if (hasBehaviors)
+                options.Policies.ForMessagesOfType<WolverineReceipt>().AddMiddleware(typeof(WolverineChecks));
             options.Durability.Mode = DurabilityMode.Solo;
             options.LocalQueueFor<WolverineReceipt>().MaximumParallelMessages(QueueHosts.Workers);
         });
@@ -50,4 +52,11 @@ public static class WolverineReceiptHandler
 {
     public static void Handle(WolverineReceipt message, ReceiptContext context, Tally tally) =>
         tally.Handle(context, message.Number);
+}
+
+public static class WolverineChecks
+{
+    public static void Before(WolverineReceipt message) => CommandChecks.Validate(message.Number);
+
+    public static void After(WolverineReceipt message, CommandChecks checks) => checks.LogHandled(message.Number);
 }
