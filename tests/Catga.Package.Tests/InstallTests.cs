@@ -10,21 +10,28 @@ public sealed class InstallTests(PackedCatga package)
 {
     private const string Answer = """{"text":"Hello, Ada!"}""";
     private const string Created = "was created successfully";
+    private const string Pack = "dotnet pack Catga.sln -c Release -o artifacts/packages -p:NamesPackageFolder=true "
+        + "-p:SkipAnalyzers=true";
 
     private readonly IReadOnlyList<int> _ports = FreePorts.Choose(2);
 
-    private string InstallBlock => Readme.BlockAfter(package.Repository, "install");
+    /// <summary>The README's commands. The last one runs until the reader has opened a page and pressed Ctrl+C.</summary>
+    private string InstallBlock => $"""
+        {Readme.BlockAfter(package.Repository, "install")} -- --urls http://localhost:5000 & service=$!
+        curl -fs -w '\n' --retry 300 --retry-delay 1 --retry-connrefused http://localhost:5000/hello/Ada
+        kill $service; wait $service
+        """;
 
     [Fact]
     public async Task The_steps_of_the_README_and_then_those_of_the_tutorial_work_also_when_each_is_pasted_twice()
     {
         using FreshFolder folder = new();
-        string clone = await CreateCloneWithPackagesAsync(folder);
+        string clone = CreateEmptyClone(folder);
 
-        string readme = await PasteAsync(clone, $"{InstallBlock}\n{InstallBlock}");
+        string readme = await PasteAsync(clone, WithoutPacking($"{InstallBlock}\n{InstallBlock}"));
         Assert.True(Count(readme, Created) == 2 && Count(readme, Answer) == 2, readme);
 
-        IEnumerable<string> steps = new Tutorial(package, folder).Steps;
+        IEnumerable<string> steps = new Tutorial(package, folder).Steps.Select(WithoutPacking);
         AssertThatEachOrderTookEffectOnce(await PasteAsync(clone, string.Concat(steps.Select(step => step + step))));
         Assert.Equal(
             ["Catga.Service"],
@@ -108,17 +115,16 @@ public sealed class InstallTests(PackedCatga package)
 
     private static int Count(string output, string text) => output.AsSpan().Count(text);
 
-    /// <summary>Creates a clone whose <c>eng/release</c> only copies the packed templates.</summary>
-    private async Task<string> CreateCloneWithPackagesAsync(FreshFolder folder)
+    /// <summary>Replaces the build of the packages with a copy of the templates that are already packed.</summary>
+    private string WithoutPacking(string lines) =>
+        lines.Replace(Pack, $"cp '{package.Templates}' artifacts/packages", StringComparison.Ordinal);
+
+    private string CreateEmptyClone(FreshFolder folder)
     {
-        await DotNet.RunShellAsync(folder.Path, Packages(), $"""
-            mkdir -p Catga/eng Catga/artifacts/packages
-            echo "cp '{package.Templates}' artifacts/packages" > Catga/eng/release
-            chmod +x Catga/eng/release
-            """);
+        string clone = Path.Combine(folder.Path, "Catga");
+        Directory.CreateDirectory(Path.Combine(clone, "artifacts", "packages"));
 
         // A project in the clone would get these settings, and would not build.
-        string clone = Path.Combine(folder.Path, "Catga");
         foreach (string settings in Directory.GetFiles(package.Repository, "Directory.*"))
             File.Copy(settings, Path.Combine(clone, Path.GetFileName(settings)));
         return clone;
@@ -132,7 +138,6 @@ public sealed class InstallTests(PackedCatga package)
     {
         TimeSpan limit = TimeSpan.FromMinutes(1);
         string templates = Path.Combine(Path.GetDirectoryName(clone)!, "templates");
-        lines = lines.Replace(" & service=", " -- --urls http://localhost:5000 & service=", StringComparison.Ordinal);
         lines = Regex.Replace(
             lines, @"\b500[01]\b", port => $"{_ports[port.Value == "5000" ? 0 : 1]}", RegexOptions.None, limit);
         lines = Regex.Replace(
