@@ -48,6 +48,8 @@
     href: ../docs/reference/operations.md
   - name: Stored formats
     href: ../docs/reference/stored-formats.md
+  - name: Extensibility and low-level APIs
+    href: ../docs/reference/extensibility.md
   - name: Differences from MediatR
     href: ../docs/reference/mediatr.md
 - name: Diagnostics

@@ -28,5 +28,9 @@
     href: ../examples/TeamTasks/README.md
   - name: A web application and a worker
     href: ../examples/Signups/README.md
+  - name: SignalR on several nodes
+    href: ../examples/SignalRServer/README.md
+  - name: Forward commands with gRPC
+    href: ../examples/GrpcForwarding/README.md
   - name: The counter node
     href: ../examples/CounterNode/README.md
