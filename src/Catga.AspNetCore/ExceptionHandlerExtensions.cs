@@ -1,9 +1,12 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Catga.AspNetCore.Binding;
 using Catga.Settings;
 using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 using KestrelServerOptions = Microsoft.AspNetCore.Server.Kestrel.Core.KestrelServerOptions;
 
 namespace Catga.AspNetCore;
@@ -23,6 +26,12 @@ public static class ExceptionHandlerExtensions
         services.AddProblemDetails();
         services.AddExceptionHandler<CatgaExceptionHandler>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, UserIsolationStartupFilter>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, UnsupportedContentTypePolicy>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, UnsupportedContentTypePolicy>());
+
+        // With UseStatusCodePages(), the application writes the 415 response. Its own explanation takes precedence.
+        services.PostConfigure<ProblemDetailsOptions>(static options => options.CustomizeProblemDetails += problem =>
+            problem.ProblemDetails.Detail ??= UnsupportedContentTypePolicy.FindExplanation(problem.HttpContext));
 
         // Without this option, ASP.NET Core rejects an unreadable request itself, without giving a reason.
         services.Configure<RouteHandlerOptions>(static options => options.ThrowOnBadRequest = true);
@@ -46,7 +55,7 @@ internal sealed class CatgaExceptionHandler(IProblemDetailsService problems) : I
     public async ValueTask<bool> TryHandleAsync(
         HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
     {
-        if (ErrorOf(exception) is { } error)
+        if (ErrorOf(exception, httpContext) is { } error)
         {
             await error.ToHttpResult().ExecuteAsync(httpContext).ConfigureAwait(false);
             return true;
@@ -55,23 +64,30 @@ internal sealed class CatgaExceptionHandler(IProblemDetailsService problems) : I
         if (exception is not BadHttpRequestException { StatusCode: int status })
             return false;
 
+        bool isExplained = status == StatusCodes.Status415UnsupportedMediaType
+            && MetadataOf(httpContext).GetMetadata<EndpointRequestPipeline>() is not null;
         httpContext.Response.StatusCode = status;
-        return await problems
-            .TryWriteAsync(new ProblemDetailsContext
-            {
-                HttpContext = httpContext,
-                ProblemDetails = { Status = status },
-                Exception = exception,
-            })
-            .ConfigureAwait(false);
+        ProblemDetailsContext problem = new()
+        {
+            HttpContext = httpContext,
+            ProblemDetails = { Status = status, Detail = isExplained ? exception.Message : null },
+            Exception = exception,
+        };
+        if (await problems.TryWriteAsync(problem).ConfigureAwait(false))
+            return true;
+
+        // The service writes nothing for a client that does not accept JSON.
+        if (isExplained)
+            await TypedResults.Problem(problem.ProblemDetails).ExecuteAsync(httpContext).ConfigureAwait(false);
+        return isExplained;
     }
 
-    private static CatgaError? ErrorOf(Exception exception) => exception switch
+    private static CatgaError? ErrorOf(Exception exception, HttpContext context) => exception switch
     {
         CatgaException { Error: var error } => error,
         BadHttpRequestException { InnerException: CatgaException { Error: var error } } => error,
         BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest, InnerException: JsonException json } =>
-            BindingErrorFactory.Explain(json),
+            BindingErrorFactory.Explain(json, FindBodyType(context)),
 
         // The message of ASP.NET Core is understandable for a wrong parameter, but not for a missing body.
         BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest, Message: var message } =>
@@ -80,4 +96,20 @@ internal sealed class CatgaExceptionHandler(IProblemDetailsService problems) : I
                 : message),
         _ => null,
     };
+
+    /// <summary>Finds the type that a minimal API endpoint reads from the body.</summary>
+    private static JsonTypeInfo? FindBodyType(HttpContext context)
+    {
+        // Accepts<T>() can declare a type that the endpoint does not read.
+        EndpointMetadataCollection metadata = MetadataOf(context);
+        Type? body = metadata.OfType<IAcceptsMetadata>().Select(accepts => accepts.RequestType).FirstOrDefault(type =>
+            metadata.OfType<IParameterBindingMetadata>().Any(each => each.ParameterInfo.ParameterType == type));
+        return body is not null && context.RequestServices.GetRequiredService<IOptions<JsonOptions>>().Value
+            .SerializerOptions.TryGetTypeInfo(body, out JsonTypeInfo? contract)
+            ? contract
+            : null;
+    }
+
+    private static EndpointMetadataCollection MetadataOf(HttpContext context) =>
+        context.Features.Get<IExceptionHandlerFeature>()?.Endpoint?.Metadata ?? EndpointMetadataCollection.Empty;
 }

@@ -99,7 +99,7 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
 
     [Theory]
     [InlineData("{", "The request body is not valid JSON: line 1, byte 2.")]
-    [InlineData("""{"name":5}""", "name has a value of the wrong type or size.")]
+    [InlineData("""{"name":5}""", "name must be a string")]
     [InlineData("", "The request body is required and must be a JSON object.")]
     public async Task An_unreadable_body_is_explained(string body, string explanation)
     {

@@ -25,7 +25,7 @@ public sealed class UnreadableRequests : IAsyncDisposable
 
         ProblemReply problem = await response.ReadProblemAsync(HttpStatusCode.BadRequest);
         Assert.Equal("catga.invalid", problem.Code);
-        Assert.Equal(sentence, problem.Detail);
+        Assert.StartsWith(sentence, problem.Detail, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class UnreadableRequests : IAsyncDisposable
 
         ProblemReply problem = await response.ReadProblemAsync(HttpStatusCode.BadRequest);
         Assert.Equal([field], problem.Errors!.Keys);
-        Assert.Equal([$"{field} has a value of the wrong type or size."], problem.Errors[field]);
+        Assert.StartsWith($"{field} must ", Assert.Single(problem.Errors[field]), StringComparison.Ordinal);
     }
 
     [Theory]

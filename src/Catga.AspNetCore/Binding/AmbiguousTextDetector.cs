@@ -47,6 +47,10 @@ internal static partial class AmbiguousTextDetector
         _ => text.Contains(',') ? AmbiguityOfCommas(text) : Ambiguity.None,
     };
 
+    /// <summary>Whether .NET has read a number without a unit as days.</summary>
+    internal static bool IsNumberOfDays(string text, object? value) =>
+        value is TimeSpan { Ticks: not 0 } && !text.Contains(':');
+
     // Only a decimal point shows that the commas separate thousands. Many countries write 1,500 for one and a half.
     private static Ambiguity AmbiguityOfCommas(string text) =>
         !GroupedNumber.IsMatch(text) ? Ambiguity.Strong : text.Contains('.') ? Ambiguity.None : Ambiguity.Slight;

@@ -31,6 +31,8 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
         return new(inBody.IsGiven ? inBody : inQuery);
     }
 
+    internal override string? Describe() => json.Describe(Member);
+
     private MemberValue Read(JsonBody body, RequestInput input, bool isInQuery)
     {
         if (input.Unnamed?.Member == Member)
@@ -61,9 +63,10 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
         }
         catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
         {
-            CatgaError error = BindingErrorFactory.Explain(failure, input.Unnamed?.Member == Member ? "" : Name);
+            CatgaError error =
+                BindingErrorFactory.Explain(failure, _type.Value, input.Unnamed?.Member == Member ? "" : Name);
             if (error.Details is null)
-                return input.Refuse(Name, BindingErrorFactory.WrongValue(Name));
+                return input.Refuse(Name, BindingErrorFactory.WrongValue(Name, Describe()));
             foreach ((string field, IReadOnlyList<string> sentences) in error.Details)
                 input.Refuse(field, string.Join(' ', sentences));
             return MemberValue.Of(null);
@@ -86,6 +89,6 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
 
         if (value is not null)
             return MemberValue.Of(value);
-        return json.RefusesNull ? input.Refuse(Name, $"{Name} must not be null.") : MemberValue.Missing;
+        return json.RefusesNull ? input.Refuse(Name, BindingErrorFactory.Null(Name, Describe())) : MemberValue.Missing;
     }
 }

@@ -9,9 +9,14 @@ namespace Catga.AspNetCore.Binding;
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct BoundRequest(object Request, IReadOnlyList<MissingMember> Missing);
 
-/// <summary>A required member that the client has not sent, and the name that the client uses for it.</summary>
+/// <summary>A required member that the client has not sent.</summary>
+/// <param name="Member">The member.</param>
+/// <param name="Name">The name that the client uses for it.</param>
+/// <param name="Place">Where the client must send it.</param>
+/// <param name="Describe">Describes its format, or returns null if that is not known.</param>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct MissingMember(RequestMember Member, string Name)
+internal readonly record struct MissingMember(
+    RequestMember Member, string Name, ValueLocation Place, Func<string?> Describe)
 {
-    internal (string Field, string Sentence) Problem => (Name, BindingErrorFactory.Missing(Name));
+    internal (string Field, string Sentence) Problem => (Name, BindingErrorFactory.Missing(Name, Place, Describe()));
 }

@@ -18,6 +18,8 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
+    internal override string Describe() => $"a file in a {ContentTypeError.MultipartForm} body";
+
     private MemberValue Read(RequestInput input)
     {
         IFormFile[] files = [.. input.Form?.Files.Where(file => Takes(file.Name, input)) ?? []];

@@ -74,7 +74,7 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
     private void RefuseTextForObject(string field, RequestInput input)
     {
         if (!input.Ambiguous.Accepts(Member, Ambiguity.Slight, "a field that is ignored"))
-            input.Refuse(field, BindingErrorFactory.WrongValue(field));
+            input.Refuse(field, $"{field} is an object. Send each of its members as a separate field.");
     }
 
     /// <summary>Returns the text in a form that ASP.NET Core can parse, or rejects the field.</summary>
@@ -82,7 +82,7 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
     {
         if (format.TryRead(text, Member, input, out object? value))
             return value is bool or Enum or string ? value.ToString() : format.ItemsOf(text);
-        input.Refuse(field, BindingErrorFactory.WrongValue(field));
+        input.Refuse(field, format.Explain(field, text, Place));
         return default;
     }
 

@@ -98,7 +98,7 @@ internal sealed class JsonBody
     private void Add(string name, ReadOnlyMemory<byte> value, JsonContract json)
     {
         if (!json.Options.AllowDuplicateProperties && _known.ContainsKey(name))
-            throw BindingErrorFactory.Of(BindingErrorFactory.Of([(name, $"{name} is specified more than once.")]));
+            throw BindingErrorFactory.Of(BindingErrorFactory.Of([(name, BindingErrorFactory.Repeated(name))]));
         _known[name] = value;
     }
 

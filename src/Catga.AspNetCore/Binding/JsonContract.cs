@@ -53,6 +53,20 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
         return own.GetTypeInfo(member.Type);
     }
 
+    /// <summary>Describes the format of a member to a client. Returns null if it is not known.</summary>
+    internal string? Describe(RequestMember member)
+    {
+        try
+        {
+            return JsonFormatDescriber.Describe(Of(member));
+        }
+        catch (Exception failure) when (failure is NotSupportedException or InvalidOperationException)
+        {
+            // A request that omits the member gets a 400 response even if the serializer does not support its type.
+            return null;
+        }
+    }
+
     /// <summary>Whether a member is an interface or an abstract class for which no class is known.</summary>
     internal bool CannotCreate(RequestMember member) =>
         member.Type.IsAbstract

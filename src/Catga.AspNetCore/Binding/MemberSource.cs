@@ -14,4 +14,7 @@ internal abstract class MemberSource(RequestMember member, ValueLocation place, 
     internal virtual bool IsRequired => Member.IsRequired;
 
     internal abstract ValueTask<MemberValue> ReadAsync(RequestInput input);
+
+    /// <summary>Describes the format of the value to a client. Returns null if it is not known.</summary>
+    internal virtual string? Describe() => null;
 }

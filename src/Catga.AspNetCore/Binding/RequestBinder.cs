@@ -35,7 +35,9 @@ internal sealed class BodyBinder(Type request, RequestActivator shape, JsonContr
         return new(bound, [.. shape.Members
             .Where(member => member is { IsRequiredReference: true, Parameter: not null, CanBeRead: true }
                 && member.ReadFrom(bound) is null)
-            .Select(member => new MissingMember(member, member.JsonName))]);
+            .Select(member => new MissingMember(
+                member, member.JsonName, ValueLocation.Body,
+                () => JsonFormatDescriber.Describe(_type.Value, member.JsonName)))]);
     }
 
     private object CreateEmpty(HttpContext context)
@@ -99,9 +101,10 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         List<MissingMember> missing = [];
         for (int index = 0; index < values.Length; index++)
         {
-            values[index] = await sources[index].ReadAsync(input).ConfigureAwait(false);
-            if (!values[index].IsGiven && sources[index].IsRequired)
-                missing.Add(new(sources[index].Member, sources[index].Name));
+            MemberSource source = sources[index];
+            values[index] = await source.ReadAsync(input).ConfigureAwait(false);
+            if (!values[index].IsGiven && source.IsRequired)
+                missing.Add(new(source.Member, source.Name, source.Place, source.Describe));
         }
 
         if (!IsCompletedLater)
@@ -128,7 +131,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         if (IsUnnamed(body))
             input.Unnamed = Unnamed;
         else if (body.FirstToken != JsonTokenType.StartObject)
-            throw BindingErrorFactory.Of(CatgaError.Invalid("The request body must be a JSON object."));
+            throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type: null));
         else if (RefusesUnknownMembers)
             RefuseUnknownMembers(body, input);
     }
@@ -143,7 +146,11 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         foreach (string name in body.Names)
         {
             if (!sources.Any(source => Json.Names.Equals(source.Member.JsonName, name)))
-                input.Refuse(name, $"{BindingErrorFactory.Shorten(name)} is not a member of the request.");
+            {
+                input.Refuse(name, BindingErrorFactory.UnknownMember(name, [.. sources
+                    .Where(source => source is BodySource { Member.IsJsonIgnored: false })
+                    .Select(source => source.Name)]));
+            }
         }
     }
 }

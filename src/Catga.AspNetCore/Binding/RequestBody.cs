@@ -63,11 +63,11 @@ internal static class RequestBody
             try
             {
                 return await JsonSerializer.DeserializeAsync(json, type, context.RequestAborted).ConfigureAwait(false)
-                    ?? throw BindingErrorFactory.Of(CatgaError.Invalid("The request body must be a JSON object."));
+                    ?? throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type));
             }
             catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
             {
-                throw BindingErrorFactory.Of(BindingErrorFactory.Explain(failure));
+                throw BindingErrorFactory.Of(BindingErrorFactory.Explain(failure, type));
             }
         }
     }
@@ -81,7 +81,7 @@ internal static class RequestBody
         if (context.Features.Get<IAntiforgeryValidationFeature>() is { IsValid: false })
             throw BindingErrorFactory.Of(CatgaError.Invalid("The form has no valid antiforgery token."));
         if (!context.Request.HasFormContentType)
-            throw WrongType(context, "a form");
+            throw ContentTypeError.Of(context, ContentTypeError.MultipartForm, ContentTypeError.UrlEncodedForm);
         try
         {
             return await context.Request.ReadFormAsync(context.RequestAborted).ConfigureAwait(false);
@@ -123,7 +123,7 @@ internal static class RequestBody
     private static Stream Utf8Of(HttpContext context)
     {
         if (!context.Request.HasJsonContentType())
-            throw WrongType(context, "JSON");
+            throw ContentTypeError.Of(context, ContentTypeError.Json);
 
         Stream body = context.Request.BodyReader.AsStream(leaveOpen: true);
         MediaTypeHeaderValue type = MediaTypeHeaderValue.Parse(context.Request.ContentType);
@@ -138,11 +138,7 @@ internal static class RequestBody
         }
         catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
         {
-            throw WrongType(context, "JSON in UTF-8");
+            throw ContentTypeError.OfCharset(context);
         }
     }
-
-    private static BadHttpRequestException WrongType(HttpContext context, string expected) => new(
-        $"The body must be {expected}, but its Content-Type is '{context.Request.ContentType}'.",
-        StatusCodes.Status415UnsupportedMediaType);
 }

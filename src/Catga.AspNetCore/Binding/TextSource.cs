@@ -18,6 +18,8 @@ internal sealed class TextSource(RequestMember member, ValueLocation place, stri
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
+    internal override string? Describe() => format.Describe();
+
     internal MemberValue Read(RequestInput input)
     {
         StringValues text = TextOf(input);
@@ -36,7 +38,7 @@ internal sealed class TextSource(RequestMember member, ValueLocation place, stri
 
         return format.TryRead(text, Member, input, out object? value)
             ? MemberValue.Of(value)
-            : input.Refuse(Name, BindingErrorFactory.WrongValue(Name));
+            : input.Refuse(Name, format.Explain(Name, text, Place));
     }
 
     private StringValues TextOf(RequestInput input)

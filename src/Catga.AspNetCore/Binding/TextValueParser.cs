@@ -73,7 +73,29 @@ internal sealed class TextValueParser
 
         bool ParseOne(string one, out object? read) =>
             _parse(one, out read)
-            && input.Ambiguous.Accepts(member, AmbiguityOf(one, read), "a string with several meanings");
+            && input.Ambiguous.Accepts(member, AmbiguityOf(one, read), "a string with several meanings")
+            && (!AmbiguousTextDetector.IsNumberOfDays(one, read) || input.Ambiguous.AcceptsNumberOfDays(member));
+    }
+
+    /// <summary>Describes a value, or an item of a list. Returns null if any text is valid.</summary>
+    internal string? Describe() => IsText ? null : ValueFormat.DescribeText(Single);
+
+    /// <summary>Explains to a client why <see cref="TryRead"/> has rejected its text.</summary>
+    internal string Explain(string field, StringValues text, ValueLocation place)
+    {
+        if (!IsList && text.Count > 1 && !IsFlags(Single))
+            return BindingErrorFactory.Repeated(field);
+
+        string sentence = BindingErrorFactory.WrongValue(IsList ? $"Each item of {field}" : field, Describe());
+        if (place is not (ValueLocation.Query or ValueLocation.Form))
+            return sentence;
+        if (IsList)
+            sentence += " To send several items, repeat the name for each one.";
+
+        // URL decoding turns the plus sign of an offset into a space.
+        return Single == typeof(DateTime) || Single == typeof(DateTimeOffset)
+            ? sentence + " In a URL, write the + of an offset as %2B."
+            : sentence;
     }
 
     // In a list of flags, Read,Write can be one item or two.

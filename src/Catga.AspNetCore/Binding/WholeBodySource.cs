@@ -12,4 +12,6 @@ internal sealed class WholeBodySource(RequestMember member, JsonContract json)
         await RequestBody.ReadAsync(input.Context, _type.Value).ConfigureAwait(false) is { } value
             ? MemberValue.Of(value)
             : MemberValue.Missing;
+
+    internal override string? Describe() => json.Describe(Member);
 }

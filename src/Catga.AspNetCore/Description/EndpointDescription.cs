@@ -9,7 +9,7 @@ namespace Catga.AspNetCore.Description;
 /// <summary>Describes an endpoint to ASP.NET Core, which writes the OpenAPI document from it.</summary>
 internal static class EndpointDescription
 {
-    private const string Json = "application/json";
+    private const string Json = ContentTypeError.Json;
     private const string Problem = "application/problem+json";
 
     /// <summary>Describes what the endpoint reads. The pattern includes all its groups.</summary>
@@ -94,7 +94,7 @@ internal static class EndpointDescription
     private static IEnumerable<object> BodyOf(Type request, MemberBinder binder, JsonSerializerOptions application)
     {
         if (binder.ReadsForm)
-            yield return new AcceptedBody(() => null, "multipart/form-data", "application/x-www-form-urlencoded");
+            yield return new AcceptedBody(() => null, ContentTypeError.MultipartForm, ContentTypeError.UrlEncodedForm);
 
         BodySource[] body = [.. binder.Sources.OfType<BodySource>().Where(IsShown)];
         if (body.Length == 0)

@@ -286,6 +286,9 @@ internal enum WarningCode
     /// <summary>The status endpoint of MapBackground returns the whole object of a result type.</summary>
     BackgroundResultNotUnwrapped = 7512,
 
+    /// <summary>A client sends a duration as a number without a unit, which is read as days.</summary>
+    DurationWithoutUnit = 7513,
+
     // Jobs and the dashboard
 
     /// <summary>Jobs exist only in the memory of the leader.</summary>

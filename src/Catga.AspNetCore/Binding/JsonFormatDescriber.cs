@@ -1,0 +1,179 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Describes the JSON that the application's serializer accepts at a path of a body.</summary>
+/// <remarks>The exception handler also uses this class with Native AOT, so it reads only JSON contracts.</remarks>
+internal static partial class JsonFormatDescriber
+{
+    private const string AnyObject = "a JSON object";
+
+    [GeneratedRegex(
+        @"\.(?<name>[^.\[]*)|\['(?<name>.*?)'\]|\[[0-9]+\]", RegexOptions.ExplicitCapture | RegexOptions.Singleline,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Step { get; }
+
+    /// <summary>Splits a path such as <c>.lines[0].count</c> into names. An array index becomes null.</summary>
+    internal static string?[] StepsOf(string path) =>
+        [.. Step.Matches(path).Select(step => step.Groups["name"] is { Success: true } name ? name.Value : null)];
+
+    /// <summary>Describes the value at a path. Returns null if the contract does not determine its format.</summary>
+    internal static string? Describe(JsonTypeInfo root, params string?[] steps)
+    {
+        JsonTypeInfo[] parents = steps.Length == 0 ? [] : Find(root, steps[..^1]);
+        if (parents is [{ PolymorphismOptions: { } derived }] && steps[^1] == derived.TypeDiscriminatorPropertyName)
+            return DescribeDiscriminator(derived, root.Options);
+
+        // Derived types can have members with the same name and different types.
+        if (Find(root, steps).Select(type => DescribeType(type, describesItems: true)).Distinct().ToArray()
+            is not [var value])
+        {
+            return null;
+        }
+
+        // The path is the same whether the key or the value of a dictionary is invalid.
+        return parents is [{ KeyType: { } key }] && key != typeof(string)
+            ? $"{value}, and its key must be {DescribeKey(key, root.Options)}"
+            : value;
+    }
+
+    /// <summary>Describes a whole body.</summary>
+    internal static string DescribeBody(JsonTypeInfo? root) =>
+        root is null or { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }
+            ? AnyObject
+            : DescribeType(Unwrap(root), describesItems: true);
+
+    /// <summary>Lists the valid names if the last step is a name that its object rejects; otherwise, null.</summary>
+    internal static string[]? FindValidNames(JsonTypeInfo root, string?[] steps) =>
+        steps is [.., not null] && Find(root, steps).Length == 0
+        && Find(root, steps[..^1]) is [{ Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } parent]
+        && (parent.UnmappedMemberHandling ?? parent.Options.UnmappedMemberHandling)
+            == JsonUnmappedMemberHandling.Disallow
+            ? NamesOf(parent)
+            : null;
+
+    private static JsonTypeInfo[] Find(JsonTypeInfo root, string?[] steps) => steps.Aggregate(
+        (JsonTypeInfo[])[Unwrap(root)],
+        (types, step) => [.. types.SelectMany(type => PartsOf(type, step)).Select(Unwrap).Distinct()]);
+
+    private static IEnumerable<JsonTypeInfo> PartsOf(JsonTypeInfo type, string? name)
+    {
+        if (type.Kind == (name is null ? JsonTypeInfoKind.Enumerable : JsonTypeInfoKind.Dictionary))
+            return [type.Options.GetTypeInfo(type.ElementType!)];
+
+        StringComparer names =
+            type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        return (type.PolymorphismOptions?.DerivedTypes ?? [])
+            .Select(derived => type.Options.GetTypeInfo(derived.DerivedType))
+            .Prepend(type)
+            .SelectMany(MembersOf)
+            .Where(property => names.Equals(property.Name, name))
+            .Select(TypeOf)
+            .OfType<JsonTypeInfo>();
+    }
+
+    private static JsonTypeInfo? TypeOf(JsonPropertyInfo property)
+    {
+        JsonSerializerOptions options = property.Options;
+        if (property.CustomConverter is { } converter)
+        {
+            options = new(options);
+            options.Converters.Insert(0, converter);
+        }
+
+        return options.TryGetTypeInfo(property.PropertyType, out JsonTypeInfo? type) ? type : null;
+    }
+
+    // An ignored property has neither accessor.
+    private static IEnumerable<JsonPropertyInfo> MembersOf(JsonTypeInfo type) =>
+        type.Properties.Where(property => !property.IsExtensionData && (property.Get ?? (object?)property.Set) != null);
+
+    private static string[] NamesOf(JsonTypeInfo type) =>
+    [
+        .. MembersOf(type).Where(property => property.Set is not null || property.AssociatedParameter is not null)
+            .Select(property => property.Name),
+    ];
+
+    private static JsonTypeInfo Unwrap(JsonTypeInfo type) =>
+        Nullable.GetUnderlyingType(type.Type) is { } underlying && !HasCustomConverter(type)
+            ? type.Options.GetTypeInfo(underlying)
+            : type;
+
+    // System.Text.Json wraps the converter of a nullable property in one of its own.
+    private static bool HasCustomConverter(JsonTypeInfo type) =>
+        type.Converter.GetType().Assembly != typeof(JsonConverter).Assembly
+        || type.Options.Converters.Any(converter => converter.CanConvert(type.Type));
+
+    private static string DescribeType(JsonTypeInfo type, bool describesItems) => type switch
+    {
+        { Kind: JsonTypeInfoKind.None } => DescribeValue(type),
+        { Kind: JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary } =>
+            (type.KeyType is null ? "a JSON array" : AnyObject) + (describesItems
+                ? " in which each value is "
+                    + DescribeType(Unwrap(type.Options.GetTypeInfo(type.ElementType!)), describesItems: false)
+                : ""),
+        { PolymorphismOptions: { } derived } =>
+            $"{AnyObject} whose {derived.TypeDiscriminatorPropertyName} is "
+            + DescribeDiscriminator(derived, type.Options),
+        { Type.IsAbstract: true, CreateObject: null } => "omitted, because the server cannot read its type from JSON",
+        _ => NamesOf(type) is [_, ..] names ? $"{AnyObject} with the members {ValueFormat.List(names)}" : AnyObject,
+    };
+
+    private static string DescribeDiscriminator(JsonPolymorphismOptions derived, JsonSerializerOptions options) =>
+        "one of " + ValueFormat.List([.. derived.DerivedTypes.Select(each => each.TypeDiscriminator).OfType<object>()
+            .Select(name => name is string ? $"\"{name}\"" : FormattableString.Invariant($"{name}"))])
+        + (options.AllowOutOfOrderMetadataProperties ? "" : ", as the first member");
+
+    private static string DescribeKey(Type key, JsonSerializerOptions options) =>
+        options.TryGetTypeInfo(key, out JsonTypeInfo? type) && !HasCustomConverter(type)
+            ? ValueFormat.DescribeText(key)
+            : ValueFormat.DescribeUnknown(key);
+
+    private static string DescribeValue(JsonTypeInfo contract)
+    {
+        Type type = Nullable.GetUnderlyingType(contract.Type) ?? contract.Type;
+        if (type.IsEnum)
+        {
+            return ValueFormat.DescribeEnum(type, value => Write(value, contract) switch
+            {
+                ['-' or (>= '0' and <= '9'), ..] number => $"{number} ({value})",
+                var other => other,
+            });
+        }
+
+        var format = ValueFormat.Of(type);
+        if (HasCustomConverter(contract))
+        {
+            return (type == typeof(bool) ? true : format?.Sample) is { } sample && Write(sample, contract) is { } json
+                ? $"a value such as {json}"
+                : ValueFormat.DescribeUnknown(type);
+        }
+
+        return format switch
+        {
+            null => type == typeof(bool) ? "true or false, without quotes" : ValueFormat.DescribeUnknown(type),
+            { IsNumber: false } => $"{format.Description}, such as \"{format.Example}\"",
+            _ when contract.Options.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) =>
+                $"{format.Description}, such as {format.Example}",
+            _ => $"{format.Description}, such as {format.Example}, without quotes",
+        };
+    }
+
+    /// <summary>Writes a value with its converter. Returns null unless the converter can also read it back.</summary>
+    private static string? Write(object value, JsonTypeInfo contract)
+    {
+        try
+        {
+            string json = JsonSerializer.Serialize(value, contract);
+            return JsonSerializer.Deserialize(json, contract) is null ? null : json;
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // A converter that only reads, or that rejects the sample, can throw anything.
+            return null;
+        }
+    }
+}
