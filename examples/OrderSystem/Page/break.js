@@ -6,19 +6,19 @@ export default function ({ addNodePanel, element, send, watch }) {
   const order = { items: [{ sku: "Tea", quantity: 1, unitPrice: 9.5 }] };
   const wait = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));
   let nodes = [location.origin];
-  let shown; // The last run. Each press of "Place orders without pause" begins one, with a new customer.
+  let shown; // The last run. Each press of "Place orders continuously" begins one, with a new customer.
 
   const figure = label => {
     const value = element("strong", {}, "0");
     return [value, element("p", {}, value, element("span", {}, label))];
   };
-  const [answeredText, answeredFigure] = figure("orders answered");
+  const [answeredText, answeredFigure] = figure("orders confirmed");
   const [storedText, storedFigure] = figure("orders stored");
   const [longestText, longestFigure] = figure("longest wait");
-  const button = element("button", { className: "main" }, "Place orders without pause");
+  const button = element("button", { className: "main" }, "Place orders continuously");
   const hint = element("p", { className: "empty", ariaLive: "polite" },
-    "Meanwhile, stop, pause and start nodes. No answered order gets lost, and none is placed twice. "
-    + "Orders on their way can be stored already.");
+    "While orders are being placed, stop, pause and start nodes. No confirmed order is lost, and none is placed twice. "
+    + "The stored count can be briefly higher, because an order is stored before it is confirmed.");
   const headline = element("div", { className: "headline" }, answeredFigure, storedFigure, longestFigure);
   addNodePanel("Try to break it", headline, element("div", { className: "buttons" }, button), hint)
     .className = "large";
@@ -31,7 +31,7 @@ export default function ({ addNodePanel, element, send, watch }) {
   function stop(run) {
     run.isPlacing = false;
     if (run === shown)
-      button.textContent = "Place orders without pause";
+      button.textContent = "Place orders continuously";
   }
 
   button.onclick = event => {

@@ -12,25 +12,25 @@ export default function ({ addNodeButton, send, tell, watch }) {
   watch(snapshot => members = snapshot.members);
 
   addNodeButton("Stop", node => fail(node, "stop", () => "has stopped."), runs);
-  addNodeButton("Pause", node => fail(node, "pause", state => `does nothing for ${state.pauseSeconds} seconds.`), runs);
+  addNodeButton("Pause", node => fail(node, "pause", state => `is paused for ${state.pauseSeconds} seconds.`), runs);
   addNodeButton("Start", start, node => !runs(node));
 
   async function fail(node, action, describe) {
     const state = await readState(node);
     if (!state)
-      return tell(`${node.name} does not answer, so nothing was done.`);
+      return tell(`${node.name} is not responding, so nothing was done.`);
     if (state.isStopped)
-      return tell(`${node.name} is stopped already.`);
+      return tell(`${node.name} is already stopped.`);
     const answer = await act(node, state, action);
     if (!answer?.ok)
-      return tell(`${node.name} ${answer ? "was just stopped or paused by somebody else." : "did not answer."}`);
+      return tell(`${node.name} ${answer ? "was just stopped or paused by someone else." : "did not respond."}`);
     failedAt.set(node.address, Date.now());
     tell(`${node.name} ${describe(state)}`);
   }
 
   // A stopped node starts itself. A paused one needs another node, or the end of its pause.
   async function start(node) {
-    tell(`${node.name} starts …`);
+    tell(`${node.name} is starting…`);
     for (const end = Date.now() + longestStart; Date.now() < end;) {
       await wake(node);
       const state = await readState(node);
@@ -38,11 +38,11 @@ export default function ({ addNodeButton, send, tell, watch }) {
         await act(node, state, "start");
       } else if (state) {
         failedAt.delete(node.address);
-        return tell(`${node.name} runs.`);
+        return tell(`${node.name} is running.`);
       }
       await new Promise(resolve => setTimeout(resolve, 200));
     }
-    tell(`${node.name} does not start. Its log may say why.`);
+    tell(`${node.name} did not start. See its log for the cause.`);
   }
 
   async function wake(node) {

@@ -1,13 +1,13 @@
-// The shop, with which the page opens. It shows which node has taken each order, and which one has run it.
+// The shop, with which the page opens. It shows which node received each order, and which one handled it.
 export default function ({ addHomeView, element, send, watch }) {
   const patience = 30000;
   const customer = element("input", { name: "customer", value: "Ann", required: true, maxLength: 64 });
-  const article = element("select", { name: "article" },
+  const product = element("select", { name: "product" },
     element("option", { value: "9.50" }, "Tea, 9.50"),
     element("option", { value: "18" }, "Teapot, 18.00"));
   const button = element("button", { className: "main" }, "Place an order");
   const form = element("form", {},
-    element("label", {}, "Customer", customer), element("label", {}, "Article", article), button);
+    element("label", {}, "Customer", customer), element("label", {}, "Product", product), button);
   const orders = element("ul", { id: "orders", className: "rows", ariaLive: "polite" });
   const noOrders = element("p", { className: "empty" }, "You have not ordered anything yet.");
   const hint = element("p");
@@ -17,21 +17,21 @@ export default function ({ addHomeView, element, send, watch }) {
     element("div", { className: "lead" }, element("h1", {}, "The tea shop"), hint),
     element("div", { className: "panels" },
       element("section", {}, element("h2", {}, "New order"), form),
-      element("section", {}, element("h2", {}, "Your last orders"), noOrders, orders)));
+      element("section", {}, element("h2", {}, "Your recent orders"), noOrders, orders)));
 
   watch(({ members }) => {
     follower = members.find(member => member.role === "Follower")?.address;
     hint.textContent = members.length > 1
-      ? "Any node takes your order, and the leader runs it. Stop the leader, and order again."
-      : "One node takes and runs your orders. To see a failover, start three with run-cluster.sh.";
+      ? "Any node can receive your order, and the leader handles it. Stop the leader, and order again."
+      : "One node handles your orders. To see a failover, start three nodes with run-cluster.sh.";
   });
 
   button.onclick = event => event.detail < 2; // A double click places one order.
   form.onsubmit = async event => {
     event.preventDefault();
     button.disabled = noOrders.hidden = true;
-    const [sku, unitPrice] = [article.selectedOptions[0].text.split(",")[0], Number(article.value)];
-    const outcome = element("span", {}, "on its way …");
+    const [sku, unitPrice] = [product.selectedOptions[0].text.split(",")[0], Number(product.value)];
+    const outcome = element("span", {}, "Sending…");
     orders.prepend(element("li", {}, `${sku} for ${customer.value}`, outcome));
     orders.children[3]?.remove();
     const answer = await place({ customerId: customer.value, items: [{ sku, quantity: 1, unitPrice }] });
@@ -54,9 +54,9 @@ export default function ({ addHomeView, element, send, watch }) {
 
   async function describe(answer) {
     if (answer?.ok)
-      return `taken by ${answer.headers.get("X-Taken-By")}, run by ${answer.headers.get("X-Catga-Handled-By")}`;
+      return `Received by ${answer.headers.get("X-Taken-By")}, handled by ${answer.headers.get("X-Catga-Handled-By")}`;
     const problem = await answer?.json().catch(() => null);
-    const outcome = answer?.status < 500 ? "was not placed" : "may or may not be placed";
-    return `${outcome}. ${problem?.detail ?? "No node has answered."}`;
+    const outcome = answer?.status < 500 ? "The order was not placed" : "The order may have been placed";
+    return `${outcome}. ${problem?.detail ?? "No node responded."}`;
   }
 }

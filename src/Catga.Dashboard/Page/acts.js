@@ -48,7 +48,7 @@ export function showActsForAll(container, view, acts, { state, text, queue, name
   const which = [
     `all ${noun}s`,
     name && `of ${shortName(name)}`,
-    queue !== undefined && (queue ? `in the queue ${queue}` : "of jobs and delayed commands"),
+    queue !== undefined && (queue ? `in the "${queue}" queue` : "of jobs and delayed commands"),
     adjectives[state.toLowerCase()],
     text && `and contain "${text}"`,
   ].filter(Boolean).join(" ");

@@ -14,9 +14,9 @@ export function showAttention(snapshot) {
     ...cluster?.isDown ? [] : findUnreadable(snapshot), // A cluster that is down is the reason for these.
     ...findWorkProblems(snapshot).map(problem => ({ ...problem, isWork: true })),
   ];
-  const heading = problems.length > 1 ? `${problems.length} things need your attention`
-    : problems.length === 1 ? "1 thing needs your attention"
-    : snapshot.unknown.length > 0 ? "Loading counts …" : "Nothing needs your attention";
+  const heading = problems.length > 1 ? `${problems.length} issues need your attention`
+    : problems.length === 1 ? "1 issue needs your attention"
+    : snapshot.unknown.length > 0 ? "Loading counts…" : "Nothing needs your attention";
   setText(byId("heading"), heading);
   setText(byId("counted"), snapshot.countedSecondsAgo > 5
     ? `Some figures were counted ${duration(Math.round(snapshot.countedSecondsAgo))} ago.` : "");
@@ -78,6 +78,7 @@ function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajo
   }
   return silent.length === 0 || !leader ? null : {
     text: `${and.format(silent)} ${silent.length === 1 ? "is" : "are"} not responding`,
-    advice: "The other nodes are handling the work. Restart it before another node fails.",
+    advice: (silent.includes(leader) ? "" : "The other nodes are handling the work. ")
+      + `Restart ${and.format(silent)} before another node fails.`,
   };
 }

@@ -30,5 +30,5 @@ export function showClaims(claims) {
 function describeRest(place, found, sought) {
   const more = (sought ? found.length : place.count) - mostShown;
   const scope = sought && place.count > place.keys.length ? ` among the first ${number(place.keys.length)}` : "";
-  return (found.length === 0 ? "No such key" : more > 0 ? ` and ${number(more)} more` : "") + scope;
+  return (found.length === 0 ? "No matching keys" : more > 0 ? ` and ${number(more)} more` : "") + scope;
 }

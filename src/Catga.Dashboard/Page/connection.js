@@ -74,7 +74,7 @@ function searchAfter(milliseconds) {
 function markAsOld() {
   if (alarm)
     return;
-  showConnection("Looking for another node …", "searching");
+  showConnection("Looking for another node…", "searching");
   alarm = setTimeout(() => {
     showConnection("Not connected", "lost");
     showLoss();

@@ -58,7 +58,7 @@ for (const panel of document.body.dataset.panels.split(" ").filter(Boolean)) {
     (await import(new URL(panel, location))).default(dashboard);
   } catch (failure) {
     byId("attention").before(element("p", { className: "notice", role: "alert" },
-      `The panel ${panel} could not be loaded: ${failure.message} Behind a proxy that changes the address, give `
+      `The panel ${panel} could not be loaded: ${failure.message} Behind a proxy that changes the address, pass `
       + "MapCatgaDashboard a path that is relative to this page."));
   }
 }

@@ -23,10 +23,10 @@ function createJob({ name, command }) {
   const shown = nameOf(name, command);
   const path = action => `jobs/${action}?name=${encodeURIComponent(name)}`;
   const run = element("button", { type: "button", ariaLabel: `Run ${shown} now` }, "Run now");
-  run.onclick = () => press(run, path("run"), `${shown} runs now.`);
+  run.onclick = () => press(run, path("run"), `${shown} was triggered.`);
   const pause = element("button", { type: "button" });
   pause.onclick = () => latest.get(name).isPaused
-    ? press(pause, path("resume"), `${shown} runs again when it is due.`)
+    ? press(pause, path("resume"), `${shown} was resumed.`)
     : press(pause, path("pause"), `${shown} is paused.`);
   const runs = element("a", { href: addressOf("runs", { state: "all", name }), title: `All runs of ${name}` }, shown);
   return element("tr", {},
@@ -38,8 +38,7 @@ function createJob({ name, command }) {
 
 function showJob(row, { name, command, schedule, timeZone, isPaused, nextRun, lastRun }) {
   const [job, last, next, actions] = row.children;
-  const interval = schedule.includes(":");
-  setText(job.lastChild, interval ? `every ${schedule}` : `${schedule} (${timeZone})`);
+  setText(job.lastChild, describeSchedule(schedule, timeZone));
   const isRetried = lastRun?.state === "Waiting" && lastRun.attempts > 0;
   setText(last.firstChild, isRetried ? "Being retried" : lastRun?.state.replace("Cancelled", "Stopped") ?? "–");
   last.firstChild.className = lastRun?.state === "Failed" ? "failed" : isRetried ? "retried" : "";
@@ -51,6 +50,16 @@ function showJob(row, { name, command, schedule, timeZone, isPaused, nextRun, la
   const pause = actions.querySelector("button:last-child");
   setText(pause, isPaused ? "Resume" : "Pause");
   pause.ariaLabel = `${isPaused ? "Resume" : "Pause"} ${nameOf(name, command)}`;
+}
+
+// A schedule is a cron expression, or an interval in the form of a TimeSpan, such as "1.12:00:00".
+function describeSchedule(schedule, timeZone) {
+  const interval = schedule.match(/^(?:(\d+)\.)?(\d+):(\d+)(?::([\d.]+))?$/);
+  if (!interval)
+    return `Schedule: ${schedule} (${timeZone})`;
+  const parts = ["day", "hour", "minute", "second"]
+    .map((unit, index) => [Number(interval[index + 1]), unit]).filter(([value]) => value > 0);
+  return `Every ${parts.map(([value, unit]) => `${value} ${unit}${value === 1 ? "" : "s"}`).join(" ")}`;
 }
 
 function showOptionalTime(target, value, otherwise = "") {

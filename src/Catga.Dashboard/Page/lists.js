@@ -19,7 +19,7 @@ export function showList(view, { state = "failed", text, queue, name, from }) {
   input.value = search.text ?? "";
   showFilters();
   showCounts(latest);
-  showPart({ items: [], acts: [], next: null }, "Reading …");
+  showPart({ items: [], acts: [], next: null }, "Loading…");
   showText(byId("list-failure"), null);
   let isFirst = true;
   keepReading(async signal => {
@@ -51,7 +51,7 @@ export function showCounts(snapshot) {
 function showFilters() {
   const { view, search } = shown;
   const filters = [
-    search.queue !== undefined && ["queue", search.queue ? `Queue ${search.queue}` : nameOfQueue("")],
+    search.queue !== undefined && ["queue", nameOfQueue(search.queue)],
     search.name && ["name", shortName(search.name)],
   ].filter(Boolean);
   byId("filters").replaceChildren(...filters.map(([key, label]) => element("a", {
@@ -76,7 +76,7 @@ async function read(view, search, signal, showsSteps) {
       return showPart({ ...part, items }, describe(items.length, part));
     [from, searched] = [part.next, searched + part.searched];
     if (showsSteps)
-      showPart({ items, acts: [], next: null }, `Searched ${count(searched, "message")} so far …`);
+      showPart({ items, acts: [], next: null }, `Searched ${count(searched, "message")} so far…`);
   }
 }
 
@@ -86,10 +86,13 @@ function describe(found, { next, limit }) {
   if (found > 0)
     return `${count(found, noun)}${next !== null || from ? " on this page" : ""}. ${limit ?? ""}`;
   const none = {
-    failed: "has failed", retried: "is being retried", running: "is running", waiting: "is waiting",
+    failed: `There are no failed ${noun}s.`,
+    retried: `No ${noun}s are being retried.`,
+    running: `No ${noun}s are in progress.`,
+    waiting: `No ${noun}s are waiting.`,
   }[state];
   return limit ? `Nothing was found. ${limit}`
-    : text || name || from || queue !== undefined || !none ? "Nothing was found." : `No ${noun} ${none}.`;
+    : text || name || from || queue !== undefined || !none ? "Nothing was found." : none;
 }
 
 function showPart({ items, acts, next }, status) {
@@ -119,8 +122,9 @@ function showItem(row, item) {
   showState(pill, item.state);
   pill.hidden = item.state.toLowerCase() === shown.search.state;
   const handlers = item.handlers && `in ${item.handlers.split(", ").map(shortName).join(", ")}`;
+  const place = item.place?.replace(/^(queue|key) /, "$1: ");
   setText(about.firstChild,
-    [handlers, item.place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
+    [handlers, place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
       .filter(Boolean).join(" · "));
   if (item.time)
     showTime(about.lastChild, item.time.at);

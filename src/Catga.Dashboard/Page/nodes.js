@@ -15,13 +15,10 @@ export const addNodeButton = (label, click, isUsable = member => member.role) =>
 
 export function showCluster(snapshot) {
   latest = snapshot;
-  const hasCluster = snapshot.members.length > 0;
-  byId("nodes-panel").hidden = byId("changes-panel").hidden = !hasCluster;
-  const heading = !hasCluster ? "The service is running"
-    : !snapshot.leader ? "There is no leader now"
-    : snapshot.members.length === 1 ? "One node is running" : `${snapshot.leader} is the leader`;
-  setText(byId("leader"), heading);
-  showSummary(snapshot);
+  byId("nodes-panel").hidden = byId("changes-panel").hidden = snapshot.members.length === 0;
+  setText(byId("leader"), describeCluster(snapshot));
+  setText(byId("summary"), summarize(snapshot));
+  setText(byId("term"), String(snapshot.term));
   list(byId("nodes"), snapshot.members, member => member.name, createNode, showNode);
   showChanges(snapshot.changes);
   showLocks(snapshot.locks);
@@ -33,21 +30,33 @@ export function showCluster(snapshot) {
 export function showSilentCluster() {
   if (latest)
     showCluster({ ...latest, leader: null, members: latest.members.map(member => ({ ...member, role: null })) });
-  setText(byId("leader"), latest?.members.length === 0 ? "The service is not responding" : "The leader is not known");
+  setText(byId("leader"), latest?.members.length === 0 ? "The service is not responding" : "The leader is unknown");
 }
 
-function showSummary({ node, members, term, changes, leader }) {
-  if (members.length === 0) {
-    setText(byId("summary"), `It has no cluster. This is the process on ${node}.`);
-    return;
-  }
+// The connected node names the leader, and each node reports its own role. They can disagree during a failover, so the
+// page shows a leader only when both agree.
+const isLeader = ({ name, role }) => name === latest.leader && role === "Leader";
 
-  const answering = members.filter(member => member.role).length;
-  const since = changes.at(-1);
-  const age = since?.leader && leader ? ` for ${duration((Date.now() - new Date(since.at)) / 1000)}` : "";
-  const answers = members.length === 1 ? ""
-    : ` · ${answering} of ${members.length} nodes responding`;
-  setText(byId("summary"), `Term ${term}${age}${answers}`);
+function describeCluster({ members, leader }) {
+  if (members.length < 2)
+    return members.length === 0 ? "The service is running" : "One node is running";
+  if (members.some(isLeader))
+    return `${leader} is the leader`;
+  return members.some(({ name, role }) => name === leader && !role)
+    ? "The leader is not responding"
+    : "Waiting for a leader";
+}
+
+function summarize({ node, members, changes, leader }) {
+  if (members.length === 0)
+    return `This process runs on ${node}, without a cluster.`;
+
+  const last = changes.at(-1);
+  const seconds = members.some(isLeader) && last?.leader === leader ? (Date.now() - new Date(last.at)) / 1000 : null;
+  return [
+    seconds !== null && `Leader for ${duration(Math.max(1, Math.round(seconds)))}`,
+    members.length > 1 && `${members.filter(member => member.role).length} of ${members.length} nodes responding`,
+  ].filter(Boolean).join(" · ");
 }
 
 function createNode(member) {
@@ -87,19 +96,19 @@ function showDrainButton(button, { name, role, isDrained }) {
   button.ariaLabel = `${label} ${name}`;
   setText(button, label);
   button.onclick = () => isDrained
-    ? press(button, path, `${name} takes keys and can lead again.`)
+    ? press(button, path, `${name} can own keys and become the leader again.`)
     : confirm(`Drain ${name}? Its keys and its leadership move to other nodes until you resume or restart it.`)
       && press(button, path, `${name} is drained.`);
 }
 
 function showNode(card, member) {
   const [link, badge] = card.firstChild.children;
-  const leads = member.name === latest.leader && member.role === "Leader";
+  const leads = isLeader(member);
   card.className = leads ? "leads" : "";
   setText(link, member.name);
   link.href = `${pageOf(member.address)}#nodes`;
-  link.title = `Open the page of ${member.name}`;
-  setText(badge, leads ? "Leader" : member.role === "Leader" ? "Candidate" : member.role ?? "No response");
+  link.title = `Open the dashboard on ${member.name}`;
+  setText(badge, leads ? "Leader" : member.role === "Leader" ? "Unconfirmed" : member.role ?? "No response");
   badge.className = `pill ${leads ? "leads" : !member.role ? "bad" : member.role === "Follower" ? "good" : ""}`;
   const kind = {
     CatchingUp: "Catching up",
@@ -109,7 +118,7 @@ function showNode(card, member) {
   const lag = member.behind === null ? null
     : member.behind > 0 ? `${count(member.behind, "entry").replace("entrys", "entries")} behind` : "Up to date";
   setText(card.querySelector(".state"), member.role
-    ? [member.term !== latest.term && `Term ${member.term}`, lag, kind, member.isDrained && "Drained"]
+    ? [member.term < latest.term && "In an earlier term", lag, kind, member.isDrained && "Drained"]
       .filter(Boolean).join(" · ")
     : "Stopped or unreachable");
   showButtons(card, member);
@@ -119,21 +128,24 @@ function showChanges(changes) {
   const shown = changes.flatMap((change, index) => {
     const [before, next] = [changes[index - 1], changes[index + 1]];
     if (!change.leader)
-      return next ? [] : { ...change, text: "There is no leader" };
+      return next ? [] : { ...change, text: "The leader was lost" };
     const gap = before && !before.leader ? (new Date(change.at) - new Date(before.at)) / 1000 : 0;
-    const pause = gap < 0.1 ? "" : `, after ${duration(gap)} without a leader`;
-    return { ...change, text: `${change.leader} leads in term ${change.term}${pause}` };
+    const pause = gap < 0.1 ? "" : ` after ${duration(gap)} without one`;
+    return { ...change, text: `${change.leader} became the leader${pause}` };
   });
   list(byId("changes"), shown.reverse(), change => change.at, change => element("li", {
     className: change.leader ? "" : "lost",
+    title: `Term ${change.term}`,
   }, change.text, element("time", { dateTime: change.at }, new Date(change.at).toLocaleTimeString())));
 }
 
 function showLocks(locks) {
   byId("locks-panel").hidden = locks === null;
   byId("no-locks").hidden = locks?.length > 0;
+  setText(byId("no-locks"),
+    latest.members.some(isLeader) ? "No locks are held." : "Locks are unknown without a leader.");
   list(byId("locks"), locks ?? [], lock => lock.resource,
     lock => element("li", {}, element("strong", {}, visible(lock.resource)), element("span")),
-    (row, lock) => setText(row.lastChild, `held by ${lock.nodeId ?? "a node"}`
+    (row, lock) => setText(row.lastChild, `Held by ${lock.nodeId ?? "a node"}`
       + (lock.waiting > 0 ? `, ${count(lock.waiting, "caller")} waiting` : "")));
 }

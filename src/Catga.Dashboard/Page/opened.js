@@ -20,14 +20,14 @@ export function showOpened(view, id) {
   setText(byId("opened-list"), `← ${title}`);
   byId("opened-list").href = findLastSearch(view) ?? `#${view}`;
   byId("opened").hidden = true;
-  showText(byId("opened-status"), "Reading …");
+  showText(byId("opened-status"), "Loading…");
   showText(byId("opened-failure"), null);
   keepReading(async signal => {
     const { value, failure } = await ask(`lists/${view}/${id}`, { signal });
     if (signal.aborted)
       return;
     showText(byId("opened-failure"), failure && `The ${noun} cannot be read. ${failure}`);
-    showText(byId("opened-status"), value || failure ? null : `This ${noun} is no longer here. ${gone}`);
+    showText(byId("opened-status"), value || failure ? null : `This ${noun} is no longer available. ${gone}`);
 
     // What was read before stays on the page, so that an operator can finish reading it.
     byId("opened").classList.toggle("old", !value);

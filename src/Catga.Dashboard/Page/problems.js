@@ -32,12 +32,12 @@ export function findWorkProblems(snapshot) {
       target: addressOf("outbox", { state: "waiting" }),
     },
     ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem, waiting, retried }) => ({
-      text: name ? `The queue ${name} has a problem` : `${nameOfQueue(name)} have a problem`,
+      text: name ? `The "${name}" queue has a problem` : `${nameOfQueue(name)} have a problem`,
       advice: problem,
       target: addressOf("runs", { state: waiting === 0 && retried > 0 ? "retried" : "waiting", queue: name }),
     })),
     ...(runs?.queues ?? []).filter(queue => queue.pausedAt).map(({ name, pausedAt }) => ({
-      text: `The queue ${name} is paused`,
+      text: `The "${name}" queue is paused`,
       advice: `It was paused on ${new Date(pausedAt).toLocaleString()}. Its runs wait until it is resumed.`,
       target: "#work",
     })),
@@ -65,7 +65,7 @@ const describeRetried = (view, counts, noun, figures) => describe(view, "retried
 function describeSkipping({ name, command, skippedFor: run }) {
   const seconds = Math.max(0, Math.round((Date.now() - new Date(run.at)) / 1000));
   return {
-    text: `The runs of ${name === command ? shortName(name) : name} are skipped`,
+    text: `Runs of ${name === command ? shortName(name) : name} are being skipped`,
     advice: run.state === "Running"
       ? `An earlier run has been running for ${duration(seconds)}. If it hangs, stop it.`
       : `An earlier run is still waiting. ${run.error ?? ""}`,

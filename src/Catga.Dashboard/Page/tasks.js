@@ -4,6 +4,7 @@ import { press } from "./connection.js";
 import { byId, count, element, list, number, setText, visible } from "./elements.js";
 
 const mostShown = 40;
+const isReadOnly = document.body.dataset.access === "read";
 let places = [];
 let chosen = null;
 
@@ -11,6 +12,7 @@ export function showKeyedTasks(tasks) {
   byId("tasks-panel").hidden = !tasks;
   places = tasks?.places ?? [];
   byId("no-tasks").hidden = places.length > 0;
+  byId("key-hint").hidden = isReadOnly || places.length === 0;
   byId("key-search").oninput = showPlaces;
   byId("key-search").hidden = !byId("key-search").value && !places.some(place => place.keys.length > mostShown);
   showPlaces();
@@ -24,24 +26,28 @@ function showPlaces() {
     (row, { task, node, keys, paused = [] }) => {
       // Paused keys come first, so that none is hidden among the others.
       const found = [...new Set([...paused, ...keys])].filter(key => key.toLowerCase().includes(sought));
-      const shown = found.slice(0, mostShown).map(key => ({ key, isPaused: paused.includes(key) }));
-      const rest = sought && found.length === 0 ? "No such key"
+      const shown = found.slice(0, mostShown)
+        .map(key => ({ key, isPaused: paused.includes(key), isChosen: chosen?.task === task && chosen.key === key }));
+      const rest = sought && found.length === 0 ? "No matching keys"
         : found.length > mostShown ? ` and ${number(found.length - mostShown)} more` : "";
       setText(row.firstChild, `${task} on ${node}: ${count(keys.length, "key")}`);
       const content = JSON.stringify([shown, rest]);
       if (row.dataset.content !== content) {
         row.dataset.content = content;
-        const buttons = shown.flatMap((each, index) => [index > 0 ? ", " : "", createKey(task, each)]);
+        const buttons = shown.flatMap((each, index) => [index > 0 ? " " : "", createKey(task, each)]);
         row.lastChild.replaceChildren(...buttons, rest);
       }
     });
 }
 
-const createKey = (task, { key, isPaused }) => element("button", {
+const createKey = (task, { key, isPaused, isChosen }) => element("button", {
   type: "button",
-  className: "key",
+  className: isPaused ? "key paused" : "key",
+  disabled: isReadOnly,
+  ariaCurrent: isChosen ? "true" : null,
   onclick: () => {
     chosen = { task, key };
+    showPlaces();
     showChosen();
     byId("key-pause").focus();
   },

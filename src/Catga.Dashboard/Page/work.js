@@ -22,7 +22,7 @@ function describeQueues(snapshot) {
   return snapshot.runs.queues.map(queue => ({
     view: "runs",
     queue: queue.name,
-    name: queue.name ? `Queue ${queue.name}` : nameOfQueue(""),
+    name: nameOfQueue(queue.name),
     note: [queue.pausedAt && "Paused", describeWaiting(queue)].filter(Boolean).join(" · "),
     counts: queue,
     seconds: queue.oldestDue && Math.max(0, (Date.now() - new Date(queue.oldestDue)) / 1000),
@@ -55,10 +55,10 @@ function createRow({ view, queue, name }) {
 
 function showPause(button, queue, isPaused) {
   setText(button, isPaused ? "Resume" : "Pause");
-  button.ariaLabel = `${button.textContent} the queue ${queue}`;
+  button.ariaLabel = `${button.textContent} the ${queue} queue`;
   button.onclick = () => isPaused
-    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, `The queue ${queue} was resumed.`)
-    : press(button, `queues/pause?name=${encodeURIComponent(queue)}`, `The queue ${queue} is paused.`);
+    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, `The "${queue}" queue was resumed.`)
+    : press(button, `queues/pause?name=${encodeURIComponent(queue)}`, `The "${queue}" queue is paused.`);
 }
 
 function showRow(row, { queue, name, note, counts, seconds }, isOld) {

@@ -79,13 +79,13 @@ public sealed class BreakingTheCluster(Browser browser)
             await route.ContinueAsync();
         });
         await page.RunAndWaitForResponseAsync(
-            () => window.Button("Place orders without pause").ClickAsync(), "**/page/stored?*");
+            () => window.Button("Place orders continuously").ClickAsync(), "**/page/stored?*");
 
         await window.Button("Stop placing orders").ClickAsync();
         stopped.SetResult();
 
         // Each of the four clients had one order in flight.
-        await Expect(page.Locator(".headline p")).ToContainTextAsync(["4orders answered", "4orders stored"]);
+        await Expect(page.Locator(".headline p")).ToContainTextAsync(["4orders confirmed", "4orders stored"]);
     }
 
     [Fact]

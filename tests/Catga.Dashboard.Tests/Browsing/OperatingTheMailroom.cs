@@ -86,7 +86,7 @@ public sealed class OperatingTheMailroom(Browser browser)
         await window.Link("1 message is being retried").ClickAsync();
         await Expect(window.Items("Ann")).ToContainTextAsync("1 attempt · next attempt in");
         await window.Button("Retry CustomerJoined").ClickAsync();
-        await Expect(window.Page.GetByText("No message is being retried.")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText("No messages are being retried.")).ToBeVisibleAsync();
         await window.ShowAsync("work");
         await window.Link("1 run is being retried").ClickAsync();
         await Expect(window.Items("Bob")).ToContainTextAsync("1 attempt · next attempt in");
@@ -128,7 +128,7 @@ public sealed class OperatingTheMailroom(Browser browser)
 
         await Expect(window.Page.Locator("#attention")).ToContainTextAsync("An earlier run has been running for");
         await window.TakePicturesAsync("skipped-job");
-        await window.Link("The runs of Report are skipped").ClickAsync();
+        await window.Link("Runs of Report are being skipped").ClickAsync();
         window.AgreeToAll();
         await window.Page.Locator("#opened-acts").GetByText("Stop").ClickAsync();
 
@@ -149,7 +149,7 @@ public sealed class OperatingTheMailroom(Browser browser)
 
         await Expect(window.Page.Locator("#attention li").First).ToContainTextAsync("Shop.SendHint");
         await window.TakePicturesAsync("renamed-command");
-        await window.Link("The queue mail has a problem").ClickAsync();
+        await window.Link("The \"mail\" queue has a problem").ClickAsync();
         await Expect(window.Items("Bob")).ToBeVisibleAsync();
     }
 

@@ -34,7 +34,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
 
         await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("3");
         await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("1");
-        await row.GetByText("Last failures").ClickAsync();
+        await row.GetByText("Recent failures").ClickAsync();
         await Expect(row.GetByText($"There is no gas. {Workshop.Markup}")).ToBeVisibleAsync();
         await window.TakePicturesAsync("commands");
         Assert.Empty(window.Errors);
@@ -120,12 +120,12 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
         IReadOnlyList<string> questions = window.AgreeToAll();
         await window.Button("Discard part-broken.v1").ClickAsync();
         await Expect(window.Page).ToHaveTitleAsync("2 messages dead-lettered");
-        await Expect(window.Page.GetByText("This message is no longer here.")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText("This message is no longer available.")).ToBeVisibleAsync();
         _workshop.Repairs.AreDone = true;
         await window.Page.GoBackAsync();
         await window.Button("Retry all").ClickAsync();
 
-        await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText("There are no failed messages.")).ToBeVisibleAsync();
         Assert.Equal(2, questions.Count);
         Assert.Empty(window.Errors);
     }

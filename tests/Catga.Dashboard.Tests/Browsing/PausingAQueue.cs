@@ -58,19 +58,19 @@ public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
     private async Task PauseAndResumeAsync(Uri page)
     {
         await using BrowserWindow window = await browser.OpenAsync(page);
-        ILocator queue = window.Page.Locator("#queues tr").Filter(new() { HasText = "Queue default" });
+        ILocator queue = window.Page.Locator("#queues tr").Filter(new() { HasText = "Queue: default" });
 
-        await window.Button("Pause the queue default").ClickAsync();
-        await Expect(window.Page.Locator("#attention")).ToContainTextAsync("The queue default is paused");
+        await window.Button("Pause the default queue").ClickAsync();
+        await Expect(window.Page.Locator("#attention")).ToContainTextAsync("The \"default\" queue is paused");
         IJobScheduler jobs = _workshop.Application.Services.GetRequiredService<IJobScheduler>();
         (await jobs.EnqueueAsync(new SweepFloor(), null, TestContext.Current.CancellationToken)).GetValueOrThrow();
         await Expect(queue).ToContainTextAsync("Paused · 1 due");
         await window.TakePicturesAsync("paused-queue");
         Assert.Equal(0, _workshop.Repairs.Sweeps);
 
-        await window.Button("Resume the queue default").ClickAsync();
+        await window.Button("Resume the default queue").ClickAsync();
         await Expect(queue.Locator("[data-label=Waiting]")).ToHaveTextAsync("0");
-        await Expect(window.Button("Pause the queue default")).ToBeVisibleAsync();
+        await Expect(window.Button("Pause the default queue")).ToBeVisibleAsync();
         await Poll.UntilAsync("the run", () => Task.FromResult(_workshop.Repairs.Sweeps == 1));
         Assert.Contains(_workshop.Application.Log.Lines, line => line.Contains("(anonymous)", StringComparison.Ordinal)
             && line.Contains("queues/pause?name=default", StringComparison.Ordinal));

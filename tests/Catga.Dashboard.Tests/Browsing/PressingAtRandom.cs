@@ -40,7 +40,7 @@ public sealed class PressingAtRandom(Browser browser)
         await using BrowserWindow second = await browser.OpenAsync(nodes[random.Next(Nodes)], "nodes");
         BrowserWindow[] windows = [first, second];
         Microsoft.Playwright.IRequest count = await first.Page.RunAndWaitForRequestAsync(
-            () => first.Button("Place orders without pause").ClickAsync(), "**/page/stored?*");
+            () => first.Button("Place orders continuously").ClickAsync(), "**/page/stored?*");
 
         for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 30); round++)
         {

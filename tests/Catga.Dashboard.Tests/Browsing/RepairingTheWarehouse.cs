@@ -43,7 +43,7 @@ public sealed class RepairingTheWarehouse(Warehouse warehouse, Browser browser) 
         await Expect(window.Page).ToHaveTitleAsync("2 received messages dead-lettered");
         await window.Button("Retry all").ClickAsync();
 
-        await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText("There are no failed messages.")).ToBeVisibleAsync();
         Assert.Empty(window.Errors);
     }
 

@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Net;
 using Catga.Dashboard.Tests.Browsers;
+using Catga.TestKit.Waiting;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -22,6 +24,9 @@ public sealed class WatchingTheCluster(Browser browser)
         await window.TakePicturesAsync("work-on-a-follower");
         await window.ShowAsync("nodes");
         await window.TakePicturesAsync("three-nodes");
+        await page.SetViewportSizeAsync(360, 800);
+        Assert.Equal(1, await page.Locator("#nodes li:first-child button:visible").EvaluateAllAsync<int>(
+            "buttons => new Set(buttons.map(button => button.offsetTop)).size")); // They fit in one row.
 
         await window.PressAsync($"Stop {leader.Name}");
         await Expect(page.Locator("#nodes .leads .name").Filter(new() { HasNotText = leader.Name })).ToBeVisibleAsync();
@@ -31,7 +36,7 @@ public sealed class WatchingTheCluster(Browser browser)
         await Expect(window.Items()).ToContainTextAsync("in Bookkeeper");
         await window.Button("Retry OrderPlaced").ClickAsync();
 
-        await Expect(page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        await Expect(page.GetByText("There are no failed messages.")).ToBeVisibleAsync();
         Assert.Empty(window.ErrorsWithout(leader.Address));
     }
 
@@ -74,9 +79,9 @@ public sealed class WatchingTheCluster(Browser browser)
         await Expect(page.Locator("#nodes").GetByText("Follower")).ToHaveCountAsync(2);
 
         await window.Button("Place an order").ClickAsync();
-        await Expect(newest).ToContainTextAsync("taken by node");
-        await Expect(newest).ToContainTextAsync($"run by {leader.Name}");
-        await Expect(newest).Not.ToContainTextAsync($"taken by {leader.Name}");
+        await Expect(newest).ToContainTextAsync("Received by node");
+        await Expect(newest).ToContainTextAsync($"handled by {leader.Name}");
+        await Expect(newest).Not.ToContainTextAsync($"Received by {leader.Name}");
         await window.Button($"Stop {leader.Name}").ClickAsync();
         await Expect(page).ToHaveTitleAsync($"{leader.Name} is not responding");
         await page.GetByLabel("Customer").FillAsync("Bob");
@@ -85,7 +90,7 @@ public sealed class WatchingTheCluster(Browser browser)
         foreach (ILocator part in (ILocator[])[page.Locator("header"), newest, page.Locator("#nodes")])
             await Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
         await Expect(page.GetByText("has stopped.")).ToBeHiddenAsync();
-        await window.TakePicturesAsync("shop"); // The wide one is the picture of the README.
+        await window.TakePicturesAsync("shop"); // eng/tools/update-screenshots copies the wide one.
         Assert.Empty(window.ErrorsWithout(leader.Address));
     }
 
@@ -98,7 +103,7 @@ public sealed class WatchingTheCluster(Browser browser)
 
         await window.Button("Place an order").ClickAsync();
 
-        await Expect(window.Page.Locator("#orders")).ToContainTextAsync("taken by node0, run by node0");
+        await Expect(window.Page.Locator("#orders")).ToContainTextAsync("Received by node0, handled by node0");
         await Expect(window.Page.GetByText("run-cluster.sh")).ToBeVisibleAsync();
         await window.TakePicturesAsync("shop-on-one-node");
     }
@@ -142,6 +147,31 @@ public sealed class WatchingTheCluster(Browser browser)
 
         await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("2");
         await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("2");
+        int[] seconds = await window.Page.Locator("#rate-chart + .times time").EvaluateAllAsync<int[]>(
+            "times => times.map(time => (new Date(time.dateTime) - new Date(times[0].dateTime)) / 1000)");
+        Assert.Equal([0, 30, 60], seconds);
+    }
+
+    // The test that counts commands once is the shorter version.
+    [Fact(Explicit = true)]
+    public async Task A_minute_of_orders_fills_the_chart_and_each_order_is_counted_once()
+    {
+        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "work");
+        ILocator line = window.Page.Locator("#rate-chart .first");
+        await window.Button("Pause the default queue").ClickAsync();
+        int orders = 0;
+
+        await Poll.UntilAsync("the line fills the chart", async () =>
+        {
+            await nodes[orders++ % nodes.All.Count].OrderAsync(price: 5);
+            return await line.EvaluateAsync<bool>("path => path.getBBox().width > 97");
+        });
+
+        await window.TakePicturesAsync("busy-shop"); // eng/tools/update-screenshots copies the wide one.
+        ILocator row = window.Page.Locator("#requests tr").Filter(new() { HasText = "PlaceOrder" });
+        await Expect(row.Locator("[data-label=Requests]"))
+            .ToHaveTextAsync(orders.ToString("N0", CultureInfo.InvariantCulture));
     }
 
     // The test in which the page shows the next leader is the shorter version.
@@ -187,6 +217,6 @@ public sealed class WatchingTheCluster(Browser browser)
         await Expect(window.Page.GetByText("Live from ").Filter(another)).ToBeVisibleAsync();
         await window.ShowAsync("home");
         await window.Button("Place an order").ClickAsync();
-        await Expect(window.Page.GetByText(", run by ").Filter(another)).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText(", handled by ").Filter(another)).ToBeVisibleAsync();
     }
 }

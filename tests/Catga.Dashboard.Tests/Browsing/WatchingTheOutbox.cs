@@ -40,7 +40,7 @@ public sealed class WatchingTheOutbox(Browser browser)
         await window.ShowAsync("outbox");
         await Expect(window.Page.Locator("#list-failure"))
             .ToHaveTextAsync("The list cannot be read. The table is gone.");
-        await Expect(window.Page.GetByText("No message has failed.")).ToHaveCountAsync(0);
+        await Expect(window.Page.GetByText("There are no failed messages.")).ToHaveCountAsync(0);
         await window.TakePicturesAsync("unreadable");
     }
 

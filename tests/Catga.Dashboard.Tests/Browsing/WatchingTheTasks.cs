@@ -41,7 +41,7 @@ public sealed class WatchingTheTasks(Browser browser)
 
         await Expect(window.Page.Locator("#tasks strong")).ToHaveTextAsync(
             $"FeedReader on {application.Services.GetRequiredService<IClusterCoordinator>().NodeId}: 51 keys");
-        await Expect(window.Page.Locator("#tasks span")).ToContainTextAsync("<b>bold</b>, feed-100");
+        await Expect(window.Page.Locator("#tasks span")).ToContainTextAsync("<b>bold</b> feed-100");
         await Expect(window.Page.Locator("#no-locks")).ToBeVisibleAsync();
         await window.Page.GetByLabel("Find a key").FillAsync("149");
         await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync("feed-149");
@@ -62,10 +62,10 @@ public sealed class WatchingTheTasks(Browser browser)
 
         await window.Button(@"a&b\u202E\u000D").ClickAsync();
         await window.Button("Pause key").ClickAsync();
-        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync(@"a&b\u202E\u000D (paused), z");
+        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync(@"a&b\u202E\u000D (paused) z");
         await window.Button("Resume key").ClickAsync();
 
-        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync(@"a&b\u202E\u000D, z");
+        await Expect(window.Page.Locator("#tasks span")).ToHaveTextAsync(@"a&b\u202E\u000D z");
         Assert.Empty(window.Errors);
     }
 

@@ -39,7 +39,7 @@ public sealed class WithoutACluster(Browser browser)
         window.AgreeToAll();
         repairs.AreDone = true;
         await window.Button("Retry all").ClickAsync();
-        await Expect(window.Page.GetByText("No message has failed.")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByText("There are no failed messages.")).ToBeVisibleAsync();
         await Expect(window.Page).ToHaveTitleAsync("Nothing needs your attention");
         Assert.Empty(window.Errors);
     }
