@@ -15,18 +15,21 @@ public sealed class MediatRGuideTests(PackedCatga package)
         File.Copy(Path.Combine(samples, "Directory.Build.props"), Path.Combine(folder.Path, "Directory.Build.props"));
         File.Copy(Path.Combine(samples, "Directory.Packages.props"), Path.Combine(folder.Path, "Directory.Packages.props"));
         Edit("Directory.Packages.props", """Include="Catga" Version="[$(CatgaVersion)]" """, """Include="MediatR" Version="12.5.0" """);
-        Edit("Directory.Build.props", "<TreatWarningsAsErrors>true", "<TreatWarningsAsErrors>false");
 
         Edit("Directory.Build.props", "</Project>", xml[0].Replace("Version=\"*-*\"", "", StringComparison.Ordinal) + "</Project>");
         Edit("Directory.Packages.props", "</Project>", xml[1].Replace("VERSION", package.Version, StringComparison.Ordinal) + "</Project>");
         Edit("Program.cs", "// The test adds the line from the guide here.", guide.Single(block => block.Contains("HandlerList", StringComparison.Ordinal))["cs".Length..]);
         string before = await DotNet.RunAsync(folder.Path, package.Environment, "run");
         string[] handlers = File.ReadAllLines(Path.Combine(folder.Path, "handlers.txt"));
-        await DotNet.RunAsync(folder.Path, package.Environment, "format", "analyzers", "--diagnostics", "CATGA201");
+        await DotNet.RunAsync(folder.Path, package.Environment, "format", "analyzers", "--diagnostics", "CATGA201", "--verbosity", "diagnostic");
         Edit("MediatRBlazor.csproj", """<PackageReference Include="MediatR" />""", "");
         Edit("Directory.Build.props", "<PackageReference Include=\"Catga.FromMediatR\"  />", "");
+
+        // The test leaves the manual change undone, so its #warning must not stop the build.
+        Edit("Directory.Build.props", "<NuGetAudit>", "<WarningsNotAsErrors>CS1030</WarningsNotAsErrors><NuGetAudit>");
         string after = await DotNet.RunAsync(folder.Path, package.Environment, "run");
 
+        Assert.Contains("warning CATGA201", before, StringComparison.Ordinal);
         Assert.Contains("Counts: 1 1", before, StringComparison.Ordinal);
         Assert.Contains("Counts: 1 1", after, StringComparison.Ordinal);
         Assert.Matches(@"Listener\.razor\(1,\d+\): warning CATGA021", after);
