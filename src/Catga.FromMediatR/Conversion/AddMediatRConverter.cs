@@ -8,6 +8,8 @@ internal sealed class AddMediatRConverter(
     private readonly List<string> _behaviors = [];
     private readonly List<string> _unknown = [];
     private readonly AssemblyScanComparison _assemblies = new(move.Project.Solution);
+    private readonly List<INamedTypeSymbol> _processorTypes = [];
+    private INamedTypeSymbol? _firstBehavior;
     private string _publisher = "StopAtFirstFailurePublisher";
     private bool _hasProcessorStep;
     private bool _skipsCalls;
@@ -41,12 +43,14 @@ internal sealed class AddMediatRConverter(
                 + (_skipsCalls ? " The calls that its return skipped now always run. Restore the condition." : ""));
         }
 
-        if (_hasProcessorStep)
+        bool hasBoundary = _hasProcessorStep
+            && AsyncBoundaryBehaviorWriter.IsNeeded(move.Project.Solution, _processorTypes, _firstBehavior);
+        if (hasBoundary)
             AsyncBoundaryBehaviorWriter.Declare(move, call);
-        ServiceRegistrationConverter.Replace(move, call, Write());
+        ServiceRegistrationConverter.Replace(move, call, Write(hasBoundary));
     }
 
-    private string Write()
+    private string Write(bool hasBoundary)
     {
         string[] comments =
         [
@@ -60,7 +64,7 @@ internal sealed class AddMediatRConverter(
             .. comments,
             ".ResolveHandlersLazily().ResolveHandlersInCallerScope()",
             $".AddNotificationPublisher<{_publisher}>()",
-            .. _hasProcessorStep
+            .. hasBoundary
                 ? [$".AddPipelineBehavior(typeof({AsyncBoundaryBehaviorWriter.Name}<,>))"]
                 : Array.Empty<string>(),
 
@@ -146,6 +150,7 @@ internal sealed class AddMediatRConverter(
             }
 
             _processors.Add((contract, text));
+            _processorTypes.Add(type);
             return lifetime is null;
         }
 
@@ -160,6 +165,7 @@ internal sealed class AddMediatRConverter(
         }
 
         NewlyActiveHandlerCheck.CheckBehavior(move, Name, type);
+        _firstBehavior ??= kind == HandlerKind.Behavior ? type : null;
         _behaviors.Add($".AddPipelineBehavior(typeof({text}){(lifetime is null ? "" : $", lifetime: {lifetime}")})");
         return true;
     }
@@ -182,12 +188,12 @@ internal sealed class AddMediatRConverter(
         }
 
         string?[] scanned = _assemblies.Of(setup);
+        _processorTypes.AddRange(move.Project.Solution.Types.Where(type => ProcessorConverter.HasBehavior(type)
+            && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)));
         _processors.AddRange(
-            from type in move.Project.Solution.Types
-            where ProcessorConverter.HasBehavior(type)
-                && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)
+            from type in _processorTypes
             from contract in type.Interfaces
-            where contract.Is(ProcessorConverter.Before) || contract.Is(ProcessorConverter.After)
+            where ProcessorConverter.IsContract(contract)
             let name = move.Display(type.IsGenericType ? type.ConstructUnboundGenericType() : type, call)
             select (contract.Name, name));
         if (_processors.Count > 0)

@@ -22,6 +22,24 @@ internal static class AsyncBoundaryBehaviorWriter
         "}",
     ];
 
+    /// <summary>Returns false if another async behavior takes its place, or if no step needs it.</summary>
+    /// <param name="solution">The solution.</param>
+    /// <param name="processors">The processors. Their behaviors are async, and run first.</param>
+    /// <param name="firstBehavior">The behavior that runs next; null if there is none.</param>
+    internal static bool IsNeeded(
+        SolutionFacts solution, IEnumerable<INamedTypeSymbol> processors, INamedTypeSymbol? firstBehavior)
+    {
+        if (processors.Any(WrapsAllRequests) || (firstBehavior is not null && WrapsAllRequests(firstBehavior)
+            && MediatRSymbols.HandleMethodsOf(firstBehavior, HandlerKind.Behavior).All(each => each.HasAsyncBody())))
+        {
+            return false;
+        }
+
+        return solution.Types.SelectMany(type => MediatRSymbols.HandleMethodsOf(type, HandlerKind.Request)
+                .Concat(MediatRSymbols.HandleMethodsOf(type, HandlerKind.Behavior)))
+            .Any(handle => SynchronousCode.IsObservable(solution, handle));
+    }
+
     /// <summary>Declares the behavior in the class of a call, or after the top-level statements.</summary>
     internal static void Declare(FileConversion move, InvocationExpressionSyntax call)
     {
@@ -43,4 +61,17 @@ internal static class AsyncBoundaryBehaviorWriter
             move.Edits.Before(end, move.Indent(owner.SpanStart, Lines) + move.NewLine);
         }
     }
+
+    // Every request satisfies notnull and the interfaces of all requests.
+    private static bool WrapsAllRequests(INamedTypeSymbol step) =>
+        step.OriginalDefinition is { Arity: > 0 } open
+        && open.AllInterfaces.Where(MediatRSymbols.IsOfMediatR).SelectMany(each => each.TypeArguments).All(each =>
+            each is ITypeParameterSymbol
+            {
+                HasReferenceTypeConstraint: false, HasValueTypeConstraint: false, HasConstructorConstraint: false,
+            } parameter
+            && parameter.ConstraintTypes.All(constraint => parameter.Ordinal == 0 && IsOfAllRequests(constraint)));
+
+    private static bool IsOfAllRequests(ITypeSymbol type) => type.Is("IBaseRequest")
+        || (type.Is("IRequest") && type is INamedTypeSymbol { TypeArguments: [ITypeParameterSymbol] });
 }

@@ -47,7 +47,7 @@ internal static class CallConverter
         ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
         move.Edits.Replace(response is null && !isEvent ? name.Span : name.Identifier.Span, NewNameOf(method));
         move.Renamed.Add(name);
-        if (!MockConverter.TryConvert(move, call, response, isEvent) && method.ReturnType.Name == "Task")
+        if (!MockConverter.TryConvert(move, call, method, isEvent) && method.ReturnType.Name == "Task")
             KeepTask(move, call, response, isEvent);
         if (method.Name == "Publish" && !method.IsGenericMethod)
             CastEvent(move, call, arguments[0].Expression);
@@ -72,33 +72,9 @@ internal static class CallConverter
                 + "enumeration, with the enumerator's token too. Check how this stream is enumerated.");
         }
 
-        if (method.Is("Send") && !IsAwaited(call)
-            && call.Parent is not (ReturnStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax)
-            && call.ArgumentList.Arguments is [var request, ..] && MockConverter.FindSetup(move, call) is null
-            && move.Model.GetTypeInfo(request.Expression).Type is { } type
-            && move.Project.Solution.HandlersOf(type).Any(handler => ForwardsTask(move, handler, type)))
-        {
-            move.Flag(call, "This is no longer the task that the handler returned. It has only its first exception, "
-                + "and an OperationCanceledException makes it Canceled instead of Faulted. Check code that reads "
-                + "Exception or Status, or catches AggregateException.");
-        }
+        if (method.Is("Send"))
+            ForwardedTaskCheck.Check(move, call);
     }
-
-    private static bool IsAwaited(InvocationExpressionSyntax call) =>
-        (call.NextCall()?.NameOf()?.ToString() == "ConfigureAwait" ? call.NextCall()! : call).Parent
-            is AwaitExpressionSyntax;
-
-    private static bool ForwardsTask(FileConversion move, INamedTypeSymbol handler, ITypeSymbol request) => (
-        from contract in MediatRSymbols.ContractsOf(handler)
-        where MediatRSymbols.KindOf(contract) == HandlerKind.Request && contract.TypeArguments[0].Name == request.Name
-        let handle = handler.FindImplementationForInterfaceMember(contract.GetMembers("Handle")[0]) as IMethodSymbol
-        where handle is { IsAsync: false }
-        from source in handle.DeclaringSyntaxReferences
-        let declaration = source.GetSyntax() as MethodDeclarationSyntax
-        let model = move.Project.Solution.FindOperation(declaration)?.SemanticModel
-        where model is not null
-        select new ReturnConverter(new(model, move.Project), declaration, handle, HandlerKind.Request, next: null))
-        .Any(returns => returns.ForwardsTask);
 
     private static bool IsInExpressionTree(FileConversion move, SyntaxNode call) => call.Ancestors().Any(each =>
         each is LambdaExpressionSyntax or QueryExpressionSyntax
@@ -109,7 +85,7 @@ internal static class CallConverter
         FileConversion move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
         move.Edits.After(call.Span.End, isEvent
-            ? IsAwaited(call) ? "" : ".AsTask()"
+            ? call.IsAwaited() ? "" : ".AsTask()"
             : move.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
     }
 

@@ -26,6 +26,8 @@ internal static class ConversionPlanner
                     break;
                 case BaseObjectCreationExpressionSyntax creation when move.SymbolOf(creation) is IMethodSymbol method:
                     ServiceRegistrationConverter.CheckUnknownService(move, creation, method);
+                    if (MockDefaultWriter.IsMock(method.ContainingType))
+                        MockDefaultWriter.ConvertCreation(move, creation);
                     break;
                 case BranchingDirectiveTriviaSyntax { BranchTaken: false } branch:
                     RemainingTypeNameConverter.CheckExcludedCode(move, branch);
@@ -36,6 +38,7 @@ internal static class ConversionPlanner
             }
         }
 
+        MockDefaultWriter.Write(move);
         Imports.Convert(move, root);
         if (model.SyntaxTree == project.LifetimeFile)
             TransientLifetimeWriter.Add(move, root);

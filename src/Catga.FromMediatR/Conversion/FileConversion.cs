@@ -28,6 +28,9 @@ internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
     /// <summary>The classes given an <see cref="AsyncBoundaryBehaviorWriter"/>. Null stands for the file.</summary>
     internal HashSet<SyntaxNode?> BoundaryOwners { get; } = [];
 
+    /// <summary>The calls that <see cref="MockDefaultWriter"/> adds, each with the node that gets it.</summary>
+    internal List<(SyntaxNode Place, string Call)> MockDefaults { get; } = [];
+
     internal bool IsRazor { get; } = RazorFileConverter.SourceOf(model.SyntaxTree) is not null;
 
     internal string NewLine => Text.Lines is [var first, _, ..]
@@ -45,6 +48,11 @@ internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
         bool hasTabs = Text.Lines.Any(line => line.Span.Length > 0 && Text[line.Start] == '\t');
         return NewLine + indent + (hasTabs ? new string('\t', levels) : new string(' ', levels * 4));
     }
+
+    /// <summary>Returns the end of a token, or of its line if only comments follow.</summary>
+    internal int EndOfLine(SyntaxToken token) => token.TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
+        ? Text.Lines.GetLineFromPosition(token.Span.End).End
+        : token.Span.End;
 
     /// <summary>Returns lines one level deeper than the line of a position. Each leading tab adds a level.</summary>
     internal string Indent(int position, IEnumerable<string> lines) => string.Concat(lines.Select(line =>

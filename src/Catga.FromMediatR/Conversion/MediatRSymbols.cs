@@ -27,6 +27,27 @@ internal static class MediatRSymbols
         (type.IsUnboundGenericType ? type.OriginalDefinition : type).AllInterfaces
             .Where(each => KindOf(each) != HandlerKind.None);
 
+    /// <summary>Lists the methods with which a class implements one kind of interface.</summary>
+    internal static IEnumerable<IMethodSymbol> HandleMethodsOf(INamedTypeSymbol type, HandlerKind kind) =>
+        ContractsOf(type).Where(contract => KindOf(contract) == kind)
+            .SelectMany(contract => contract.GetMembers("Handle"))
+            .Select((type.IsUnboundGenericType ? type.OriginalDefinition : type).FindImplementationForInterfaceMember)
+            .OfType<IMethodSymbol>();
+
+    // In a compiled library, only an attribute marks an async method.
+    internal static bool HasAsyncBody(this IMethodSymbol method) =>
+        method.IsAsync || method.GetAttributes().Any(each => each.AttributeClass?.Name == "AsyncStateMachineAttribute");
+
+    internal static bool IsAwaited(this InvocationExpressionSyntax call) =>
+        (call.NextCall()?.NameOf()?.ToString() == "ConfigureAwait" ? call.NextCall()! : call).Parent
+            is AwaitExpressionSyntax;
+
+    /// <summary>Whether a node is in a statement that does something when control leaves it.</summary>
+    internal static bool IsProtected(this SyntaxNode node) => node.Ancestors().Any(each =>
+        each is TryStatementSyntax or UsingStatementSyntax or LockStatementSyntax or FixedStatementSyntax
+        || (each is BlockSyntax block && block.Statements.OfType<LocalDeclarationStatementSyntax>()
+            .Any(local => local.UsingKeyword.RawKind > 0 && local.SpanStart < node.SpanStart)));
+
     internal static bool IsBehavior(this INamedTypeSymbol contract) =>
         KindOf(contract) is HandlerKind.Behavior or HandlerKind.StreamBehavior;
 

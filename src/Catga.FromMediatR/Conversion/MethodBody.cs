@@ -3,12 +3,7 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Finds what a method returns, and adds code to the end of its body.</summary>
 internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax declaration)
 {
-    internal ReturnStatementSyntax[] Statements { get; } =
-    [
-        .. declaration.Body?
-            .DescendantNodes(node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax))
-            .OfType<ReturnStatementSyntax>() ?? [],
-    ];
+    internal ReturnStatementSyntax[] Statements { get; } = [.. ReturnsOf(declaration.Body)];
 
     internal ExpressionSyntax[] Returned =>
     [
@@ -18,6 +13,10 @@ internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax de
 
     /// <summary>The returned expressions, with each conditional expression split into its branches.</summary>
     internal ExpressionSyntax[] Choices => [.. Returned.SelectMany(ChoicesOf)];
+
+    internal static IEnumerable<ReturnStatementSyntax> ReturnsOf(BlockSyntax? body) =>
+        body?.DescendantNodes(node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax))
+            .OfType<ReturnStatementSyntax>() ?? [];
 
     internal bool Assigns(IParameterSymbol parameter) =>
         move.Model.AnalyzeDataFlow(declaration.Body ?? (SyntaxNode)declaration.ExpressionBody!.Expression)?
@@ -36,11 +35,8 @@ internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax de
         if (declaration.ExpressionBody is not { } arrow)
         {
             SyntaxToken last = declaration.Body!.CloseBraceToken.GetPreviousToken();
-            int end = last.TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
-                ? move.Text.Lines.GetLineFromPosition(last.Span.End).End
-                : last.Span.End;
             bool needsGap = last.IsKind(SyntaxKind.CloseBraceToken) && lines[0].Length > 0;
-            move.Edits.Before(end, (needsGap ? move.NewLine : "") + code);
+            move.Edits.Before(move.EndOfLine(last), (needsGap ? move.NewLine : "") + code);
             return;
         }
 

@@ -3,16 +3,17 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Converts the calls with which Moq, NSubstitute and FakeItEasy set up or check a mock.</summary>
 internal static class MockConverter
 {
-    private const string Unconfigured =
+    internal const string Unconfigured =
         "An unconfigured mock returns a failure from SendAsync. Set it up to return CatgaResult.Success(…).";
-
-    private static readonly string[] Denials = ["Never", "DidNotReceive", "MustNotHaveHappened", "Received(0)"];
 
     /// <summary>Returns the call that sets up or verifies a mock; null if the call is a real one.</summary>
     internal static InvocationExpressionSyntax? FindSetup(FileConversion move, InvocationExpressionSyntax call)
     {
         // These libraries take the call in a lambda, or chain their own call before or after it.
-        InvocationExpressionSyntax? around = call.Parent is LambdaExpressionSyntax { Parent: ArgumentSyntax argument }
+        SyntaxNode body = call.Parent is MemberAccessExpressionSyntax { Name.Identifier.Text: "Result" } result
+            ? result
+            : call;
+        InvocationExpressionSyntax? around = body.Parent is LambdaExpressionSyntax { Parent: ArgumentSyntax argument }
             ? argument.Parent!.Parent as InvocationExpressionSyntax
             : null;
         ExpressionSyntax? receiver = (call.Expression as MemberAccessExpressionSyntax)?.Expression;
@@ -22,85 +23,158 @@ internal static class MockConverter
     }
 
     /// <summary>Flags the creation of a mediator mock whose file never sets up or verifies a call.</summary>
-    internal static void CheckCreation(FileConversion move, SimpleNameSyntax mediator)
+    internal static void CheckCreation(FileConversion move, ExpressionSyntax creation)
     {
-        SyntaxNode? creation = mediator.Ancestors()
-            .FirstOrDefault(each => each is ObjectCreationExpressionSyntax or InvocationExpressionSyntax);
-        if (mediator.Parent is TypeArgumentListSyntax && IsOfLibrary(move, creation)
-            && !mediator.SyntaxTree.GetRoot().DescendantTokens().Any(token => token.Text is "Send" or "Publish"))
+        if (IsOfLibrary(move, creation)
+            && !creation.SyntaxTree.GetRoot().DescendantTokens().Any(token => token.Text is "Send" or "Publish"))
         {
-            move.Flag(mediator, Unconfigured);
+            move.Flag(creation, Unconfigured);
         }
     }
 
     /// <summary>Returns false if the call is a real one.</summary>
     internal static bool TryConvert(
-        FileConversion move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
+        FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method, bool isEvent)
     {
         if (FindSetup(move, call) is not { } setup)
             return false;
 
-        bool hasAnswer = false;
-        for (InvocationExpressionSyntax? then = setup.NextCall(); IsOfLibrary(move, then); then = then!.NextCall())
+        // A mock returns a stream in the same way in both libraries.
+        if (method.ReturnType.Name != "Task")
+            return true;
+
+        ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
+        InvocationExpressionSyntax[] chain = ChainOf(move, setup);
+        foreach (InvocationExpressionSyntax then in chain)
         {
-            hasAnswer |= IsAnswer(then!);
-            if (then!.NameOf()!.Identifier.Text.StartsWith("Returns", StringComparison.Ordinal))
-                ConvertAnswers(move, then!, response, isEvent);
+            if (method.Is("Send") && response is null)
+                MockCallbackConverter.Convert(move, then);
+            if (then.NameOf()!.Identifier.Text.StartsWith("Returns", StringComparison.Ordinal))
+                ConvertAnswers(move, then, response, isEvent);
+            else if (then.NameOf()!.Identifier.Text == "PassAsync" && !isEvent)
+                move.Edits.Replace(then.NameOf()!.SpanStart, then.Span.End, $"ReturnsAsync({Success(move)})");
         }
 
-        if (!hasAnswer && !isEvent && move.Model.GetTypeInfo(call).Type?.Name == "Task" && !HasSetup(call, setup))
+        if (chain.Any(EndsCall))
+            return true;
+
+        // The answers of a stored setup are in other statements.
+        if ((chain.LastOrDefault() ?? setup).Parent is EqualsValueClauseSyntax or AssignmentExpressionSyntax
+            && setup != call)
+        {
+            move.Flag(call, AdviceForAnswer(isEvent));
+        }
+        else if (!isEvent && !IsDenied(move, setup, chain) && !HasSetup(move, call)
+            && !MockDefaultWriter.TryAdd(move, setup, response))
+        {
             move.Flag(call, Unconfigured);
+        }
+
         return true;
     }
+
+    private static string AdviceForAnswer(bool isEvent) =>
+        $"Change this mock to return a {(isEvent ? "ValueTask" : "CatgaResult")}.";
+
+    private static string Success(FileConversion move) => move.OfCatga("CatgaResult.Success()");
 
     private static bool IsOfLibrary(FileConversion move, SyntaxNode? call) =>
         call is not null && move.SymbolOf(call)?.ContainingAssembly?.Name is "Moq" or "NSubstitute" or "FakeItEasy";
 
-    private static bool IsAnswer(InvocationExpressionSyntax call) => call.NameOf()!.Identifier.Text is var name
-        && (name.StartsWith("Returns", StringComparison.Ordinal) || name.StartsWith("Throws", StringComparison.Ordinal)
-            || name is "Callback" or "Invokes" or "Do");
+    private static InvocationExpressionSyntax[] ChainOf(FileConversion move, InvocationExpressionSyntax setup) =>
+        setup.NextCall() is { } then && IsOfLibrary(move, then) ? [then, .. ChainOf(move, then)] : [];
 
-    // Verifying that a call did not happen needs no return value. Otherwise, the class must set one up somewhere.
-    private static bool HasSetup(InvocationExpressionSyntax call, InvocationExpressionSyntax check)
+    private static bool IsAnswer(InvocationExpressionSyntax call) =>
+        EndsCall(call) || call.NameOf()!.Identifier.Text is "Callback" or "Invokes" or "Do";
+
+    private static bool EndsCall(InvocationExpressionSyntax call) => call.NameOf()!.Identifier.Text is var name
+        && (name.StartsWith("Returns", StringComparison.Ordinal) || name.StartsWith("Throws", StringComparison.Ordinal)
+            || name == "PassAsync");
+
+    // Verifying that a call did not happen needs no return value.
+    private static bool IsDenied(FileConversion move, SyntaxNode setup, InvocationExpressionSyntax[] chain) =>
+        (chain.LastOrDefault() ?? setup).DescendantNodes().OfType<MemberAccessExpressionSyntax>().Any(access =>
+            IsOfLibrary(move, access) && access.Name.Identifier.Text switch
+            {
+                "Never" or "DidNotReceive" or "DidNotReceiveWithAnyArgs" or "MustNotHaveHappened" => true,
+                "Received" or "Exactly" =>
+                    access.Parent is InvocationExpressionSyntax { ArgumentList.Arguments: [var count] }
+                    && move.Model.GetConstantValue(count.Expression).Value is 0,
+                _ => false,
+            });
+
+    // Only a setup for the same request counts, earlier in the same test or in code that runs before each test.
+    private static bool HasSetup(FileConversion move, InvocationExpressionSyntax call)
     {
-        string whole = check.FirstAncestorOrSelf<StatementSyntax>()?.ToString() ?? "";
-        string name = call.NameOf()!.Identifier.Text;
-        return Denials.Any(whole.Contains)
-            || (call.FirstAncestorOrSelf<TypeDeclarationSyntax>() ?? call.SyntaxTree.GetRoot()).DescendantNodes()
-                .OfType<InvocationExpressionSyntax>().Any(each => each.NameOf() is not null && IsAnswer(each)
-                    && each.Expression.DescendantTokens().Any(token => token.Text == name));
+        MemberDeclarationSyntax? test = call.FirstAncestorOrSelf<MemberDeclarationSyntax>();
+        ITypeSymbol? request = RequestOf(move, call);
+        return request is not null && test?.Parent?.ChildNodes().OfType<MemberDeclarationSyntax>()
+            .Where(member => member == test || RunsBeforeTests(member))
+            .SelectMany(member => member.DescendantNodes().OfType<InvocationExpressionSyntax>())
+            .Where(other => other.SpanStart < call.SpanStart || !test.Span.Contains(other.Span))
+            .Any(other => other.NameOf()?.Identifier.Text == call.NameOf()!.Identifier.Text
+                && RequestOf(move, other) is { } type
+                && (SymbolEqualityComparer.Default.Equals(request, type) || request.IsDerivedFrom(type))
+                && FindSetup(move, other) is { } setup && ChainOf(move, setup).Any(EndsCall)) == true;
     }
+
+    private static bool RunsBeforeTests(MemberDeclarationSyntax member) => member is ConstructorDeclarationSyntax
+        || member.AttributeLists.SelectMany(list => list.Attributes)
+            .Any(each => each.Name.GetLastToken().Text is "SetUp" or "OneTimeSetUp" or "TestInitialize");
+
+    private static ITypeSymbol? RequestOf(FileConversion move, InvocationExpressionSyntax call) =>
+        call.ArgumentList.Arguments is [var first, ..] ? move.Model.GetTypeInfo(first.Expression).Type : null;
 
     private static void ConvertAnswers(
         FileConversion move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
-        foreach (ExpressionSyntax given in call.ArgumentList.Arguments.Select(argument => argument.Expression))
-        {
-            ExpressionSyntax? answer = given is LambdaExpressionSyntax lambda ? lambda.ExpressionBody : given;
-            ITypeSymbol? type = answer is null ? null : move.Model.GetTypeInfo(answer).Type;
-            if (answer is ThrowExpressionSyntax || type?.Name is "IAsyncEnumerable" or "TimeSpan")
-                continue;
+        if (call.NameOf() is GenericNameSyntax { Identifier.Text: "ReturnsAsync", TypeArgumentList: var types })
+            move.Edits.Wrap(types.Arguments.Last(), "CatgaResult<", ">");
 
-            if (answer is not null && ResponseExpressionConverter.IsCompleted(move, answer))
+        // In Moq, the other arguments are delays.
+        foreach (ExpressionSyntax given in call.ArgumentList.Arguments.Select(argument => argument.Expression)
+            .Take(move.SymbolOf(call)!.ContainingAssembly.Name == "Moq" ? 1 : int.MaxValue))
+        {
+            IEnumerable<ExpressionSyntax?> answers = given switch
             {
-                string done = isEvent ? "CompletedTask" : move.OfCatga("FromResult(CatgaResult.Success())");
-                move.Edits.Replace(answer.Span, $"ValueTask.{done}");
-            }
-            else if (answer is not null && response is not null
-                && ResponseExpressionConverter.ResultOf(move, answer) is { } result)
+                LambdaExpressionSyntax { Block: { } block } =>
+                    MethodBody.ReturnsOf(block).Select(each => each.Expression),
+                LambdaExpressionSyntax lambda => [lambda.ExpressionBody],
+                _ => [given],
+            };
+            if (given is LambdaExpressionSyntax { AsyncKeyword.RawKind: > 0 }
+                || !answers.All(answer => TryConvertAnswer(move, answer!, response, isEvent)))
             {
-                move.Edits.Replace(((InvocationExpressionSyntax)answer).Expression.Span, "ValueTask.FromResult");
-                ResponseExpressionConverter.ToResult(move, result, response, isForced: true);
-            }
-            else if (answer is not null && response is not null && type?.Name != "Task"
-                && given is not LambdaExpressionSyntax { AsyncKeyword.RawKind: > 0 })
-            {
-                ResponseExpressionConverter.ToResult(move, answer, response, isForced: true);
-            }
-            else
-            {
-                move.Flag(given, $"Change this mock to return a {(isEvent ? "ValueTask" : "CatgaResult")}.");
+                move.Flag(given, AdviceForAnswer(isEvent));
             }
         }
+    }
+
+    private static bool TryConvertAnswer(
+        FileConversion move, ExpressionSyntax answer, ITypeSymbol? response, bool isEvent)
+    {
+        ITypeSymbol? type = move.Model.GetTypeInfo(answer).ConvertedType;
+        ExpressionSyntax? value = ResponseExpressionConverter.ResultOf(move, answer);
+        if (answer is ThrowExpressionSyntax)
+            return true;
+
+        if (ResponseExpressionConverter.IsCompleted(move, answer)
+            || (response is null && value is not null && move.SymbolOf(value).Is("Value")))
+        {
+            string task = move.Named("System.Threading.Tasks", "ValueTask", answer);
+            move.Edits.Replace(answer.Span, isEvent ? $"{task}.CompletedTask" : $"{task}.FromResult({Success(move)})");
+            return true;
+        }
+
+        if (response is null || (value is null && (type is { Name: "Task" } or { TypeKind: TypeKind.Delegate }
+            || move.Model.GetOperation(answer) is IMethodReferenceOperation)))
+        {
+            return false;
+        }
+
+        if (value is not null)
+            move.Edits.Replace(((InvocationExpressionSyntax)answer).Expression.Span, "ValueTask.FromResult");
+        ResponseExpressionConverter.ToResult(move, value ?? answer, response, isForced: true);
+        return true;
     }
 }

@@ -105,9 +105,12 @@ internal static class RemainingTypeNameConverter
         {
             move.Flag(name, AdviceForContainer(type));
         }
-        else if (type.Name is "IMediator" or "ISender")
+        else if (type.Name is "IMediator" or "ISender"
+            && use is TypeArgumentListSyntax { Parent: GenericNameSyntax factory }
+            && factory.FirstAncestorOrSelf<InvocationExpressionSyntax>() is { } creation
+            && creation.NameOf() == factory)
         {
-            MockConverter.CheckCreation(move, name);
+            MockConverter.CheckCreation(move, creation);
         }
         else if (type.MetadataName == "IRequest`1"
             && use is TypeOfExpressionSyntax or PatternSyntax or BinaryExpressionSyntax)

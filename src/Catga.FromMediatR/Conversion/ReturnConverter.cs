@@ -3,7 +3,8 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Converts what one request handler, notification handler or behavior returns.</summary>
 /// <remarks>
 /// Making a method async changes when it throws, when it leaves a try or using statement, and who sees the AsyncLocal
-/// values that it sets. Only a handler without a response becomes async, because MediatR awaits it in an async method.
+/// values that it sets. A method becomes async only if no code can notice that, or if it handles a request without a
+/// response, because MediatR awaits such a handler in an async method.
 /// </remarks>
 internal sealed class ReturnConverter(
     FileConversion move, MethodDeclarationSyntax declaration, IMethodSymbol method, HandlerKind kind,
@@ -13,7 +14,11 @@ internal sealed class ReturnConverter(
     private readonly MethodBody _body = new(move, declaration);
 
     /// <summary>Whether a method with a response returns a task that another method created.</summary>
-    internal bool ForwardsTask => !method.IsAsync && _response is not null && !_body.Choices.All(IsReady);
+    private bool ForwardsTask => !method.IsAsync && _response is not null && !_body.Choices.All(IsReady);
+
+    private bool CanAwait => kind == HandlerKind.Request && !_body.Statements.Any(MediatRSymbols.IsProtected)
+        && _body.Returned.All(task => task is not SwitchExpressionSyntax && move.Model.GetOperation(task)?.Type is { })
+        && !SynchronousCode.IsObservable(move.Project.Solution, method);
 
     private string Nothing => $"{move.Unit(declaration)}.Value";
 
@@ -29,6 +34,10 @@ internal sealed class ReturnConverter(
         {
             ReturnNothing();
         }
+        else if (ForwardsTask && CanAwait)
+        {
+            AwaitTasks();
+        }
         else if (!method.IsAsync)
         {
             ConvertTasks();
@@ -43,15 +52,32 @@ internal sealed class ReturnConverter(
         }
     }
 
-    private static bool IsProtected(SyntaxNode task) => task.Ancestors().Any(each =>
-        each is TryStatementSyntax or UsingStatementSyntax or LockStatementSyntax or FixedStatementSyntax
-        || (each is BlockSyntax block && block.Statements.OfType<LocalDeclarationStatementSyntax>()
-            .Any(local => local.UsingKeyword.RawKind > 0 && local.SpanStart < task.SpanStart)));
-
     private bool IsReady(ExpressionSyntax task) => task is ThrowExpressionSyntax
         || ResponseExpressionConverter.IsCompleted(move, task)
         || (_response is not null && ResponseExpressionConverter.ResultOf(move, task) is not null)
         || next?.IsCall(task) == true;
+
+    private void AwaitTasks()
+    {
+        move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
+        foreach (ExpressionSyntax task in _body.Returned)
+        {
+            if (ResponseExpressionConverter.ResultOf(move, task) is { } value)
+            {
+                move.Edits.Replace(task.SpanStart, value.SpanStart, "");
+                move.Edits.Replace(value.Span.End, task.Span.End, "");
+                ResponseExpressionConverter.ToResult(move, value, _response!);
+                continue;
+            }
+
+            if (!ResponseExpressionConverter.IsPlain(_response))
+                move.Edits.Wrap(task, $"CatgaResult.Success<{move.Display(_response!, task)}>(", ")");
+
+            // The task did not resume on the caller's synchronization context, which a caller may block.
+            move.Edits.After(task.Span.End, ".ConfigureAwait(false)");
+            Await(task);
+        }
+    }
 
     private void ConvertTasks()
     {
@@ -136,7 +162,7 @@ internal sealed class ReturnConverter(
         }
         else
         {
-            if (IsProtected(task))
+            if (task.IsProtected())
             {
                 move.Flag(statement, "This method now awaits this task inside its try, using or lock statement. "
                     + "Before, it left that statement first. To keep that order, await the task after the statement.");

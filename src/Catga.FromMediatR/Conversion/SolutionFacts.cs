@@ -7,6 +7,8 @@ internal sealed class SolutionFacts
     private readonly Lazy<INamedTypeSymbol[]> _types;
     private readonly Lazy<ILookup<string, INamedTypeSymbol>> _handlers;
     private readonly Lazy<ILookup<string?, InvocationExpressionSyntax>> _calls;
+    private readonly Lazy<ILookup<string, INamedTypeSymbol>> _derivedTypes;
+    private readonly Lazy<ITypeSymbol?[]> _notAwaited;
 
     internal SolutionFacts(IEnumerable<Compilation> projects, bool isComplete)
     {
@@ -31,6 +33,12 @@ internal sealed class SolutionFacts
         _calls = new(() => _projects.SelectMany(project => project.SyntaxTrees)
             .SelectMany(file => file.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>())
             .ToLookup(call => call.NameOf()?.Identifier.Text, StringComparer.Ordinal));
+        _derivedTypes = new(() => (
+            from type in _projects.SelectMany(project => MediatRSymbols.TypesOf(project.Assembly.GlobalNamespace))
+            from name in MediatRSymbols.BasesOf(type).Select(each => each.Name).Distinct(StringComparer.Ordinal)
+            select (Base: name, Type: type))
+            .ToLookup(each => each.Base, each => each.Type, StringComparer.Ordinal));
+        _notAwaited = new(() => [.. FindRequestsNotAwaited()]);
     }
 
     /// <summary>Whether these are all projects of the solution.</summary>
@@ -38,6 +46,9 @@ internal sealed class SolutionFacts
 
     /// <summary>The types that implement an interface of MediatR.</summary>
     internal INamedTypeSymbol[] Types => _types.Value;
+
+    internal bool HasRequestWithoutResponse => Types.SelectMany(type => type.AllInterfaces)
+        .Any(each => each.Is("IRequest") && each.TypeArguments.All(response => response.Is("Unit")));
 
     /// <summary>Lists the referenced assemblies that use MediatR.</summary>
     internal static IEnumerable<IAssemblySymbol> LibrariesOf(Compilation project) =>
@@ -50,6 +61,37 @@ internal sealed class SolutionFacts
     /// <summary>Lists the classes that handle exactly this message type.</summary>
     internal IEnumerable<INamedTypeSymbol> HandlersOf(ITypeSymbol message) =>
         _handlers.Value[message.ToDisplayString()];
+
+    /// <summary>Lists the methods that a call can run. The result is empty if they are not known.</summary>
+    internal IMethodSymbol[] TargetsOf(IMethodSymbol method)
+    {
+        method = (method.ReducedFrom ?? method).OriginalDefinition;
+        INamedTypeSymbol owner = method.ContainingType;
+        if (method is { IsAbstract: false, IsVirtual: false, IsOverride: false })
+            return [method];
+
+        if (method.IsAbstract && !owner.Locations.Any(location => location.IsInSource))
+            return [];
+
+        // The symbols can come from different compilations, so their names are compared.
+        IEnumerable<IMethodSymbol> others = owner.TypeKind == TypeKind.Interface
+            ? from type in _derivedTypes.Value[owner.Name]
+              from member in type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name))
+              where member.OriginalDefinition.GetDocumentationCommentId() == method.GetDocumentationCommentId()
+              let found = type.FindImplementationForInterfaceMember(member) as IMethodSymbol
+              where found is not null
+              from target in found.ContainingType.TypeKind == TypeKind.Interface ? [found] : TargetsOf(found)
+              select target
+            : _derivedTypes.Value[owner.Name].SelectMany(type => type.GetMembers(method.Name))
+                .OfType<IMethodSymbol>().Where(each => each.IsOverride);
+        return [.. others.Append(method).Where(each => !each.IsAbstract)];
+    }
+
+    /// <summary>Whether every caller and behavior that can get this request awaits its task immediately.</summary>
+    internal bool IsAlwaysAwaited(ITypeSymbol request) => !_notAwaited.Value.Any(sent =>
+        sent is not INamedTypeSymbol named || request is not INamedTypeSymbol || sent.Name == request.Name
+        || request.IsDerivedFrom(sent) || sent.IsDerivedFrom(request)
+        || named.TypeArguments.Any(each => each is ITypeParameterSymbol));
 
     internal bool HasProject(string name) => _projects.Any(project => project.Assembly.Name == name);
 
@@ -70,6 +112,11 @@ internal sealed class SolutionFacts
     internal bool IsReachable(SyntaxNode call, Compilation project) => CallersOf(call)?.Select(ProjectOf).Any(caller =>
         Sees(project, caller!.Assembly.Name) || Sees(caller, project.Assembly.Name)) != false;
 
+    private static bool IsAwaitedOrReturned(SyntaxNode? node) => node is InvocationExpressionSyntax call
+        && (call.IsAwaited()
+            || (call.Parent is ReturnStatementSyntax or ArrowExpressionClauseSyntax && !call.IsProtected()
+                && !call.Ancestors().Any(each => each is LambdaExpressionSyntax or LocalFunctionStatementSyntax)));
+
     // Returns the method or the top-level statements around a call, if they create their own service collection.
     private static SyntaxNode? OwnerOf(SyntaxNode call) =>
         call.Ancestors().FirstOrDefault(each => each is BaseMethodDeclarationSyntax or CompilationUnitSyntax)
@@ -78,6 +125,24 @@ internal sealed class SolutionFacts
             is "ServiceCollection" or "CreateBuilder" or "CreateApplicationBuilder" or "CreateDefaultBuilder")
             ? owner
             : null;
+
+    // A call in an expression tree does not run. A behavior that only returns the task leaves it to the caller.
+    private IEnumerable<ITypeSymbol?> FindRequestsNotAwaited() => (
+        from syntax in _calls.Value["Send"].Concat(_calls.Value["Handle"])
+        where !syntax.IsAwaited()
+        let call = FindOperation(syntax) as IInvocationOperation
+        where call is not null
+            && (call.TargetMethod.Is("Send") || MediatRSymbols.KindOf(call.TargetMethod) != HandlerKind.None)
+            && (syntax.Parent is not LambdaExpressionSyntax lambda
+                || call.SemanticModel!.GetTypeInfo(lambda).ConvertedType?.Name != "Expression")
+        let request = call.Arguments.First(argument => argument.Parameter?.Ordinal == 0).Value
+        select ((request as IConversionOperation)?.Operand ?? request).Type).Concat(
+        from behavior in Types.SelectMany(type => MediatRSymbols.HandleMethodsOf(type, HandlerKind.Behavior))
+        from method in TargetsOf(behavior)
+        where method.DeclaringSyntaxReferences is not [var source]
+            || FindOperation(source.GetSyntax()).Descendants().OfType<IParameterReferenceOperation>()
+                .Any(use => use.Type.IsNext() && !IsAwaitedOrReturned(use.Syntax.Parent))
+        select (ITypeSymbol?)method.Parameters[0].Type);
 
     // Returns null unless the call is in a registration method, such as AddOrdersModule.
     private InvocationExpressionSyntax[]? CallersOf(SyntaxNode call) =>

@@ -26,6 +26,11 @@ public sealed class FlagTests
     private const string Behavior =
         "class Own : IPipelineBehavior<Close, int> { public Task<int> Handle(Close it, RequestHandlerDelegate<int> next, CancellationToken t) ";
 
+    private const string Asking =
+        "record Ask : IRequest<int>; class Asking(ISender it) : IRequestHandler<Ask, int> { public Task<int> Handle(Ask ask, CancellationToken t) ";
+
+    private const string Mocking = "record Pay : IRequest; record Ship : IRequest; class Test(Moq.Mock<ISender> mock) { void Go() { ";
+
     private const string Telling = "record Tell : IRequest; class Telling : IRequestHandler<Tell> { public Task Handle(Tell it, CancellationToken t) ";
 
     [Theory]
@@ -68,6 +73,7 @@ public sealed class FlagTests
     [InlineData("all.BuildServiceProvider().GetRequiredService<IRequestHandler<Close, int>>();", "under its class")]
     [InlineData("((Moq.Mock<ISender>)null!).Verify(it => it.Send(new Close(), default));", "unconfigured mock")]
     [InlineData("_ = NSubstitute.Substitute.For<ISender>();", "unconfigured mock")]
+    [InlineData("var setup = ((Moq.Mock<ISender>)null!).Setup(it => it.Send(new Close(), default));", "Change this mock")]
     public Task A_statement_is_flagged_once(string statement, string advice) =>
         A_declaration_is_flagged_once($"class Use {{ void Go<T>(IServiceCollection all, ISender sender, bool on) {{ {statement} }} }}", advice);
 
@@ -87,8 +93,19 @@ public sealed class FlagTests
         + $"=> all.AddMediatR(c => {Scan}); }}", "regardless of this condition")]
     [InlineData("static class Use { static void Go(IServiceCollection all) { AddMail(all); AddMail(all); } "
         + $"static void AddMail(IServiceCollection all) => all.AddMediatR(c => {Scan}); }}", "handler twice")]
-    [InlineData("record Ask : IRequest<int>; class Asking(ISender it) : IRequestHandler<Ask, int> { void Go() { _ = it.Send(new Ask()); } "
-        + "public Task<int> Handle(Ask ask, CancellationToken t) => Task.Run(() => 1); }", "only its first exception")]
+    [InlineData(Asking + "=> Task.Run(() => 1); object Go() => it.Send(new Ask()).Status; }", "only its first exception")]
+    [InlineData(Asking + "=> Task.Run(() => 1); void Go() => Read([it.Send(new Ask())]); void Read(Task[] all) => Task.WaitAll(all); }",
+        "only its first exception")]
+    [InlineData(Asking + "=> Task.Run(() => 1); Task? _sent; void Go() { _sent = it.Send(new Ask()); } bool Read() => _sent!.IsFaulted; }",
+        "only its first exception")]
+    [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Returns(Task.CompletedTask).Callback<Pay, CancellationToken>(Note); } "
+        + "void Note(Pay it, CancellationToken t) { } }", "cast the request")]
+    [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Callback(() => { }); } }", "unconfigured mock")]
+    [InlineData(Mocking + "mock.Setup(it => it.Send(new Ship(), default)).Returns(Task.CompletedTask); "
+        + "mock.Verify(it => it.Send(new Pay(), default)); } }", "unconfigured mock")]
+    [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Returns(Task.CompletedTask); } "
+        + "void Other() => mock.Verify(it => it.Send(new Pay(), default)); }", "unconfigured mock")]
+    [InlineData(Mocking + "Moq.Mock<ISender> own = new(); own.Verify(it => it.Send((IRequest<int[]>)null!, default)); } }", "unconfigured mock")]
     [InlineData(Telling + "{ try { return Task.Delay(1); } finally { } } }", "now awaits this task")]
     [InlineData(Telling + "{ using var timer = new CancellationTokenSource(); return Task.Delay(1); } }", "now awaits this task")]
     [InlineData(Telling + "{ lock (this) return Task.Delay(1); } }", "now awaits this task")]
@@ -120,6 +137,12 @@ public sealed class FlagTests
     [InlineData(Telling + "{ { using var timer = new CancellationTokenSource(); } return Task.Delay(1); } }")]
     [InlineData("class Use { void Go<T>(IServiceCollection all) where T : Exception => all.AddSingleton<T>(); }")]
     [InlineData("class Use { void Go(IServiceCollection all, Type it) => all.AddTransient(it).AddScoped(typeof(IDisposable), it); }")]
+    [InlineData(Asking + "=> Task.Run(() => 1); Task Go() => Task.WhenAll(it.Send(new Ask()), it.Send(new Ask())); }")]
+    [InlineData(Asking + "=> Task.Run(() => 1); Task Go() => Read(it.Send(new Ask())); async Task Read(Task sent) => await sent; }")]
+    [InlineData(Asking + "=> Load(); async Task<int> Load() => 1; object Go() => it.Send(new Ask()).Status; }")]
+    [InlineData(Mocking + "mock.Verify(it => it.Send(new Pay(), default), Moq.Times.Never); } }")]
+    [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Returns(Task.CompletedTask); "
+        + "mock.Verify(it => it.Send(new Pay(), default)); } }")]
     public async Task Equivalent_code_is_not_flagged(string line) =>
         Assert.Empty(await Application.Of($"{Usings}{line}\n", Usings + Shared).AnalyzeAsync("CATGA202"));
 

@@ -16,6 +16,8 @@ public sealed partial class MoveTests
     [InlineData("NotAsync")]
     [InlineData("Contexts")]
     [InlineData("Mocks")]
+    [InlineData("LooseMoq")]
+    [InlineData("Awaited")]
     [InlineData("OwnNames")]
     [InlineData("Styled")]
     public async Task A_converted_program_behaves_as_before_and_keeps_its_comments(string name)

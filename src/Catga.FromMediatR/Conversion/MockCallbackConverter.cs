@@ -1,0 +1,46 @@
+namespace Catga.FromMediatR.Conversion;
+
+/// <summary>Converts the delegate to which a mock passes a request without a response.</summary>
+/// <remarks>
+/// The parameter of Send had the type of the request, but that of SendAsync is an <c>IRequest&lt;Unit&gt;</c>.
+/// Moq and FakeItEasy throw an exception if the delegate declares a more specific type.
+/// </remarks>
+internal static class MockCallbackConverter
+{
+    internal static void Convert(FileConversion move, InvocationExpressionSyntax call)
+    {
+        if (call.ArgumentList.Arguments is not [{ Expression: var callback }]
+            || move.Model.GetOperation(call) is not IInvocationOperation { Arguments: [.., var argument] }
+            || ((argument.Value as IConversionOperation)?.Operand ?? argument.Value).Type is not INamedTypeSymbol
+            {
+                DelegateInvokeMethod.Parameters: [{ Type: var request }, ..],
+            }
+            || !(request.Is("IRequest") || request.AllInterfaces.Any(each => each.Is("IRequest"))))
+        {
+            return;
+        }
+
+        if (callback is not ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters: [var first, ..] } lambda
+            || move.Model.GetDeclaredSymbol(first) is not { } parameter
+            || move.Model.AnalyzeDataFlow(lambda.Body)
+                .WrittenInside.Contains(parameter, SymbolEqualityComparer.Default))
+        {
+            move.Flag(callback, "The mock now passes an IRequest<Unit> to this delegate. Change the type of its first "
+                + "parameter, and cast the request.");
+            return;
+        }
+
+        TypeSyntax?[] types = [(call.NameOf() as GenericNameSyntax)?.TypeArgumentList.Arguments[0], first.Type];
+        foreach (TypeSyntax type in types.OfType<TypeSyntax>())
+            move.Edits.Replace(type.Span, move.OfCatga($"IRequest<{move.Unit(type)}>"));
+
+        foreach (IdentifierNameSyntax use in lambda.Body.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
+            .Where(name => SymbolEqualityComparer.Default.Equals(move.SymbolOf(name), parameter)))
+        {
+            bool isOperand =
+                use.Parent is not (ArgumentSyntax or AssignmentExpressionSyntax or EqualsValueClauseSyntax);
+            string cast = $"({move.Display(request, use)})";
+            move.Edits.Replace(use.Span, isOperand ? $"({cast}{use})" : $"{cast}{use}");
+        }
+    }
+}
