@@ -64,6 +64,12 @@ internal static class MockConverter
         {
             move.Flag(call, AdviceForAnswer(isEvent));
         }
+        else if (!isEvent && IsMoqSetup(setup) && call.Parent is LambdaExpressionSyntax
+            && (response is null || response.Is("Unit")))
+        {
+            InvocationExpressionSyntax last = chain.TakeWhile(IsAnswer).LastOrDefault() ?? setup;
+            move.Edits.After(last.Span.End, $".ReturnsAsync({Success(move)})");
+        }
         else if (!isEvent && !IsDenied(move, setup, chain) && !HasSetup(move, call)
             && !MockDefaultWriter.TryAdd(move, setup, response))
         {
@@ -84,12 +90,14 @@ internal static class MockConverter
     private static InvocationExpressionSyntax[] ChainOf(FileConversion move, InvocationExpressionSyntax setup) =>
         setup.NextCall() is { } then && IsOfLibrary(move, then) ? [then, .. ChainOf(move, then)] : [];
 
+    private static bool IsMoqSetup(InvocationExpressionSyntax call) => call.NameOf()?.Identifier.Text == "Setup";
+
     private static bool IsAnswer(InvocationExpressionSyntax call) =>
         EndsCall(call) || call.NameOf()!.Identifier.Text is "Callback" or "Invokes" or "Do";
 
     private static bool EndsCall(InvocationExpressionSyntax call) => call.NameOf()!.Identifier.Text is var name
         && (name.StartsWith("Returns", StringComparison.Ordinal) || name.StartsWith("Throws", StringComparison.Ordinal)
-            || name == "PassAsync");
+            || name is "PassAsync" or "CallBase");
 
     // Verifying that a call did not happen needs no return value.
     private static bool IsDenied(FileConversion move, SyntaxNode setup, InvocationExpressionSyntax[] chain) =>
@@ -115,7 +123,8 @@ internal static class MockConverter
             .Any(other => other.NameOf()?.Identifier.Text == call.NameOf()!.Identifier.Text
                 && RequestOf(move, other) is { } type
                 && (SymbolEqualityComparer.Default.Equals(request, type) || request.IsDerivedFrom(type))
-                && FindSetup(move, other) is { } setup && ChainOf(move, setup).Any(EndsCall)) == true;
+                && FindSetup(move, other) is { } setup
+                && (IsMoqSetup(setup) || ChainOf(move, setup).Any(EndsCall))) == true;
     }
 
     private static bool RunsBeforeTests(MemberDeclarationSyntax member) => member is ConstructorDeclarationSyntax

@@ -50,12 +50,39 @@ internal static class TypeDeclarationConverter
             NotificationHandlerOrderCheck.Check(move, declaration, type);
         }
 
+        foreach (INamedTypeSymbol contract in contracts.Where(each => !each.IsBehavior()))
+            CheckResponse(move, declaration, contract);
+
         if (type is { IsAbstract: false, IsGenericType: true } && !contracts.All(MediatRSymbols.IsBehavior))
         {
             move.Flag(declaration, "Catga does not register a generic handler. Register each closed type with "
                 + "AddRequestHandler or AddNotificationHandler, and add [NotRegistered].");
         }
     }
+
+    // The request interfaces of MediatR are covariant, so a handler could declare a wider response than its request.
+    private static void CheckResponse(FileConversion move, TypeDeclarationSyntax declaration, INamedTypeSymbol contract)
+    {
+        if (contract.TypeArguments is not [var request, var response])
+            return;
+
+        ITypeSymbol[] declared =
+        [
+            .. request.AllInterfaces.Where(each => each.Is("IRequest") || each.Is("IStreamRequest"))
+                .SelectMany(each => each.TypeArguments),
+        ];
+        if (declared.Length > 0 && declared.All(each => Differ(each, response)))
+        {
+            move.Flag(declaration, $"{request.Name} declares the response {move.Display(declared[0], declaration)}, "
+                + $"but this handler returns {move.Display(response, declaration)}. Use the same type in both.");
+        }
+    }
+
+    private static bool Differ(ITypeSymbol one, ITypeSymbol other) => one.Name != other.Name
+        || (one.NullableAnnotation, other.NullableAnnotation)
+            is (NullableAnnotation.NotAnnotated, NullableAnnotation.Annotated)
+        || (one is INamedTypeSymbol first && other is INamedTypeSymbol second
+            && first.TypeArguments.Zip(second.TypeArguments, Differ).Contains(true));
 
     private static bool IsFirstPart(TypeDeclarationSyntax declaration, INamedTypeSymbol type) =>
         declaration == type.DeclaringSyntaxReferences.Select(part => part.GetSyntax())

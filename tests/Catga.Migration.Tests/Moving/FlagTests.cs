@@ -100,7 +100,7 @@ public sealed class FlagTests
         "only its first exception")]
     [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Returns(Task.CompletedTask).Callback<Pay, CancellationToken>(Note); } "
         + "void Note(Pay it, CancellationToken t) { } }", "cast the request")]
-    [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Callback(() => { }); } }", "unconfigured mock")]
+    [InlineData(Mocking + "mock.Setup(it => it.Send(new Close(), default)).Callback(() => { }); } }", "unconfigured mock")]
     [InlineData(Mocking + "mock.Setup(it => it.Send(new Ship(), default)).Returns(Task.CompletedTask); "
         + "mock.Verify(it => it.Send(new Pay(), default)); } }", "unconfigured mock")]
     [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Returns(Task.CompletedTask); } "
@@ -111,6 +111,8 @@ public sealed class FlagTests
     [InlineData(Telling + "{ lock (this) return Task.Delay(1); } }", "now awaits this task")]
     [InlineData("record All : IStreamRequest<int>; class Listing : IStreamRequestHandler<All, int> { public IAsyncEnumerable<int> "
         + "Handle(All it, CancellationToken t) { t = default; return AsyncEnumerable.Empty<int>(); } }", "original token")]
+    [InlineData("record Name : IRequest<string>; class Naming : IRequestHandler<Name, string?> "
+        + "{ public async Task<string?> Handle(Name it, CancellationToken t) => null; }", "response string, but this handler returns string?")]
     [InlineData("class Use(INotificationHandler<Joined> problems);", "under its class")]
     [InlineData("record Done : INotification; class Old : NotificationHandler<Done> { protected override void Handle(Done it) { } }", "no base class")]
     [InlineData("abstract class Base : INotificationHandler<Joined> { public Task Handle(Joined it, CancellationToken t) => HandleAsync(it, t); "

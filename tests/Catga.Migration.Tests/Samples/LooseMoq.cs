@@ -42,6 +42,13 @@ public static class Program
         mock.Setup(each => each.Send(new Age(), default)).ReturnsAsync<IMediator, TimeSpan>(TimeSpan.FromDays(1));
         journal.Add($"{sent} {await mock.Object.Send(new Count())} {await mock.Object.Send(new Name())} {await mock.Object.Send(new Age())}");
 
+        Mock<ISender> shared = new MockRepository(MockBehavior.Loose).Create<ISender>();
+        shared.Setup(each => each.Send(new Charge(1), default)).Callback(() => journal.Add("shared"));
+        shared.Setup(each => each.Send(new Charge(2), default)).Verifiable();
+        await shared.Object.Send(new Charge(2));
+        await shared.Object.Send(new Charge(1));
+        shared.Verify(each => each.Send(new Charge(1), default));
+
         await new WithoutConstructor().RunAsync();
         await new WithConstructor().RunAsync();
     }
