@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Cluster.Database;
@@ -180,6 +181,27 @@ internal sealed class RenameHandler(IStoreTransaction store) : IRequestHandler<R
         store.Put($"customers/{request.CustomerId}", request.Name);
         return new(CatgaResult.Success());
     }
+}
+
+internal sealed record GetName(string CustomerId) : IQuery<string>;
+
+internal sealed class GetNameHandler(IStoreReader store) : IRequestHandler<GetName, string>
+{
+    public ValueTask<CatgaResult<string>> HandleAsync(GetName request, CancellationToken cancellationToken) =>
+        new(store.TryGet<string>($"customers/{request.CustomerId}", out string? name)
+            ? name
+            : CatgaError.NotFound($"customer {request.CustomerId}"));
+}
+
+internal sealed record ListNames(string? After = null, [Range(1, 100)] int PageSize = 20)
+    : IQuery<IReadOnlyList<StoreEntry<string>>>;
+
+internal sealed class ListNamesHandler(IStoreReader store)
+    : IRequestHandler<ListNames, IReadOnlyList<StoreEntry<string>>>
+{
+    public ValueTask<CatgaResult<IReadOnlyList<StoreEntry<string>>>> HandleAsync(
+        ListNames request, CancellationToken cancellationToken) =>
+        new(CatgaResult.Success(store.Scan<string>("customers/", request.PageSize, request.After)));
 }
 
 [FromBus]
