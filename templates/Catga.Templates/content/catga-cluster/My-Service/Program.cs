@@ -1,6 +1,3 @@
-using Catga;
-using Catga.AspNetCore;
-using Catga.Service;
 using Catga.Store;
 using My_Service;
 

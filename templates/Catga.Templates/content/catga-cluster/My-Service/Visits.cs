@@ -1,4 +1,3 @@
-using Catga;
 using Catga.Store;
 
 namespace My_Service;
