@@ -33,7 +33,7 @@ internal static partial class JobLog
     internal static partial void ReturnedError(ILogger logger, string message, Guid runId, string error);
 
     [LoggerMessage(EventId = 4507, Level = LogLevel.Error,
-        Message = "The run {RunId} of {Message} failed permanently after {Attempts} attempts: {Error}")]
+        Message = "The run {RunId} of {Message} failed permanently (attempts: {Attempts}): {Error}")]
     internal static partial void GivenUp(ILogger logger, string message, Guid runId, int attempts, string? error);
 
     [LoggerMessage(EventId = 4508, Level = LogLevel.Warning,

@@ -30,7 +30,7 @@ export default function ({ addPanel, element, send, tell, watch }) {
     const login = await send("/login?useCookies=true", { body: user });
     loggedIn = login?.ok ? email.value : "";
     if (!loggedIn)
-      tell("Nobody has logged in. Check the e-mail and the password.");
+      tell("The login failed. Check the e-mail and the password.");
     return login?.ok;
   }
 
@@ -61,6 +61,6 @@ export default function ({ addPanel, element, send, tell, watch }) {
     return element("li", {}, title, element("span", {}, state), ...completedBy ? [] : [complete]);
   }
 
-  addPanel("Tasks of the team", form, tasks);
+  addPanel("Team tasks", form, tasks);
   watch(showTasks);
 }

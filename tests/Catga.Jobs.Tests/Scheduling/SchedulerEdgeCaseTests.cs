@@ -175,7 +175,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
 
         Guid id = await office.SendLaterAsync(new Note("print"));
         await office.WaitForLogAsync(
-            $"Error: The run {id} of office.note failed permanently after 3 attempts", step: 5);
+            $"Error: The run {id} of office.note failed permanently (attempts: 3)", step: 5);
 
         Assert.Matches("Warning: The run of the job hangs .* The previous run had not finished", office.Log);
     }
