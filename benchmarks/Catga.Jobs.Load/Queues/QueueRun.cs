@@ -12,6 +12,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     private const int Producers = 4;
     private const int MostWaiting = 500;
     private const int IdleCommands = 21;
+    private const int IdleCommandsPerTurn = 7;
     private const int ManyTurns = 3;
     private const int BehindKey = 1_000;
 
@@ -19,7 +20,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
 
     private readonly Tally _tally = new();
     private IQueueLibrary? _library;
-    private double? _delay;
+    private bool _isWarm;
 
     private TimeSpan Duration => TimeSpan.FromSeconds(settings.Seconds);
 
@@ -50,16 +51,17 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     private async Task<QueueFigures> CompareAsync(IQueueLibrary library)
     {
         _tally.IsResting = false;
-        if (_delay is null)
+        if (!_isWarm)
         {
             await library.StartAsync();
             await ProduceAsync(library, Duration);
-            _delay = await MeasureDelayAsync(library);
+            _isWarm = true;
         }
 
         QueueFigures figures = await MeasureAsync(() => ProduceAsync(library, Turn));
+        double delay = await MeasureDelayAsync(library, IdleCommandsPerTurn);
         _tally.IsResting = true;
-        return figures with { Delay = _delay.Value };
+        return figures with { Delay = delay };
     }
 
     private async Task<QueueFigures> CompareKeyAsync(bool isMariaDb)
@@ -116,7 +118,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         await using CatgaQueue worker = new(connection, _tally);
         await producer.StartAsync();
         await worker.StartAsync();
-        return new(Rate: 0, await MeasureDelayAsync(producer));
+        return new(Rate: 0, await MeasureDelayAsync(producer, IdleCommands));
     }
 
     private async Task<QueueFigures> ScaleAsync(int replicas)
@@ -246,10 +248,10 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
     }
 
     /// <summary>Returns the median of the milliseconds from the call that enqueues a command to its handler.</summary>
-    private async Task<double> MeasureDelayAsync(IQueueLibrary library)
+    private async Task<double> MeasureDelayAsync(IQueueLibrary library, int commands)
     {
         List<double> delays = [];
-        for (int command = 0; command < IdleCommands; command++)
+        for (int command = 0; command < commands; command++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(130));
             (int before, long start) = (_tally.Count, Stopwatch.GetTimestamp());
@@ -258,6 +260,6 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             delays.Add(Stopwatch.GetElapsedTime(start, _tally.LastStart).TotalMilliseconds);
         }
 
-        return delays.Order().ElementAt(IdleCommands / 2);
+        return delays.Order().ElementAt(commands / 2);
     }
 }
