@@ -32,6 +32,9 @@ internal sealed record LoadSettings(
     /// <summary>Whether the commands of Catga and Wolverine are logged and validated. Default: false.</summary>
     public required bool Behaviors { get; init; }
 
+    /// <summary>Whether Npgsql prepares the frequent statements of the compared queues. Default: false.</summary>
+    public required bool Prepare { get; init; }
+
     public static LoadSettings Read(string[] arguments)
     {
         Dictionary<string, string> given = CommandLineOptions.Read(arguments);
@@ -47,6 +50,7 @@ internal sealed record LoadSettings(
             Queues = given.GetValueOrDefault("queues", AllQueues).Split(',', StringSplitOptions.RemoveEmptyEntries),
             Fsync = bool.Parse(given.GetValueOrDefault("fsync", "false")),
             Behaviors = bool.Parse(given.GetValueOrDefault("behaviors", "false")),
+            Prepare = bool.Parse(given.GetValueOrDefault("prepare", "false")),
             Turns = int.Parse(given.GetValueOrDefault("turns", "9"), CultureInfo.InvariantCulture),
             Seconds = double.Parse(given.GetValueOrDefault("seconds", "8"), CultureInfo.InvariantCulture),
         };

@@ -31,7 +31,7 @@ try
         async library => new(
             "queue",
             library,
-            await (library == QueueRun.OnMariaDb ? mariaDb.StartAsync() : server.CreateDatabaseAsync()),
+            await (library == QueueRun.OnMariaDb ? mariaDb.StartAsync() : CreateDatabaseAsync()),
             args),
         loads: [""],
         settings.Turns);
@@ -53,6 +53,9 @@ try
     if (measurements.Count > 0)
         JobTable.Write(Console.Out, settings, comparison, measurements);
     QueueTable.Write(Console.Out, comparison, queues.ToLookup(each => each.Name, each => each.Figures));
+
+    async Task<string> CreateDatabaseAsync() =>
+        await server.CreateDatabaseAsync() + (settings.Prepare ? ";Max Auto Prepare=20" : "");
 }
 finally
 {
