@@ -22,7 +22,8 @@ internal interface IBatchDialect
     /// <summary>Inserts a new run without a key, and makes a <see cref="Catga.Jobs.NewRunClaimRequest"/>.</summary>
     /// <remarks>
     /// The values are those of <see cref="Claim"/> with the run's ID instead of the limit, and then its message,
-    /// content, headers, caller, trace, due time and start time. The statement returns the row, unless it exists.
+    /// content, headers, caller, trace, due time and start time. It returns 1 if the run is claimed, 0 if it waits,
+    /// and no row if it exists.
     /// </remarks>
     /// <param name="findPause"><see cref="FindPause"/>, with the names of its table.</param>
     string AddAndClaim(string findPause);
@@ -48,6 +49,9 @@ internal interface IBatchDialect
 
     /// <summary>Reads the first messages of the outbox. The values are their state and the limit.</summary>
     string ReadMessages { get; }
+
+    /// <summary>Follows the insertion of a message, and returns null if no other message has its key.</summary>
+    string ReturnPredecessor { get; }
 
     /// <summary>Returns a row if the named fence has a token greater than the second value.</summary>
     string FindNewerToken { get; }

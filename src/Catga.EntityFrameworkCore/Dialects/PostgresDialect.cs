@@ -40,7 +40,7 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
             WHERE [Stage] = {RunStage.Ready:D} AND [Queue] = $1 AND [StartAt] BETWEEN $7 AND $2
                 AND [Message] <> ALL ($3)
             ORDER BY [StartAt] LIMIT 1) IS NULL)::int OFFSET 0) claim (starts){SkipDuplicate}
-        RETURNING [*]
+        RETURNING [Starts]
         """;
 
     // If another transaction has locked the first blocked run, the second one must not overtake it.
@@ -81,6 +81,10 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
     // With an equality, a generic plan could take the order from the primary key, and scan all delayed messages.
     public string ReadMessages =>
         "SELECT [*] FROM [] WHERE [State] BETWEEN $1 AND $1 ORDER BY [State], [Position] LIMIT $2";
+
+    // The query does not see the new row. With an equality, one frequent key could make the server scan the table.
+    public string ReturnPredecessor => " RETURNING (SELECT 1 FROM [] other "
+        + "WHERE other.[Key] BETWEEN [].[Key] AND [].[Key] ORDER BY other.[Key] LIMIT 1)";
 
     public string FindNewerToken => "SELECT 1 FROM [] WHERE [Resource] = $1 AND [Token] > $2";
 

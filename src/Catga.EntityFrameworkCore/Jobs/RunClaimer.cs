@@ -32,20 +32,27 @@ internal sealed class RunClaimer(
             return null;
         }
 
-        JobRun? stored = null;
-        JobRun? confirmed = await slot.TryUseAsync(
-            run,
-            async request => await group!
-                .TrySendAsync([CreateAddAndClaim(context, table, run, request)], ReadAsync, cancellationToken)
-                .ConfigureAwait(false) ? stored : null).ConfigureAwait(false);
-        if (confirmed is not null)
-            RecordStored(confirmed);
-        return confirmed;
+        return await slot.TryUseAsync(run, SendAsync).ConfigureAwait(false);
 
-        async Task ReadAsync(DbDataReader rows)
+        async Task<JobRun?> SendAsync(NewRunClaimRequest request)
         {
-            if (await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
-                stored = WorkRow.Read(table, rows).ToRun();
+            int? starts = null;
+            Statement statement = CreateAddAndClaim(context, table, run, request);
+            if (!await group!.TrySendAsync([statement], ReadAsync, cancellationToken).ConfigureAwait(false)
+                || starts is null)
+            {
+                return null;
+            }
+
+            // Reading the row back would delay the handler noticeably.
+            JobRun stored = starts == 0
+                ? run
+                : run.Claim(request.Worker, request.Node, request.Due.Until!.Value) with { Version = 1 };
+            RecordStored(stored);
+            return WorkRow.Create(stored).ToRun();
+
+            async Task ReadAsync(DbDataReader rows) =>
+                starts = await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false) ? rows.GetInt32(0) : null;
         }
     }
 

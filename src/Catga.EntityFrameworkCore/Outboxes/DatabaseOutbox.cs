@@ -8,7 +8,8 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// <summary>An outbox in the application's database.</summary>
 /// <remarks>
 /// If the relay runs in this process, it gets the messages of a transaction as soon as this is committed, and need not
-/// read them. Messages with a key are always read, because only the database knows their order.
+/// read them. Only the database knows the order of messages with a key, so these are read, unless the commit has found
+/// that no other message has the key.
 /// </remarks>
 internal sealed class DatabaseOutbox(
     CurrentTransaction current,
@@ -227,6 +228,7 @@ internal sealed class DatabaseOutbox(
         RelayQueue? queue = transaction.UsesOtherDatabase || transaction.IsEnlisted ? null : _queue;
         HashSet<Guid> reserved = [];
         HashSet<Guid> expected = [];
+        PredecessorCheck? check = null;
         transaction.OnEnded(isCommitted =>
         {
             bool IsStored(Guid messageId) => isCommitted && !transaction.Messages.IsDiscarded(messageId);
@@ -234,6 +236,8 @@ internal sealed class DatabaseOutbox(
             foreach (Guid messageId in expected.Where(each => !IsStored(each)))
                 queue!.StopExpecting(messageId);
             int taken = reserved.Count(messageId => queue!.EndReservation(messageId, IsStored(messageId)));
+            if (check is { IsFirst: true } && isCommitted && queue!.TryAddExpected(check.Message, clock.GetUtcNow()))
+                taken++;
             if (taken < messages.Count)
                 Wake();
         });
@@ -247,6 +251,13 @@ internal sealed class DatabaseOutbox(
                 expected.Add(id);
             bool isClaimed = reserved.Contains(id) || expected.Contains(id);
             transaction.Messages.Add(OutboxRow.Create(message, now, isClaimed));
+        }
+
+        if (transaction.Messages.Check is null && queue is { PrefersCheck: true }
+            && messages.Where(message => message.Envelope.Key is not null).ToArray() is [{ Delay.Ticks: <= 0 } keyed]
+            && expected.Contains(keyed.Envelope.Id))
+        {
+            transaction.Messages.Check = check = new(keyed);
         }
     }
 }

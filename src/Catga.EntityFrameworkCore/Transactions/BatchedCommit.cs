@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -55,12 +56,12 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
         DbContext context = own.Context;
 
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
-        _ = transaction.IsolationLevel;
+        TableRow? checkedRow = FindRowToCheck(transaction.IsolationLevel);
         DbConnection connection = context.Database.GetDbConnection();
-        using DbBatch batch = Statement.CreateBatch(context, ListStatements());
+        using DbBatch batch = Statement.CreateBatch(context, ListStatements(checkedRow));
         try
         {
-            await (ReadCondition is null
+            await (ReadCondition is null && checkedRow is null
                 ? batch.ExecuteNonQueryAsync(cancellationToken)
                 : (Task)Statement.RunAsync(batch, ReadAsync, cancellationToken)).ConfigureAwait(false);
             return InterceptionResult.Suppress();
@@ -85,10 +86,17 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
             throw new DbUpdateException($"A message or a response cannot be saved: {refusal.Message}", refusal);
         }
 
-        // The statements before the condition return no rows, so the driver skips them.
+        // The driver skips the statements that return no rows.
         async Task ReadAsync(DbDataReader result)
         {
-            if (await result.ReadAsync(cancellationToken).ConfigureAwait(false))
+            if (checkedRow is not null)
+            {
+                own.Messages.Check!.IsFirst =
+                    await result.ReadAsync(cancellationToken).ConfigureAwait(false) && result.IsDBNull(0);
+                await result.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            if (ReadCondition is not null && await result.ReadAsync(cancellationToken).ConfigureAwait(false))
                 ReadCondition(result);
         }
     }
@@ -106,10 +114,23 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
             || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementEnlistmentInterceptor;
     }
 
-    private List<Statement> ListStatements()
+    // A stricter isolation level would hide recent messages, and a session that the application sets up could too.
+    private OutboxRow? FindRowToCheck(IsolationLevel level) =>
+        own.Messages.Check is { } check && level == IsolationLevel.ReadCommitted
+        && SessionSetupComparison.IsPlain(own.Context)
+            ? rows.OfType<OutboxRow>().FirstOrDefault(row => row.MessageId == check.Message.Envelope.Id)
+            : null;
+
+    private List<Statement> ListStatements(TableRow? checkedRow)
     {
         var dialect = (IBatchDialect)own.Context.Dialect();
-        List<Statement> statements = [.. rows.Select(row => BatchTable.Find(own.Context, row.GetType())!.Insert(row))];
+        List<Statement> statements = [];
+        foreach (TableRow row in rows)
+        {
+            BatchTable table = BatchTable.Find(own.Context, row.GetType())!;
+            statements.Add(table.Insert(row, row == checkedRow ? table.Create(dialect.ReturnPredecessor).Text : null));
+        }
+
         foreach (ReplyRow reply in begun)
         {
             statements.Add(BatchTable.Find(own.Context, typeof(ReplyRow))!

@@ -27,6 +27,9 @@ internal sealed class TransactionMessages
     /// <summary>Whether a message was enqueued after such a savepoint.</summary>
     internal bool MayLoseSome { get; private set; }
 
+    /// <summary>The message whose order the commit should check, if any.</summary>
+    internal PredecessorCheck? Check { get; set; }
+
     internal bool IsDiscarded(Guid messageId) => _discarded.Contains(messageId);
 
     /// <summary>Records a call of <c>Enqueue</c>. The message's row is added after its handler succeeds.</summary>

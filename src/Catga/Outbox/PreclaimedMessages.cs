@@ -14,7 +14,7 @@ internal sealed class PreclaimedMessages
 
     internal bool TryAdd(Guid messageId) => _ids.Count < MaxCount && _ids.Add(messageId);
 
-    internal void Remove(Guid messageId) => _ids.Remove(messageId);
+    internal bool Remove(Guid messageId) => _ids.Remove(messageId);
 
     /// <summary>Marks an expected message as a first delivery, because it was never published before.</summary>
     internal OutboxMessage Receive(OutboxMessage message) => !_ids.Remove(message.Id) ? message : message with

@@ -21,9 +21,6 @@ internal sealed class RelayLoop(
     /// <summary>The batch size stops growing once a claim returns this many bytes.</summary>
     private const int LargeBatchBytes = 4_000_000;
 
-    /// <summary>Below this many messages, the relay is nearly idle and reads new ones immediately.</summary>
-    private const int Few = 16;
-
     /// <summary>How long outcomes are collected, because a report costs as much as the storage of a message.</summary>
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(40);
 
@@ -87,9 +84,9 @@ internal sealed class RelayLoop(
                 isIdle = await WaitForMessageAsync(finished, idleLimit, cancellationToken).ConfigureAwait(false);
             else if (HasBacklog && _lookAhead is { IsDue: true })
                 isIdle = await _lookAhead.FetchAsync(cancellationToken).ConfigureAwait(false);
-            else if (collects && !(_mayHaveMore && queue.Unfinished < Few))
+            else if (collects && !(_mayHaveMore && queue.IsNearlyIdle))
                 await CollectAsync(_mayHaveMore ? finished : _nextChange, cancellationToken).ConfigureAwait(false);
-            else if (collects && _relayed is not null && queue.Count < Few)
+            else if (collects && _relayed is not null && queue.Count < RelayQueue.Few)
                 isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
             else if (queue.HasOutcome || (_mayHaveMore && IsHalfEmpty))
                 isIdle = await ReportAndClaimAsync(cancellationToken).ConfigureAwait(false);

@@ -15,6 +15,9 @@ namespace Catga.Outbox;
 internal sealed class RelayQueue(
     MessagePublisher publisher, OutboxRelayOptions options, CancellationToken cancellationToken)
 {
+    /// <summary>Below this many messages, the relay is nearly idle.</summary>
+    internal const int Few = 16;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, OutboxMessage> _messages = [];
     private readonly HashSet<Guid> _reserved = [];
@@ -49,6 +52,16 @@ internal sealed class RelayQueue(
 
     /// <summary>How many messages have no outcome yet.</summary>
     internal int Unfinished => Count - Outcomes;
+
+    /// <summary>Whether so few messages wait that the relay reads new ones immediately.</summary>
+    internal bool IsNearlyIdle => Unfinished < Few;
+
+    /// <summary>Whether a commit should check its message's key, and then call <see cref="TryAddExpected"/>.</summary>
+    /// <remarks>
+    /// Under load, one read for many messages costs less. With a parallelism of 1, applications rely on the order of
+    /// messages with different keys too.
+    /// </remarks>
+    internal bool PrefersCheck => options.Parallelism > 1 && IsNearlyIdle;
 
     /// <summary>Whether there are outcomes that the store does not know.</summary>
     internal bool HasOutcome => Outcomes > 0;
@@ -118,6 +131,26 @@ internal sealed class RelayQueue(
     {
         lock (_lock)
             return !_isClosed && _expected.TryAdd(message.Envelope.Id);
+    }
+
+    /// <summary>Publishes an expected message that is committed, and has no predecessor with its key.</summary>
+    /// <returns>False when the relay must read the message from the store.</returns>
+    internal bool TryAddExpected(EnqueuedMessage message, DateTimeOffset now)
+    {
+        lock (_lock)
+        {
+            if (_isClosed || _messages.Count >= options.BatchSize
+                || (_keys.TryGetValue(message.Envelope.Key!, out Queue<OutboxMessage>? behind) && behind is null))
+            {
+                return false;
+            }
+
+            // If it is no longer expected, the relay has read it already.
+            if (_expected.Remove(message.Envelope.Id))
+                AddInOrder(new(message.Envelope) { CreatedAt = now, IsFirst = true });
+            StartPublishers();
+            return true;
+        }
     }
 
     /// <summary>Forgets an expected message that was not stored.</summary>

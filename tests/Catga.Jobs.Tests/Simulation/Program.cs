@@ -55,6 +55,7 @@ internal static class Program
                 await using MemoryDeployment deployment = new(world);
                 await new Scenario(world, deployment, ofWork).RunAsync();
                 ofWork.AddIf(deployment.ImmediateClaims > 0, WorkCoverageCounter.ImmediateClaims);
+                ofWork.AddIf(deployment.DirectEvents > 0, WorkCoverageCounter.DirectEvents);
             }
 
             if (only is not null || (world.Violation is not null && failures == 0))

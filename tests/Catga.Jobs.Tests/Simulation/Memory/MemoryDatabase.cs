@@ -1,6 +1,7 @@
 using Catga.Jobs.Stores;
 using Catga.Jobs.Tests.Simulation.Applications;
 using Catga.Jobs.Tests.Simulation.Worlds;
+using Catga.Messaging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Tests.Simulation.Memory;
@@ -30,6 +31,12 @@ internal sealed class MemoryDatabase(World world)
 
     /// <summary>How many runs were claimed while they were stored.</summary>
     internal int ImmediateClaims { get; private set; }
+
+    /// <summary>How many messages with a key were passed to the relay after their commit.</summary>
+    internal int DirectEvents { get; set; }
+
+    /// <summary>The messages that are not known to be published.</summary>
+    internal List<MessageEnvelope> StoredMessages { get; } = [];
 
     internal async ValueTask<JobRun?> AddAndClaimAsync(Replica replica, JobRun run, NewRunClaimRequest request)
     {

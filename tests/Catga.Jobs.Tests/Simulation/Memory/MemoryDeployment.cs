@@ -24,6 +24,8 @@ internal sealed class MemoryDeployment(World world) : Deployment
 
     internal int ImmediateClaims => _database.ImmediateClaims;
 
+    internal int DirectEvents => _database.DirectEvents;
+
     internal override async Task StartAsync(Replica replica)
     {
         replica.Services = Registered.GetOrAdd(replica.Release, Register).BuildServiceProvider();

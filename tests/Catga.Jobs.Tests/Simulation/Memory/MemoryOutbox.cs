@@ -10,16 +10,27 @@ internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, Com
     : IOutboxStore, IRelayedOutbox, IFairOutbox
 {
     private readonly InMemoryOutboxStore _outbox = database.Outbox;
+    private RelayQueue? _queue;
 
     public ChangeSignal Changed => ((IRelayedOutbox)_outbox).Changed;
 
-    public void Connect(RelayQueue? queue) => ((IRelayedOutbox)_outbox).Connect(queue);
+    public void Connect(RelayQueue? queue) => _queue = queue;
 
     // The retry jitter is derived from the ID, so a random ID would make the history nondeterministic.
     public ValueTask<CatgaResult<Unit>> AppendAsync(IReadOnlyList<EnqueuedMessage> messages, CancellationToken cancellationToken = default)
     {
-        ((MemoryTransaction)commands.Context.Transaction!).Messages.AddRange(
+        var transaction = (MemoryTransaction)commands.Context.Transaction!;
+        transaction.Messages.AddRange(
             messages.Select(message => message with { Envelope = message.Envelope with { Id = replica.World.NewId() } }));
+
+        // As with PostgreSQL, the relay gets a message directly if the commit finds no other one with its key.
+        if (database.Notifies && transaction.Messages is [{ Envelope.Key: not null } only]
+            && _queue is { PrefersCheck: true } queue && queue.TryExpect(only))
+        {
+            transaction.Confirmed = () =>
+                database.DirectEvents += transaction.IsFirst && queue.TryAddExpected(only, replica.Clock.GetUtcNow()) ? 1 : 0;
+        }
+
         return new(Unit.Value);
     }
 
@@ -33,7 +44,14 @@ internal sealed class MemoryOutbox(Replica replica, MemoryDatabase database, Com
 
     public ValueTask<CatgaResult<Unit>> CompleteAsync(
         FencingToken token, IReadOnlyList<Guid> messageIds, CancellationToken cancellationToken = default) =>
-        replica.CallAsync(() => _outbox.CompleteAsync(token, messageIds, cancellationToken), cancellationToken);
+        replica.CallAsync(
+            async () =>
+            {
+                CatgaResult<Unit> result = await _outbox.CompleteAsync(token, messageIds, cancellationToken);
+                database.StoredMessages.RemoveAll(message => result.IsSuccess && messageIds.Contains(message.Id));
+                return result;
+            },
+            cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> FailAsync(
         FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken = default) =>

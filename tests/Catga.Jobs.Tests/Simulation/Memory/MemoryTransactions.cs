@@ -44,6 +44,7 @@ internal sealed class MemoryTransactions(Replica replica, MemoryDatabase databas
             return ClusterErrors.OutcomeUnknown(Guid.Empty, failure.Message);
         }
 
+        transaction.Confirmed?.Invoke();
         command?.Reach(CommandProgress.Answered);
         return result;
     }
@@ -58,6 +59,8 @@ internal sealed class MemoryTransactions(Replica replica, MemoryDatabase databas
 
         database.Effects.AddRange(transaction.Effects);
         transaction.Effects.ForEach(effect => replica.World.Note($"    {replica} commits {effect.Handler} {effect.Number}"));
+        transaction.IsFirst = transaction.Messages is [var only] && database.StoredMessages.TrueForAll(other => other.Key != only.Envelope.Key);
+        database.StoredMessages.AddRange(transaction.Messages.Select(message => message.Envelope));
         if (transaction.Messages.Count > 0)
             _ = (await database.Outbox.AppendAsync(transaction.Messages)).GetValueOrThrow();
         transaction.Committed?.Invoke();
@@ -75,6 +78,12 @@ internal sealed class MemoryTransaction
     internal JobChanges? Changes { get; private set; }
 
     internal Action? Committed { get; set; }
+
+    /// <summary>Called when the process has received the response to the commit.</summary>
+    internal Action? Confirmed { get; set; }
+
+    /// <summary>Whether the commit has stored one message, and found no other one with its key.</summary>
+    internal bool IsFirst { get; set; }
 
     internal void Add(JobChanges changes) => Changes = Changes is null
         ? changes

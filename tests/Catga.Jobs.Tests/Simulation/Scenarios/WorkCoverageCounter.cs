@@ -50,4 +50,7 @@ internal enum WorkCoverageCounter
 
     /// <summary>Histories in which a run was claimed while it was stored.</summary>
     ImmediateClaims,
+
+    /// <summary>Histories in which a commit has passed an event with a key to the relay.</summary>
+    DirectEvents,
 }
