@@ -112,14 +112,21 @@ internal sealed class QueueRunSource(
     }
 
     /// <summary>Ends the offer of a free slot, and returns the run that was claimed for it, if any.</summary>
-    /// <remarks>It waits for the slot's user, so that this worker still has only one request at a time.</remarks>
+    /// <remarks>
+    /// It waits for the slot's user, so that this worker still has only one request at a time. An enqueue that hangs
+    /// must not stop the queue, so a late result counts as lost. The timeout uses real time, like the store.
+    /// </remarks>
     private async ValueTask<JobRun[]> WithdrawSlotAsync(CancellationToken cancellationToken)
     {
         JobRun? stored = null;
-        if (_slot is { } slot && !slot.TryWithdraw()
-            && (stored = await slot.Stored.WaitAsync(cancellationToken).ConfigureAwait(false)) is null)
+        if (_slot is { } slot && !slot.TryWithdraw())
         {
-            ExpectLostRun();
+            await ((Task)slot.Stored).WaitAsync(PollingInterval, clock.Real(), cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            stored = slot.Stored.IsCompleted ? await slot.Stored.ConfigureAwait(false) : null;
+            if (stored is null)
+                ExpectLostRun();
         }
 
         _slot = null;

@@ -4,7 +4,7 @@ namespace Catga.Jobs;
 /// <remarks>That saves the claim and the notification of other processes. The slot can be used once.</remarks>
 internal interface IFreeSlot
 {
-    /// <summary>Stores a run, and passes it to the worker if it was claimed. The worker waits meanwhile.</summary>
+    /// <summary>Stores a run, and passes it to the worker if it was claimed in time.</summary>
     /// <param name="run">The new run.</param>
     /// <param name="add">Returns the run as it is stored; null if it cannot tell.</param>
     /// <returns>The result of <paramref name="add"/>; null if the slot is gone, or does not accept the run.</returns>

@@ -108,6 +108,34 @@ public sealed class ImmediateClaimTests(TestServers servers)
         }
     }
 
+    [Fact]
+    public async Task An_enqueue_that_hangs_does_not_stop_the_queue_and_its_run_starts_once()
+    {
+        await using Site site = await StartAsync(limit: 2);
+        site.Gate.SetResult();
+        JobRun run = Create(site, "late");
+        TaskCompletionSource mayStore = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task<JobRun?>? hanging = null;
+        await site.UntilAsync("a free slot", () => Task.FromResult(
+            (hanging = FindSlot(site)?.TryUseAsync(run, StoreLateAsync)) is { IsCompleted: false }));
+
+        await site.EnqueueAsync(new Book("other"));
+        await site.WaitForCallsAsync(1);
+        mayStore.SetResult();
+        await hanging!;
+
+        await site.WaitForStateAsync(run.Id, JobRunState.Succeeded);
+        Assert.Equal(["other", "late"], site.Calls.Select(call => call.Text));
+
+        async Task<JobRun?> StoreLateAsync(NewRunClaimRequest request)
+        {
+            await mayStore.Task;
+            JobRun claimed = run.Claim(request.Worker, request.Node, run.DueAt);
+            Assert.True(await Store(site).TryAddAsync(claimed, Cancelled));
+            return claimed with { Version = 1 };
+        }
+    }
+
     private static IRunStore Store(Site site) => site.Replicas[0].GetRequiredService<IRunStore>();
 
     private static IFreeSlot? FindSlot(Site site) => site.Replicas[0].GetRequiredService<JobSignals>().FindFreeSlot("default");
