@@ -16,6 +16,7 @@ internal sealed class MariaDbServer(string folder) : IAsyncDisposable
             ["--no-defaults", $"--user={Environment.UserName}", $"--datadir={folder}/mariadb", $"--tmpdir={folder}"];
         ProcessStartInfo install = new("mariadb-install-db", [.. common, "--auth-root-authentication-method=normal"])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
         };
         using (Process installing = Process.Start(install)!)
