@@ -92,6 +92,8 @@ public sealed class ClaimEndTests : IDisposable
         await delay.Arrived.Task.WaitAsync(Canceled);
         KeyClaim newest = await cluster.Leader.ClaimAsync("a", new("newest"));
 
+        // The request's age omits this time in transit.
+        cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
         delay.Released.SetResult();
         await delay.Handled.Task.WaitAsync(Canceled);
 
