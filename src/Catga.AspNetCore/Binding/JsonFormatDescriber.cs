@@ -102,7 +102,7 @@ internal static partial class JsonFormatDescriber
             ? type.Options.GetTypeInfo(underlying)
             : type;
 
-    // System.Text.Json wraps the converter of a nullable property in one of its own.
+    // System.Text.Json wraps the converter of a nullable property in a built-in converter.
     private static bool HasCustomConverter(JsonTypeInfo type) =>
         type.Converter.GetType().Assembly != typeof(JsonConverter).Assembly
         || type.Options.Converters.Any(converter => converter.CanConvert(type.Type));

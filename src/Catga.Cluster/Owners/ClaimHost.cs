@@ -106,7 +106,7 @@ internal sealed class ClaimHost(
         // An age omits the request's time in transit, so two claims of this node could each seem newer than the other.
         int asking = runs.FindIndex(run => run.Id == request.Claim);
 
-        // A claim that is asking may have lost already, so only the response to its request decides about it.
+        // A claim that is asking may have lost already, so only the response to its request can end it.
         ILookup<bool, KeyClaimRunner> byNewer = runs.Where(run => run.Id != request.Claim && !run.IsAsking).ToLookup(
             run => !run.IsEnding && (asking < 0 ? run.Age < request.Age : runs.IndexOf(run) > asking));
 

@@ -114,7 +114,7 @@ internal sealed class QueueRunSource(
     /// <summary>Ends the offer of a free slot, and returns the run that was claimed for it, if any.</summary>
     /// <remarks>
     /// It waits for the slot's user, so that this worker still has only one request at a time. An enqueue that hangs
-    /// must not stop the queue, so a late result counts as lost. The timeout uses real time, like the store.
+    /// must not stop the queue, so a late result counts as lost. The timeout ignores a stopped test clock.
     /// </remarks>
     private async ValueTask<JobRun[]> WithdrawSlotAsync(CancellationToken cancellationToken)
     {
