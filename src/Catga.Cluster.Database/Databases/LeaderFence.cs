@@ -2,7 +2,6 @@ using System.Data.Common;
 using Catga.Cluster.Database.Leases;
 using Catga.Cluster.Engines;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.EntityFrameworkCore.Transactions;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Databases;

@@ -1,6 +1,8 @@
+using System.Data;
 using System.Data.Common;
 using System.Security.Cryptography;
 using System.Text;
+using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Tables;
@@ -106,6 +108,29 @@ internal static class FenceTable
         {
             return Task.Run(
                 () => database.RunAsync((own, token) => FindAsync(own, resource, token), CancellationToken.None));
+        }
+    }
+
+    /// <summary>Runs a check, which returns false if the database lacks the table, as that of a tenant can.</summary>
+    internal static async Task<bool> TryCheckAsync(
+        DbContext context, Func<Task<bool>> check, CancellationToken cancellationToken)
+    {
+        // After a failed statement, PostgreSQL turns the commit into a rollback, and reports no error.
+        Savepoint? savepoint = context.Dialect() is PostgresDialect && context.Database.CurrentTransaction is not null
+            ? await Savepoint.CreateAsync(context, "catga_fence", mayWait: true, cancellationToken)
+                .ConfigureAwait(false)
+            : null;
+        try
+        {
+            return await check().ConfigureAwait(false);
+        }
+        catch (DbException failure)
+        {
+            if (savepoint is not null && context.Database.GetDbConnection().State == ConnectionState.Open)
+                await savepoint.RollBackAsync().ConfigureAwait(false);
+            if (context.Dialect().Classify(failure) != DatabaseError.MissingTable)
+                throw;
+            return false;
         }
     }
 

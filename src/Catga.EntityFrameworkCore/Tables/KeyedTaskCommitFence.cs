@@ -67,17 +67,30 @@ internal sealed class KeyedTaskCommitFence(
 
     private async Task<CatgaError?> PassOneAsync(KeyFence fence, DbContext context, IdleTransactionTimeout limit)
     {
-        // A tenant's database does not have the row, so a process pause right after this check goes undetected.
-        if (await served.IsOtherDatabaseAsync(context, CancellationToken.None).ConfigureAwait(false))
+        bool isCurrent;
+        if (!served.IsEnabled)
         {
-            long? newest = await FenceTable.FindInMainDatabaseAsync(database, RowOf(fence)).ConfigureAwait(false);
-            return newest == fence.Token ? null : fence.Refuse();
+            isCurrent = await FenceTable.TryCheckAsync(context, HoldsAsync, CancellationToken.None)
+                .ConfigureAwait(false) || await IsNewestAsync().ConfigureAwait(false);
+        }
+        else
+        {
+            bool isTenant = await served.IsOtherDatabaseAtCommitAsync(context).ConfigureAwait(false);
+            isCurrent = await (isTenant ? IsNewestAsync() : HoldsAsync()).ConfigureAwait(false);
         }
 
-        string idleLimit = await limit.PrepareAsync(MaxIdleTime, CancellationToken.None).ConfigureAwait(false);
-        return await FenceTable.HoldsAsync(context, RowOf(fence), new(fence.Token), idleLimit, CancellationToken.None)
-            .ConfigureAwait(false)
-            ? null
-            : fence.Refuse();
+        return isCurrent ? null : fence.Refuse();
+
+        // A tenant's database does not have the row, so a process pause right after this check goes undetected.
+        async Task<bool> IsNewestAsync() =>
+            await FenceTable.FindInMainDatabaseAsync(database, RowOf(fence)).ConfigureAwait(false) == fence.Token;
+
+        async Task<bool> HoldsAsync()
+        {
+            string idleLimit = await limit.PrepareAsync(MaxIdleTime, CancellationToken.None).ConfigureAwait(false);
+            return await FenceTable
+                .HoldsAsync(context, RowOf(fence), new(fence.Token), idleLimit, CancellationToken.None)
+                .ConfigureAwait(false);
+        }
     }
 }

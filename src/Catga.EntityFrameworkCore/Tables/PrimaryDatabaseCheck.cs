@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Data.Common;
-using Catga.EntityFrameworkCore.Dialects;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -25,19 +23,30 @@ internal sealed class PrimaryDatabaseCheck(
     // The cache is bounded, because a rotating password produces ever new connection strings.
     private const int MaxCacheEntries = 10_000;
 
-    private readonly ConcurrentDictionary<(string?, IModel), bool> _known = new();
+    private readonly ConcurrentDictionary<((string?, IModel) Place, bool AtCommit), bool> _known = new();
     private readonly bool _hasJobs = parts.Any(part => part.Kind == ProcessRoleKind.Jobs);
     private volatile bool _hasWarned;
 
     /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
     internal bool HasRelay { get; } = parts.Any(part => part.Kind == ProcessRoleKind.Relay);
 
+    /// <summary>Whether this process has background work. Otherwise, it does not compare databases.</summary>
+    internal bool IsEnabled => HasRelay || _hasJobs;
+
     private bool Refuses => defaults.NeedsOwnDatabase && !options.Value.TenantsHaveWorkers;
 
     /// <summary>Whether a context uses different tables than the background work does.</summary>
-    internal async ValueTask<bool> IsOtherDatabaseAsync(DbContext context, CancellationToken cancellationToken)
+    internal ValueTask<bool> IsOtherDatabaseAsync(DbContext context, CancellationToken cancellationToken) =>
+        CompareAsync(context, atCommit: false, cancellationToken);
+
+    /// <summary>Does the same for a context that is committing, possibly during a save.</summary>
+    /// <remarks>The result is cached separately, because the transaction's snapshot can hide the probe.</remarks>
+    internal ValueTask<bool> IsOtherDatabaseAtCommitAsync(DbContext context) =>
+        CompareAsync(context, atCommit: true, CancellationToken.None);
+
+    private async ValueTask<bool> CompareAsync(DbContext context, bool atCommit, CancellationToken cancellationToken)
     {
-        if (!HasRelay && !_hasJobs)
+        if (!IsEnabled)
             return false;
 
         // A test without a host has no check at startup. With the individual calls, it may ignore transactions.
@@ -45,8 +54,11 @@ internal sealed class PrimaryDatabaseCheck(
             return defaults.NeedsOwnDatabase ? throw new InvalidOperationException(reason) : false;
 
         (string?, IModel) place = LocationOf(context);
-        if (_known.TryGetValue(place, out bool isElsewhere))
+        if (_known.TryGetValue((place, false), out bool isElsewhere)
+            || (atCommit && _known.TryGetValue((place, true), out isElsewhere)))
+        {
             return isElsewhere;
+        }
 
         // The application can find its tenant in an ambient value, such as the HTTP request. The relay has none.
         Task<bool> comparing;
@@ -54,8 +66,8 @@ internal sealed class PrimaryDatabaseCheck(
         {
             comparing = Task.Run(
                 () => database.RunAsync(
-                    async (own, token) =>
-                        LocationOf(own) != place && !await SharesTablesAsync(context, own, token).ConfigureAwait(false),
+                    async (own, token) => LocationOf(own) != place
+                        && !await SharesTablesAsync(context, own, atCommit, token).ConfigureAwait(false),
                     cancellationToken),
                 cancellationToken);
         }
@@ -73,7 +85,7 @@ internal sealed class PrimaryDatabaseCheck(
         if (_known.Count >= MaxCacheEntries)
             _known.Clear();
 
-        return _known[place] = isElsewhere;
+        return _known[(place, atCommit)] = isElsewhere;
     }
 
     /// <summary>Throws an exception, or warns, if this process would never read what the caller stores.</summary>
@@ -110,24 +122,25 @@ internal sealed class PrimaryDatabaseCheck(
 
     // The result is cached, so an error from a database that is merely busy must not count as "different".
     private static async Task<bool> SharesTablesAsync(
-        DbContext reader, DbContext writer, CancellationToken cancellationToken)
+        DbContext reader, DbContext writer, bool atCommit, CancellationToken cancellationToken)
     {
         string probe = $"{FenceName.Probe}{Guid.NewGuid():N}";
         await writer.TryInsertAsync(new FenceRow { Resource = probe, Token = 0 }, cancellationToken)
             .ConfigureAwait(false);
         try
         {
-            return await FenceTable.FindAsync(reader, probe, cancellationToken).ConfigureAwait(false) is not null;
-        }
-        catch (DbException failure) when (reader.Dialect().Classify(failure) == DatabaseError.MissingTable)
-        {
-            // The database of a tenant need not have the tables of Catga, as long as nothing is stored in them.
-            return false;
+            return await FenceTable.TryCheckAsync(reader, HasProbeAsync, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             await writer.Set<FenceRow>().Where(row => row.Resource == probe)
                 .ExecuteDeleteAsync(CancellationToken.None).ConfigureAwait(false);
         }
+
+        // During a save, Entity Framework rejects a query from another execution context as concurrent use.
+        async Task<bool> HasProbeAsync() => atCommit
+            ? await new TableStatements(reader, typeof(FenceRow)).Find((nameof(FenceRow.Resource), probe))
+                .ReadAsync(static _ => true, cancellationToken).ConfigureAwait(false) is [_]
+            : await FenceTable.FindAsync(reader, probe, cancellationToken).ConfigureAwait(false) is not null;
     }
 }

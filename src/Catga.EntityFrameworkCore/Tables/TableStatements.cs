@@ -43,6 +43,14 @@ internal sealed class TableStatements(DbContext context, Type row)
     internal DbCommand Select(params string[] columns) =>
         Create($"SELECT {string.Join(", ", columns.Select(NameOf))} FROM {Table}");
 
+    /// <summary>Selects the key of a row, without locking it.</summary>
+    internal DbCommand Find((string Column, object? Value) key)
+    {
+        DbCommand command = Select(key.Column);
+        command.CommandText += $" WHERE {Condition(command, [key])}";
+        return command;
+    }
+
     internal DbCommand Count() => Create($"SELECT COUNT(*) FROM {Table} WHERE 1 = 0");
 
     internal DbCommand Insert(params (string Column, object? Value)[] values)

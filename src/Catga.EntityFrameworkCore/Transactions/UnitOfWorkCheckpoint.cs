@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 

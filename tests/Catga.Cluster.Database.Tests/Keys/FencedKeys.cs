@@ -23,6 +23,12 @@ public sealed class FencedKeys(TestServers servers)
         scope => Task.FromResult(AddNote(scope).SaveChanges()),
         async scope =>
         {
+            await using var transaction = await scope.GetRequiredService<NoteContext>().Database.BeginTransactionAsync();
+            await AddNote(scope).SaveChangesAsync();
+            await transaction.CommitAsync();
+        },
+        async scope =>
+        {
             NoteContext database = scope.GetRequiredService<NoteContext>();
             await using var transaction = await database.Database.BeginTransactionAsync();
             (await scope.GetRequiredService<IMediator>().SendAsync(new SaveNote())).GetValueOrThrow();
@@ -31,6 +37,8 @@ public sealed class FencedKeys(TestServers servers)
     ];
 
     private readonly Writers _writers = new();
+    private bool _hasRelay = true;
+    private int _defaults = 1;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -119,28 +127,62 @@ public sealed class FencedKeys(TestServers servers)
         await Assert.ThrowsAsync<CatgaException>(() => _writers.Last("removed").RunAsync(WaysToCommit[0]));
     }
 
-    [Fact]
-    public async Task A_task_that_saves_in_the_database_of_its_tenant_is_refused_there_too()
+    // Each way to commit gets a new database, because Catga examines a database only when it is first used.
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite, 1, true)]
+    [InlineData(DatabaseKind.Sqlite, 2, true)]
+    [InlineData(DatabaseKind.Sqlite, 1, false)]
+    [InlineData(DatabaseKind.Postgres, 1, true)]
+    [InlineData(DatabaseKind.Postgres, 2, true)]
+    [InlineData(DatabaseKind.Postgres, 1, false)]
+    [InlineData(DatabaseKind.MariaDb, 2, true)]
+    [InlineData(DatabaseKind.MariaDb, 1, false)]
+    public async Task Tenant_databases_accept_the_owner_and_refuse_a_former_one(DatabaseKind kind, int defaults, bool hasRelay)
     {
-        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        string ofTenant = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite, connection, "acme");
+        (_defaults, _hasRelay) = (defaults, hasRelay);
+        string main = await NoteContext.CreateAsync(servers, kind);
+        List<(string Connection, Func<IServiceProvider, Task> Commit)> tenants =
+            [(main, WaysToCommit[0]), (await NoteContext.CreateAsync(servers, kind), WaysToCommit[1])];
+        foreach (Func<IServiceProvider, Task> commit in WaysToCommit)
+            tenants.Add((await CreateWithoutFencesAsync(kind), commit));
+        await using TestCluster cluster = await StartAsync(kind, main, "acme");
         TestNode node = (await cluster.SpreadKeysAsync<Writer>())["acme"];
         Writer former = _writers.Last("acme");
-        await former.RunAsync(SaveAsync);
+        foreach ((string connection, Func<IServiceProvider, Task> commit) in tenants)
+        {
+            await SaveAsync(connection, commit);
+            Assert.Equal(1, await CountAsync(connection));
+        }
 
         cluster.Kill(node);
         await cluster.SpreadKeysAsync<Writer>();
 
-        await Assert.ThrowsAsync<CatgaException>(() => former.RunAsync(SaveAsync));
-        await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, ofTenant);
-        Assert.Equal(1, await database.Notes.CountAsync(Cancelled));
-
-        Task SaveAsync(IServiceProvider scope)
+        foreach ((string connection, Func<IServiceProvider, Task> commit) in tenants)
         {
-            scope.GetRequiredService<NoteContext>().Database.SetConnectionString(ofTenant);
-            return AddNote(scope).SaveChangesAsync();
+            CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(connection, commit));
+            Assert.Equal((CatgaErrorCodes.Fenced, 1), (refusal.Error.Code, await CountAsync(connection)));
         }
+
+        Task SaveAsync(string connection, Func<IServiceProvider, Task> commit) => former.RunAsync(scope =>
+        {
+            scope.GetRequiredService<NoteContext>().Database.SetConnectionString(connection);
+            return commit(scope);
+        });
+
+        async Task<int> CountAsync(string connection)
+        {
+            await using NoteContext database = NoteContext.Open(kind, connection);
+            return await database.Notes.CountAsync(Cancelled);
+        }
+    }
+
+    private async Task<string> CreateWithoutFencesAsync(DatabaseKind kind)
+    {
+        string connection = await NoteContext.CreateAsync(servers, kind);
+        await using NoteContext database = NoteContext.Open(kind, connection);
+        string drop = kind == DatabaseKind.Postgres ? """DROP TABLE "CatgaFences" """ : "DROP TABLE CatgaFences";
+        await database.Database.ExecuteSqlRawAsync(drop, Cancelled);
+        return connection;
     }
 
     private static IQueryable<FenceRow> Fences(NoteContext database) =>
@@ -157,13 +199,15 @@ public sealed class FencedKeys(TestServers servers)
     {
         _writers.Keys = keys;
         return TestCluster.StartAsync(
-            services => services
-                .AddDbContext<NoteContext>(options => NoteContext.Connect(options, kind, connection, retries: false))
-                .AddCatga()
-                .AddCatgaEntityFramework<NoteContext>()
-                .AddOutboxProcessor()
-                .AddSingleton(_writers)
-                .AddSingletonTasks<Writer, Writers>(),
+            services =>
+            {
+                services.AddDbContext<NoteContext>(options => NoteContext.Connect(options, kind, connection, retries: false))
+                    .AddCatga()
+                    .AddCatgaEntityFramework<NoteContext>();
+                if (_hasRelay)
+                    services.AddOutboxProcessor();
+                services.UseDefaults(_defaults).AddSingleton(_writers).AddSingletonTasks<Writer, Writers>();
+            },
             cancellationToken: Cancelled);
     }
 

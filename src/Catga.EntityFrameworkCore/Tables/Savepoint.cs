@@ -1,12 +1,11 @@
 using System.Data.Common;
 using Catga.EntityFrameworkCore.Dialects;
-using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Npgsql;
 
-namespace Catga.EntityFrameworkCore.Transactions;
+namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A savepoint of Catga. Unlike that of Entity Framework, it works in a <c>TransactionScope</c>.</summary>
 /// <remarks>
