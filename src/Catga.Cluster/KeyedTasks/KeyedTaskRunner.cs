@@ -210,7 +210,8 @@ internal sealed class KeyedTaskRunner : IDisposable
         (_needsNewToken, _isLoading, _isRunning) = (true, true, false);
         try
         {
-            _parts.Owned?.MarkCallerAsLoading(Held.Resource, () => _isLoading);
+            _parts.Owned?.MarkCaller(
+                Held.Resource, () => _isLoading ? KeyedTaskTransition.Loading : KeyedTaskTransition.None);
             await task.LoadAsync(Key, new(_fence.Token), cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -243,11 +244,17 @@ internal sealed class KeyedTaskRunner : IDisposable
     private async Task RunAsOwnerAsync(IKeyedTask task, OwnedKeys owned, CancellationToken cancellationToken)
     {
         KeyOwnershipSession owner = new(Held, _fence, task, _parts.Clock, LogCallbacks) { IsFenced = _isFenced };
+        Task? running = null;
+        owned.MarkCaller(
+            Held.Resource,
+            () => owner.Lost.IsCancellationRequested && Held.IsValid && running is not { IsCompleted: true }
+                ? KeyedTaskTransition.Stopping
+                : KeyedTaskTransition.None);
         try
         {
             using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_parts.TimeToFinish), state: null))
             {
-                Task running = task.RunAsync(Key, new(_fence.Token), owner.Lost);
+                running = task.RunAsync(Key, new(_fence.Token), owner.Lost);
                 if (!running.IsCompleted)
                     owned.Add(owner);
                 await running.ConfigureAwait(false);

@@ -46,12 +46,7 @@ internal sealed class KeyOwnerRouter(
         IOwnerRoute route = directory.RouteTo(rule, key!);
         if (running?.Owner?.Resource == route.Resource)
             return null;
-        if (owned.IsCallerLoading(route.Resource))
-        {
-            throw new InvalidOperationException(
-                $"{rule.Type.Name}.LoadAsync sends {messageType.Name} to its own key, which accepts no commands until "
-                + "that method completes. Send the command from RunAsync.");
-        }
+        CheckSendToOwnKey(rule, route, messageType, cancellationToken);
 
         if (commands.Context is { Transaction: not null } or { SenderHasTransaction: true }
             && targets.Find(messageType) is { IsTransactional: true })
@@ -70,6 +65,28 @@ internal sealed class KeyOwnerRouter(
         return forwarder.Check.CheckRequest(request) is { } refusal
             ? new ValueTask<CatgaResult<TResponse>>(refusal)
             : new(forwarder.SendAsync<TResponse>(request, destination, context, cancellationToken));
+    }
+
+    private void CheckSendToOwnKey(
+        OwnerRoutingRule rule, IOwnerRoute route, Type messageType, CancellationToken cancellationToken)
+    {
+        KeyedTaskTransition transition = owned.FindTransitionOfCaller(route.Resource);
+        if (transition == KeyedTaskTransition.Loading)
+        {
+            throw new InvalidOperationException(
+                $"{rule.Type.Name}.LoadAsync sends {messageType.Name} to its own key, which accepts no commands until "
+                + "that method completes. Send the command from RunAsync.");
+        }
+
+        // This is only a warning, because a send that the task does not await reaches the next owner.
+        if (transition == KeyedTaskTransition.Stopping && !cancellationToken.IsCancellationRequested)
+        {
+            runtimeWarnings?.Warn(
+                WarningCode.StoppingTaskSendsToOwnKey,
+                $"{rule.Type.Name} sends {messageType.Name} to its own key while it stops. The key accepts no commands "
+                + "until the task has ended, so awaiting the command delays the key's move and can time out. Save "
+                + "directly, or enqueue the command.");
+        }
     }
 
     // A job or a bus repeats its command with the same ID, under which the owner records the reply.

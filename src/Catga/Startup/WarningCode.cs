@@ -428,6 +428,9 @@ internal enum WarningCode
     /// <summary>A DotNext node joins a cluster without knowing its members.</summary>
     JoinsWithoutMembers = 7941,
 
+    /// <summary>A keyed task sends a command to its own key while it stops.</summary>
+    StoppingTaskSendsToOwnKey = 7942,
+
     // RabbitMQ
 
     /// <summary>The broker refused a second connection.</summary>

@@ -20,6 +20,8 @@ public sealed class StatefulTaskTests : IDisposable
     private readonly TaskCompletionSource _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<Account> _accounts = new();
     private Func<Account, CancellationToken, Task> _onLoad = static (_, _) => Task.CompletedTask;
+    private Func<Account, Task> _onStop = static _ => Task.CompletedTask;
+    private string? _warningAsError;
 
     private static CancellationToken Canceled => TestContext.Current.CancellationToken;
 
@@ -109,6 +111,50 @@ public sealed class StatefulTaskTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_stopping_task_that_sends_to_its_own_key_gets_a_warning_or_an_error(bool isError)
+    {
+        Task<CatgaResult<string>>? sending = null;
+        _warningAsError = isError ? "CATGA7942" : null;
+        _onStop = account => sending = account.SendAsync(new ReadAccount(Key));
+        await using TestCluster cluster = await StartAsync();
+        await cluster.SpreadKeysAsync<Account>();
+        (TestNode owner, TestNode other) = Find(cluster);
+
+        Task draining = other.Control().DrainNodeAsync(owner.Name, Canceled).AsTask();
+        await cluster.AdvanceUntilAsync(() => draining.IsCompleted && sending is { IsCompleted: true });
+
+        string report = isError
+            ? (await Assert.ThrowsAsync<InvalidOperationException>(() => sending!)).Message
+            : Assert.Single(_log.Lines, line => line.Contains("CATGA7942", StringComparison.Ordinal));
+        Assert.Contains("Account sends ReadAccount to its own key while it stops", report, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Work_that_outlives_a_task_can_send_to_the_next_owner_of_its_key()
+    {
+        Task<CatgaResult<string>>? sending = null;
+        _warningAsError = "CATGA7942";
+        _onStop = account => Task.FromResult(sending = SendLaterAsync(account));
+        await using TestCluster cluster = await StartAsync();
+        await cluster.SpreadKeysAsync<Account>();
+        (TestNode owner, TestNode other) = Find(cluster);
+        (await other.Control().DrainNodeAsync(owner.Name, Canceled)).GetValueOrThrow();
+        await cluster.SpreadKeysAsync<Account>();
+
+        _gate.SetResult();
+
+        Assert.Equal($"loaded on {other.Name}", (await sending!).Value);
+
+        async Task<CatgaResult<string>> SendLaterAsync(Account account)
+        {
+            await _gate.Task;
+            return await account.SendAsync(new ReadAccount(Key));
+        }
+    }
+
     [Fact]
     public async Task An_instance_cannot_commit_after_the_next_one_has_begun_to_load_on_the_same_node()
     {
@@ -156,6 +202,11 @@ public sealed class StatefulTaskTests : IDisposable
                 .AddScoped(provider => new Account(this, provider))
                 .AddRequestHandler<ReadAccount, string, ReadAccountHandler>().AddOwnerBehavior<ReadAccount>()
                 .AddLogging(logging => logging.AddProvider(_log))
+                .Configure<CatgaOptions>(options =>
+                {
+                    if (_warningAsError is not null)
+                        options.WarningsAsErrors.Add(_warningAsError);
+                })
                 .AddHealthChecks(),
             nodes: 2,
             Canceled);
@@ -185,10 +236,18 @@ public sealed class StatefulTaskTests : IDisposable
             State = $"loaded on {Node}";
         }
 
-        public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
+        public async Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
         {
             _hasRun = true;
-            return Failure.Task.WaitAsync(cancellationToken);
+            try
+            {
+                await Failure.Task.WaitAsync(cancellationToken);
+            }
+            finally
+            {
+                if (this == test._accounts.First())
+                    await test._onStop(this);
+            }
         }
 
         /// <summary>Waits on the clock of the test cluster.</summary>

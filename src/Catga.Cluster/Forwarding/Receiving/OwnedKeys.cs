@@ -8,7 +8,7 @@ internal sealed class OwnedKeys
     private readonly ConcurrentDictionary<string, KeyOwnershipSession> _byResource = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Func<ForwardedCommandResponse?>> _refusals =
         new(StringComparer.Ordinal);
-    private readonly AsyncLocal<(string Resource, Func<bool> IsLoading)?> _loader = new();
+    private readonly AsyncLocal<(string Resource, Func<KeyedTaskTransition> Read)?> _caller = new();
 
     /// <summary>Whether any handler of this node has <c>[ForwardToOwner]</c>.</summary>
     public required bool HaveHandlers { get; init; }
@@ -27,10 +27,18 @@ internal sealed class OwnedKeys
 
     public void RemoveRefusal(string resource) => _refusals.TryRemove(resource, out _);
 
-    /// <summary>Marks the calling method, and everything that it starts, as the code that loads a key.</summary>
-    public void MarkCallerAsLoading(string resource, Func<bool> isLoading) => _loader.Value = (resource, isLoading);
+    /// <summary>Marks the calling method, and everything that it starts, as the code of a key's task.</summary>
+    public void MarkCaller(string resource, Func<KeyedTaskTransition> read) => _caller.Value = (resource, read);
 
-    /// <summary>Whether the caller is loading the key, so that it would wait for its own command forever.</summary>
-    public bool IsCallerLoading(string resource) =>
-        _loader.Value is { } loader && loader.Resource == resource && loader.IsLoading();
+    /// <summary>Returns the transition of a key that waits for the caller.</summary>
+    public KeyedTaskTransition FindTransitionOfCaller(string resource) =>
+        _caller.Value is { } caller && caller.Resource == resource ? caller.Read() : KeyedTaskTransition.None;
+}
+
+/// <summary>A phase in which a task holds its key, but no node accepts commands for it.</summary>
+internal enum KeyedTaskTransition
+{
+    None,
+    Loading,
+    Stopping,
 }
