@@ -168,8 +168,9 @@ internal sealed class TimerHandler(
             runtimeWarnings.Warn(
                 WarningCode.TimerAlreadyRunning,
                 $"A timer was moved or canceled after the handler of {replaced.Message} had started. The handler has "
-                + "no transaction or runs on an owner, so its work may take effect anyway. Give it a transaction, or "
-                + "use TryCancelTimerAsync.");
+                + "no transaction or runs on an owner, so its work may take effect anyway. If it calls "
+                + "CancelTimerAsync, it also cancels the moved timer. Give it a transaction, or use "
+                + "TryCancelTimerAsync.");
         }
     }
 }

@@ -197,6 +197,27 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             (await site.FindAsync(new RunSearch { State = JobRunState.Waiting })).Select(run => run.Content));
     }
 
+    [Fact]
+    public async Task Moving_a_timer_warns_that_its_running_handler_without_a_transaction_can_still_cancel_it()
+    {
+        await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
+        TaskCompletionSource<CatgaResult<Unit>> canceled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        site.Act = async call =>
+        {
+            await site.Gate.Task;
+            canceled.SetResult(await call.Services.GetRequiredService<IJobScheduler>().CancelTimerAsync("feed/7", "poll", Cancelled));
+        };
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), Cancelled)).GetValueOrThrow();
+        await site.AdvanceUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
+
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
+        site.Gate.SetResult();
+
+        Assert.True((await canceled.Task).IsSuccess);
+        Assert.Empty(await site.FindAsync(new RunSearch { State = JobRunState.Waiting }));
+        Assert.Contains("it also cancels the moved timer", site.Log, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
