@@ -172,7 +172,10 @@ public interface IJobScheduler
     /// <summary>Resumes a job. Runs that were due while it was paused are skipped.</summary>
     /// <param name="name">The job name.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
-    /// <returns>Success, or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
+    /// <returns>
+    /// Success, <see cref="CatgaErrorCodes.NotFound"/>, or <see cref="CatgaErrorCodes.Invalid"/> if the machine lacks
+    /// the job's time zone.
+    /// </returns>
     ValueTask<CatgaResult<Unit>> ResumeAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Runs a job now, or immediately after its current run. Its schedule does not change.</summary>

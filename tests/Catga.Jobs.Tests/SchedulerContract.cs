@@ -171,6 +171,38 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
             Jobs.SaveJobAsync("report", new Remind("Ada"), schedule, Cancelled);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Resuming_a_job_whose_time_zone_is_missing_fails_and_changes_nothing(bool isPaused)
+    {
+        await Start();
+        (await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *"), Cancelled)).GetValueOrThrow();
+        if (isPaused)
+            (await Jobs.PauseAsync("report", Cancelled)).GetValueOrThrow();
+        IJobStore store = _host!.Services.GetRequiredService<IJobStore>();
+        JobRecord job = Assert.Single(await store.FindJobsAsync(["report"], Cancelled)) with { TimeZone = "Europe/Atlantis" };
+        Assert.True(await store.SaveAsync(new() { Jobs = [job] }, Cancelled));
+
+        CatgaError? error = (await Jobs.ResumeAsync("report", Cancelled)).Error;
+
+        Assert.Equal(CatgaErrorCodes.Invalid, error?.Code);
+        Assert.Contains("Europe/Atlantis", error!.Message, StringComparison.Ordinal);
+        Assert.Equal((isPaused, job.NextRun), ((await Find("report")).IsPaused, (await Find("report")).NextRun));
+        Assert.True((await Jobs.PauseAsync("report", Cancelled)).IsSuccess);
+    }
+
+    [Fact]
+    public async Task A_misspelled_time_zone_is_rejected_without_advice_about_the_server()
+    {
+        await Start();
+
+        CatgaResult<Unit> result =
+            await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *") { TimeZone = "Berlin" }, Cancelled);
+
+        Assert.EndsWith("Use an IANA name such as Europe/Berlin.", result.Error?.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Runs_of_a_job_do_not_overlap()
     {

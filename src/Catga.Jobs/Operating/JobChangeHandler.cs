@@ -67,7 +67,7 @@ internal sealed class JobChangeHandler(
                 return refusal;
 
             return JobRecordFactory.Merge(job, description, now) is { } merged
-                ? new JobChanges { Jobs = [merged] }
+                ? RequireNextRun(merged, now)
                 : new JobChanges();
         }
 
@@ -82,11 +82,15 @@ internal sealed class JobChangeHandler(
             return new JobChanges { Jobs = [job with { LastRunId = run.Id }], Runs = [run] };
         }
 
-        return new JobChanges
-        {
-            Jobs = [JobRecordFactory.Plan(job with { IsPaused = request.Action == JobAction.Pause }, now)],
-        };
+        JobRecord planned = JobRecordFactory.Plan(job with { IsPaused = request.Action == JobAction.Pause }, now);
+        return RequireNextRun(planned, now);
     }
+
+    // Another machine has validated the schedule, and this one can lack its time zone. The job would never run again.
+    private static CatgaResult<JobChanges> RequireNextRun(JobRecord job, DateTimeOffset now) =>
+        job is { IsPaused: false, NextRun: null } && JobRecordFactory.FindMistake(job, now) is { } mistake
+            ? CatgaError.Invalid($"The next run of the job {job.Name} cannot be calculated. {mistake}")
+            : new JobChanges { Jobs = [job] };
 
     // A running handler needs its run for its commit, and can be the caller. The history removes that run later.
     private async ValueTask<CatgaResult<JobChanges>> RemoveAsync(JobRecord job, CancellationToken cancellationToken) =>

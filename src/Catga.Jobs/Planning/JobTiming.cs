@@ -8,6 +8,7 @@ namespace Catga.Jobs.Planning;
 internal sealed class JobTiming
 {
     private const int FieldsWithYear = 7;
+    private const string ExampleZone = "Europe/Berlin";
 
     private readonly CronExpression? _expression;
     private readonly TimeZoneInfo _zone;
@@ -33,9 +34,7 @@ internal sealed class JobTiming
         schedule ??= "";
         if (timeZone is null || !TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out TimeZoneInfo? zone))
         {
-            mistake = $"The time zone \"{timeZone}\" was not found on this machine. Use an IANA name such as "
-                + "Europe/Berlin. A small container image may be missing the tzdata package. IANA names on Windows, "
-                + "and Windows names on other systems, need ICU and do not work with InvariantGlobalization.";
+            mistake = ExplainUnknownZone(timeZone);
             return false;
         }
 
@@ -96,4 +95,12 @@ internal sealed class JobTiming
             : due + (_interval * Math.Floor((moment - due) / _interval));
         return newest > due ? newest : due;
     }
+
+    // The text can reach an HTTP client, so it has advice about the machine only if the example would fail too.
+    private static string ExplainUnknownZone(string? timeZone) =>
+        $"The time zone \"{timeZone}\" was not found on this machine. Use an IANA name such as {ExampleZone}."
+        + (TimeZoneInfo.TryFindSystemTimeZoneById(ExampleZone, out _)
+            ? ""
+            : " A small container image may be missing the tzdata package. On Windows, IANA names need ICU and do not "
+                + "work with InvariantGlobalization.");
 }
