@@ -204,6 +204,19 @@ internal sealed class ListNamesHandler(IStoreReader store)
         new(CatgaResult.Success(store.Scan<string>("customers/", request.PageSize, request.After)));
 }
 
+internal sealed record SaveInvoice(string Number, decimal Total, long Token) : ICommand;
+
+internal sealed class SaveInvoiceHandler(IStoreTransaction store) : IRequestHandler<SaveInvoice>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(SaveInvoice request, CancellationToken cancellationToken)
+    {
+        CatgaResult<Unit> fence = store.CheckFence("invoices", new FencingToken(request.Token));
+        if (fence.IsSuccess)
+            store.Put($"invoices/{request.Number}", request.Total);
+        return new(fence);
+    }
+}
+
 [FromBus]
 [MessageName("Shop.Contracts:ItemShipped")] // the namespace and the name of the type in MassTransit
 internal sealed record MarkShipped(int OrderId) : ICommand;
