@@ -193,6 +193,18 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_time_zone_in_the_wrong_case_is_stored_with_the_name_that_a_new_process_finds()
+    {
+        await Start();
+
+        foreach (string zone in (string[])["Asia/Tokyo", "asia/tokyo"])
+            (await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *") { TimeZone = zone }, Cancelled)).GetValueOrThrow();
+
+        IJobStore store = _host!.Services.GetRequiredService<IJobStore>();
+        Assert.Equal("Asia/Tokyo", Assert.Single(await store.FindJobsAsync(["report"], Cancelled)).TimeZone);
+    }
+
+    [Fact]
     public async Task A_misspelled_time_zone_is_rejected_without_advice_about_the_server()
     {
         await Start();

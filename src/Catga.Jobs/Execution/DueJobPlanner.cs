@@ -88,7 +88,7 @@ internal sealed class DueJobPlanner(
 
         _jobsLeftAlone.Add(job.Name);
         if (!isUsual && !pass.IsStandby && _jobsLogged.Add(job.Name))
-            JobLog.LeftAlone(logger, job.Name, reason);
+            JobLog.LeftAlone(logger, job.Name, reason.TrimEnd('.'));
         return null;
     }
 }

@@ -11,7 +11,7 @@ internal static class JobRecordFactory
         Message = message,
         Content = content,
         Schedule = schedule.Text,
-        TimeZone = schedule.TimeZone,
+        TimeZone = JobTiming.NormalizeZoneName(schedule.TimeZone),
         CatchUpWithin = schedule.CatchUpWithin,
         RunsAllMissed = schedule.RunsAllMissed,
         MaxAttempts = schedule.MaxAttempts,

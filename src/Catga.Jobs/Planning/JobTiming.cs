@@ -72,6 +72,14 @@ internal sealed class JobTiming
         }
     }
 
+    /// <summary>Corrects the case of a time zone name, so that every process finds the zone.</summary>
+    /// <remarks>On Linux, .NET ignores the case only for zones that the process has already loaded.</remarks>
+    internal static string NormalizeZoneName(string timeZone) =>
+        !string.IsNullOrEmpty(timeZone) && TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out TimeZoneInfo? zone)
+        && !zone.Equals(TimeZoneInfo.Utc) && zone.Id.Equals(timeZone, StringComparison.OrdinalIgnoreCase)
+            ? zone.Id
+            : timeZone;
+
     /// <summary>Returns the first time after <paramref name="moment"/>; null when there is none.</summary>
     /// <param name="moment">The result is later than this.</param>
     /// <param name="due">A time at which the job was due. Intervals are counted from it.</param>
