@@ -33,14 +33,16 @@ internal static class Seeds
         Write($"{provider}: {results.Count} seeds in {Stopwatch.GetElapsedTime(start).TotalSeconds:F1} s.");
         foreach ((string summary, int count) in results.CountBy(result => result.Verdict.Summary))
             Write($"{summary}: {count}");
-        int[] failed = [.. results.Where(result => result.Verdict.IsViolation).Select(result => result.Seed)];
-        foreach (int seed in failed.Take(MaxReports))
+        results.RemoveAll(result => !result.Verdict.IsViolation);
+        foreach ((int seed, Verdict verdict) in results.Take(MaxReports))
         {
+            // The reduction runs the scenario again, so it has no evidence of a failure that depends on timing.
+            Write($"\nSeed {seed}: {verdict.Summary}\n{verdict.Evidence}");
             (_, string report) = await Verdict.ReduceAsync(ScenarioGenerator.Create(seed), check);
             Write($"\nSeed {seed}, reduced: {report}");
         }
 
-        return failed;
+        return [.. results.Select(result => result.Seed)];
     }
 
     private static void Write(string text) => TestContext.Current.TestOutputHelper?.WriteLine(text);
