@@ -124,6 +124,9 @@ public sealed class StatefulTaskTests : IDisposable
         (TestNode owner, TestNode other) = Find(cluster);
 
         Task draining = other.Control().DrainNodeAsync(owner.Name, Canceled).AsTask();
+
+        // Advancing the clock earlier could make the drain time out before it reaches the task.
+        await Poll.UntilAsync("the stopping task sends", () => Task.FromResult(sending is not null));
         await cluster.AdvanceUntilAsync(() => draining.IsCompleted && sending is { IsCompleted: true });
 
         string report = isError
