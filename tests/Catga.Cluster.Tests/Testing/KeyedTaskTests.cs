@@ -164,9 +164,7 @@ public sealed class KeyedTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync(key, "nyse");
         await cluster.SpreadKeysAsync<Reader>();
 
-        // Each restart forwards its fencing token. With large steps, that call can time out and use up a backoff.
-        await cluster.AdvanceUntilAsync(() => _log.Lines.Contains(Failure("00:00:04")), step: TimeSpan.FromMilliseconds(20));
-        await cluster.AdvanceUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
+        await cluster.PassUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
         TestNode node = (await cluster.SpreadKeysAsync<Reader>())[key];
 
         Assert.Equal(

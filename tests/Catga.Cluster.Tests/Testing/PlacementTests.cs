@@ -3,7 +3,6 @@ using System.Diagnostics.Metrics;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Telemetry;
 using Catga.Testing;
-using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -44,7 +43,7 @@ public sealed class PlacementTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 12);
         Run[] healthy = [.. _feeds.Running.Where(run => run.Node != "node3")];
 
-        await PassUntilAsync(cluster, () => _feeds.Running.Count(run => run.Node != "node3") == 12);
+        await cluster.PassUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
         int starts = _feeds.Starts.Count;
         await cluster.PassAsync(steps: 6, secondsEach: 20);
 
@@ -63,7 +62,7 @@ public sealed class PlacementTests
             keys: 12, hasStore: false, services => services.AddSingleton<IKeyFences, FencesThatDelayOneRestart>());
         Run[] healthy = [.. _feeds.Running];
 
-        await PassUntilAsync(cluster, () => _feeds.Running.Length >= 11);
+        await cluster.PassUntilAsync(() => _feeds.Running.Length >= 11);
         await cluster.PassAsync(steps: 1, secondsEach: 20);
 
         Assert.DoesNotContain(healthy, run => run.Cancelled.IsCancellationRequested);
@@ -74,7 +73,7 @@ public sealed class PlacementTests
     {
         _feeds.Fails = static (node, _) => node == "node3";
         await using TestCluster cluster = await _feeds.StartAsync(keys: 12);
-        await cluster.AdvanceUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
+        await cluster.PassUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
 
         _feeds.Fails = static (_, _) => false;
         await cluster.PassAsync(steps: 1, secondsEach: 301);
@@ -93,7 +92,7 @@ public sealed class PlacementTests
         await using TestCluster cluster = await _feeds.StartAsync(
             keys: 0, configure: services => services.AddSingletonTasks<Reader>(["bad", "good"], Name));
 
-        await cluster.AdvanceUntilAsync(() => Tries().Length >= 12);
+        await cluster.PassUntilAsync(() => Tries().Length >= 12);
         await cluster.PassAsync(steps: 4, secondsEach: 31);
         listener.RecordObservableInstruments();
 
@@ -104,14 +103,6 @@ public sealed class PlacementTests
 
         Run[] Tries() => [.. _feeds.Starts.Where(run => run.Key == "bad")];
     }
-
-    // All nodes act after each step. Otherwise, a slow thread would look like a node that ignores its free keys for
-    // seconds, so another node would take too many and then rebalance.
-    private static Task PassUntilAsync(TestCluster cluster, Func<bool> condition) => Poll.UntilAsync("the keys have moved", async () =>
-    {
-        await cluster.PassAsync(steps: 1, secondsEach: 2);
-        return condition();
-    });
 
     private static MeterListener Listen(string task, ConcurrentDictionary<string, long> values)
     {
