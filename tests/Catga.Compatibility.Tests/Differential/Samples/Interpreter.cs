@@ -5,6 +5,10 @@ class Interpreter : IInterpreter
 
     public async Task StartAsync(string connection, string[] settings, bool hasFollower)
     {
+        // After a timeout, the follower resends the command. A handler that rolled back then runs again, which is
+        // correct, but differs from a single node. So a busy machine must not cause a timeout.
+        if (hasFollower)
+            settings = [.. settings, "Cluster:Forwarding:Timeout=00:01:30", "Cluster:Forwarding:AttemptTimeout=00:01:30"];
         _nodes.Add(new(connection, settings, () => _journal));
         await _nodes[0].StartAsync();
         if (!hasFollower)
