@@ -37,6 +37,9 @@ internal sealed class FenceWriter
         (_removals, _singleRemovals) = (new(MaxPerBatch, slots, RemoveAllAsync), new(1, slots, RemoveAllAsync));
     }
 
+    /// <summary>The number of tokens that wait for a free slot.</summary>
+    public int WaitingRaises => _raises.WaitingCount + _singleRaises.WaitingCount;
+
     /// <summary>Stores the token of a new holder. After an exception, the holder must get a new token.</summary>
     /// <param name="fence">The key and its token.</param>
     /// <param name="failures">How often this method has thrown an exception for the holder.</param>

@@ -22,7 +22,7 @@ internal sealed class KeyedTaskServices(
     RuntimeWarnings? runtimeWarnings = null)
 {
     // Limits concurrent fence writes: hundreds of keys can arrive at once, and the application also needs connections.
-    private const int MaxConcurrentFenceChanges = 8;
+    public const int MaxConcurrentFenceChanges = 8;
 
     public IBatchedLockClient Locks => locks;
 

@@ -18,6 +18,16 @@ internal sealed class CallBatcher<TItem, TResult>(
     {
     }
 
+    /// <summary>The number of items whose call has not begun.</summary>
+    public int WaitingCount
+    {
+        get
+        {
+            lock (_lock)
+                return _waiting.Count;
+        }
+    }
+
     /// <summary>Adds an item to the next call.</summary>
     /// <param name="item">The item.</param>
     /// <param name="cancellationToken">Withdraws the item, unless its call has begun.</param>

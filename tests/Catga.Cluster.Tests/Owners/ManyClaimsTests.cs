@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Owners;
@@ -95,37 +94,33 @@ public sealed class ManyClaimsTests
     public async Task Claims_whose_batches_keep_failing_store_new_tokens_one_by_one()
     {
         ScriptedFences store = new();
+        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1);
+        KeyedTaskServices parts = ActivatorUtilities.CreateInstance<KeyedTaskServices>(cluster.Leader.Services, store);
+        using ClaimHost host = ActivatorUtilities.CreateInstance<ClaimHost>(cluster.Leader.Services, parts);
         ConcurrentBag<KeyFence> failed = [];
+
+        // A fence that finds a free slot is stored alone, so each attempt is held back until all fences are waiting.
+        TaskCompletionSource[] attempts = [new(), new(), new()];
+        OccupySlots(parts, until: attempts[0].Task);
         store.BeforeBatch = (fences, _) =>
         {
             fences.ToList().ForEach(failed.Add);
+            OccupySlots(parts, until: attempts[store.Calls.Count].Task);
             throw new IOException("One of the keys is refused.");
         };
-        await using TestCluster cluster = await TestCluster.StartAsync(
-            services => services.AddCatga().AddKeyClaims<Charger>().AddSingleton<IKeyFences>(store), nodes: 1, Canceled);
-        List<Task> blocking = [];
-        while (blocking.Count < 8)
+
+        Task<KeyClaim[]> claiming = Task.WhenAll(Keys.Select(key => host.ClaimAsync(nameof(Charger), key, new Charger(key), Canceled)));
+        foreach ((int failures, TaskCompletionSource attempt) in attempts.Index())
         {
-            blocking.Add(ClaimAllAsync(cluster.Leader, [$"{ScriptedFences.Locked}{blocking.Count}"]));
-            await Eventually.HoldsAsync(() => store.Calls.Count == blocking.Count, "one more slot is in use");
+            await Eventually.HoldsAsync(
+                () => store.Calls.Count >= failures && parts.FenceWriter!.WaitingRaises == Keys.Length, "all fences wait for a slot");
+            attempt.SetResult();
         }
 
-        Task<KeyClaim[]> claiming = ClaimAllAsync(cluster.Leader, Keys);
-        IBatchedLockClient locks = cluster.Leader.Services.GetRequiredService<IBatchedLockClient>();
-        await Eventually.HoldsAsync(async () => (await locks.ListClaimsAsync(Canceled)).Value![0].Count == Keys.Length + 8, "all locks are taken");
+        KeyClaim[] claims = await claiming.InTimeAsync();
 
-        store.Unlocked.SetResult();
-        await Eventually.HoldsAsync(
-            () =>
-            {
-                cluster.Clock.Advance(TimeSpan.FromMilliseconds(5));
-                return claiming.IsCompleted;
-            },
-            "all keys are claimed after their backoff");
-        await Task.WhenAll(blocking);
-
-        Assert.NotEmpty(failed);
-        Assert.All(await claiming, claim => Assert.Equal(claim.FencingToken.Value, store.Stored[claim.Key]));
+        Assert.Equal([Keys.Length, Keys.Length, .. Keys.Select(_ => 1)], store.Calls);
+        Assert.All(claims, claim => Assert.Equal(claim.FencingToken.Value, store.Stored[claim.Key]));
         Assert.All(failed, fence => Assert.True(store.Stored[fence.Key] > fence.Token));
     }
 
@@ -161,6 +156,12 @@ public sealed class ManyClaimsTests
 
     private static Task<KeyClaim[]> ClaimAllAsync(TestNode node, string[] keys) =>
         Task.WhenAll(keys.Select(key => node.ClaimAsync(key, new(key)))).InTimeAsync();
+
+    private static void OccupySlots(KeyedTaskServices parts, Task until)
+    {
+        for (int slot = 0; slot < KeyedTaskServices.MaxConcurrentFenceChanges; slot++)
+            _ = parts.ChangeFenceAsync(() => until, CancellationToken.None);
+    }
 
     private IServiceCollection Watch<TRequest, TResponse>(IServiceCollection services)
         where TRequest : IRequest<TResponse> =>
