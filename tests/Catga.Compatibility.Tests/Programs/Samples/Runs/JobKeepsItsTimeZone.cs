@@ -1,0 +1,41 @@
+// A job keeps the name of its time zone as it was written, and its local time, when it is saved again or resumed.
+// Release: f72347e
+// Uses: Works
+string[] zones =
+[
+    "UTC", "utc", "Etc/UTC", "GMT", "Etc/GMT+5", "Europe/Berlin", "Asia/Kolkata", "Asia/Kathmandu", "Pacific/Chatham",
+    "America/Argentina/Buenos_Aires", "America/Port-au-Prince",
+];
+string database = NewSqlite();
+WebApplication app = await LaunchAsync(database);
+foreach (string zone in zones)
+    await SaveAsync(zone).OkAsync();
+await CheckAsync();
+
+await app.StopAsync();
+app = await LaunchAsync(database);
+foreach (string zone in zones)
+{
+    await SaveAsync(zone).OkAsync();
+    await app.Jobs().PauseAsync(zone).OkAsync();
+    await app.Jobs().ResumeAsync(zone).OkAsync();
+}
+
+CatgaError? unknown = (await SaveAsync("Europe/Atlantis")).Error;
+Assert.Equal(CatgaErrorCodes.Invalid, unknown?.Code);
+Assert.Contains("\"Europe/Atlantis\" was not found", unknown?.Message);
+await CheckAsync();
+
+ValueTask<CatgaResult<Unit>> SaveAsync(string zone) =>
+    app.Jobs().SaveJobAsync(zone, new Place(0, 0, null), new JobSchedule("0 12 15 6 *") { TimeZone = zone });
+
+async Task CheckAsync()
+{
+    IReadOnlyList<JobRecord> jobs = await app.Jobs().ReadJobsAsync().OkAsync();
+    Assert.Equal(zones.Order(StringComparer.Ordinal), jobs.Select(job => job.TimeZone).Order(StringComparer.Ordinal));
+    foreach (JobRecord job in jobs)
+    {
+        DateTimeOffset local = TimeZoneInfo.ConvertTimeBySystemTimeZoneId(job.NextRun!.Value, job.Name);
+        Assert.Equal((6, 15, TimeSpan.FromHours(12)), (local.Month, local.Day, local.TimeOfDay));
+    }
+}
