@@ -129,7 +129,7 @@ internal sealed class ScriptedFences : IKeyFences
     public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken)
     {
         Calls.Enqueue(1);
-        if (fence.Key.StartsWith(Locked, StringComparison.Ordinal))
+        if (fence.Key == Locked)
             await Unlocked.Task.WaitAsync(cancellationToken);
         Stored[fence.Key] = fence.Token;
         return null;

@@ -1,4 +1,4 @@
-// A job keeps the name of its time zone as it was written, and its local time, when it is saved again or resumed.
+// A job with a valid time zone keeps the name of that zone and its local time when it is saved again or resumed.
 // Release: f72347e
 // Uses: Works
 string[] zones =
