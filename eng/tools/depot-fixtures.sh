@@ -239,3 +239,78 @@ make_results() {
     } > "$target/$name.jsonl"
     stop TERM
 }
+
+# Stores failure events, detached timer runs, and the last errors and callers of runs: NAME [SETTING=VALUE …]
+# It adds the status paths of two callers to the array locations.
+store_failures() {
+    local name=$1 caller
+    shift
+    mkdir "$work/$name"
+    start Depot "$work/$name" 1 "$@" HasTrouble=true Now=2027-01-01T00:00:00Z Catga__Jobs__StopTimeout=00:00:00
+
+    # One failure event is handled, one is a dead letter, and two wait in a paused queue.
+    send POST "/refunds/enqueue/handled?id=$(guid 1)"
+    send POST "/refunds/enqueue/fails-for-good?id=$(guid 2)"
+    until_true answer_has /steps 'compensated: handled'
+    until_true answer_has '/runs?state=Failed' 'The shelf is empty'
+    send POST /queues/picks/pause
+    send POST "/refunds/enqueue/invalid?id=$(guid 3)"
+    send POST "/refunds/enqueue/thrown?id=$(guid 4)"
+    until_true answer_has '/runs?queue=picks&state=Waiting' '"Waiting".*"Waiting"'
+
+    # Both callers use the same key, so the second run gets the alternate ID.
+    for caller in ann bob; do
+        locations+=("$(curl -fsS -o /dev/null -w '%header{location}' -H 'Idempotency-Key: refund' \
+            --json '{"text":"busy"}' "$first/refunds?caller=$caller")")
+        until_true answer_has "${locations[-1]}?caller=$caller" 'The bank is busy'
+    done
+
+    # Both runs hang. The successor of the first one detaches it now, and that of the second one is not due yet.
+    send POST '/inspections/detached?next=2027-01-01T00:00:00Z'
+    send POST '/inspections/interrupted?next=2027-01-01T01:00:00Z'
+    until_true answer_has /steps 'rescheduled: detached'
+    until_true answer_has '/runs?state=Waiting' Reschedule
+    send POST /queues/exports/pause
+
+    # After kill -9, each test would wait for the heartbeat timeout of the hanging runs.
+    stop TERM
+    keep "$name"
+}
+
+# Stores the data, and records what the release finds half an hour later: NAME [SETTING=VALUE …]
+make_failures() {
+    local name=$1 locations=()
+    shift
+    local settings=("$@" Catga__Defaults=2 HasGates=true HasRefunds=true)
+    store_failures "$name" "${settings[@]}" ${1:+CreatesTables=true}
+
+    start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
+    until_true answer_has /runs Refund
+    {
+        # Each caller sees only its own run, and a repeated request adds none.
+        ask GET "${locations[0]}?caller=ann"
+        ask GET "${locations[1]}?caller=bob"
+        ask GET "${locations[0]}?caller=bob" | jq --compact-output '.answer |= {code}'
+        ask POST '/refunds?caller=ann' refund '{"text":"busy"}'
+        ask POST '/refunds?caller=bob' refund '{"text":"busy"}'
+        ask GET /runs
+        ask GET /queues
+
+        # Only the dead letter can be retried, because the other failed runs have failure events.
+        ask POST /runs/retry
+        ask POST /queues/picks/resume
+
+        # The stored worker ID shows that the successor can detach the interrupted run, instead of replacing it.
+        ask POST '/clock?now=2027-01-01T02:00:00Z'
+        until_true answer_has /steps 'fails-for-good.*invalid.*thrown.*rescheduled: interrupted'
+        ask GET /steps
+
+        # The detached runs finish with their original CurrentRun.Id, and do not move their timers.
+        ask POST /queues/exports/resume
+        ask_steps_after 'inspected: detached.*inspected: interrupted'
+        ask POST '/clock?now=2027-01-01T14:00:00Z'
+        ask_steps_after 'timed: detached.*timed: interrupted'
+        ask GET /queues
+    } > "$target/$name.jsonl"
+    stop TERM
+}

@@ -9,47 +9,24 @@ public sealed class DifferentialTests(Servers servers) : IClassFixture<Servers>
     [Theory]
     [InlineData(Build.Sqlite)]
     [InlineData(Build.Postgres)]
-    public async Task Each_difference_from_the_previous_release_is_an_intended_change(string provider)
+    public Task Each_difference_from_the_previous_release_is_an_intended_change(string provider) =>
+        AssertOnlyIntendedChangesAsync(provider);
+
+    // The test above is the counterpart of this one in the CI suite.
+    [Theory(Explicit = true)]
+    [InlineData(Build.Sqlite)]
+    [InlineData(Build.Postgres)]
+    public Task Without_the_undo_of_failed_attempts_each_difference_is_an_intended_change(string provider) =>
+        AssertOnlyIntendedChangesAsync(provider, "Catga:UndoesFailedAttempts=false");
+
+    private async Task AssertOnlyIntendedChangesAsync(string provider, params string[] settings)
     {
-        await using Build previous = new(await Libraries.BuildAsync(Release.Previous), servers, provider);
-        await using Build today = new(Libraries.Today, servers, provider);
+        await using Build previous = new(await Libraries.BuildAsync(Release.Previous), servers, provider, settings);
+        await using Build today = new(Libraries.Today, servers, provider, settings);
 
         int[] failed = await Seeds.FindViolationsAsync(provider, scenario => CompareAsync(scenario, previous, today));
 
         Assert.True(failed.Length == 0, $"These seeds have unintended differences: {string.Join(", ", failed)}.");
-    }
-
-    // This test builds an older release. The test above is its counterpart in the CI suite.
-    [Theory(Explicit = true)]
-    [InlineData(Build.Sqlite)]
-    [InlineData(Build.Postgres)]
-    public async Task Without_the_undo_of_failed_attempts_each_difference_from_456fcfd_is_intended(string provider)
-    {
-        await using Build older = new(await Libraries.BuildAsync(new Release("456fcfd")), servers, provider);
-        await using Build today = new(Libraries.Today, servers, provider, "Catga:UndoesFailedAttempts=false");
-
-        int[] failed = await Seeds.FindViolationsAsync(
-            provider, scenario => CompareWith456fcfdAsync(scenario with { KeepsFailedAttempts = true }, older, today));
-
-        Assert.True(failed.Length == 0, $"These seeds have unintended differences: {string.Join(", ", failed)}.");
-    }
-
-    private static async Task<Verdict> CompareWith456fcfdAsync(Scenario scenario, Build older, Build today)
-    {
-        Verdict verdict = await CompareAsync(scenario, older, today);
-        if (!verdict.IsViolation)
-            return verdict;
-
-        // The emulation expects a failed handler's edit to be gone, but without the undo, "client wins" still saves it.
-        Outcome actual = await today.RunAsync(scenario);
-        if ((await older.RunAsync(scenario)).Matches(actual))
-            return new("Equal to the unchanged release");
-
-        // 456fcfd rejects only the first change to a detached entity, and loses later ones. Since f72347e, each fails.
-        return scenario.Defaults == 2 && scenario.AllSteps.Any(step => step.Kind == StepKind.UpdateCached)
-            && actual.Warnings.Count(warning => warning == "CATGA4807") > 1
-                ? new("456fcfd misses a later change to a cached entity")
-                : verdict;
     }
 
     private static async Task<Verdict> CompareAsync(Scenario scenario, Build release, Build today)

@@ -9,16 +9,4 @@ namespace Catga.Compatibility.Tests.Differential;
 public enum IntendedChanges
 {
     None = 0,
-
-    /// <summary>The commit saves again if an interceptor leaves changes after the save.</summary>
-    CommitSavesAgain = 1,
-
-    /// <summary>Reloading or detaching an entry of an undone attempt applies to the tracked entity, if any.</summary>
-    UndoneEntriesAreRepaired = 2,
-
-    /// <summary>A command throws if "client wins" resolves a conflict of an undone attempt.</summary>
-    LostResolutionThrows = 4,
-
-    /// <summary>An earlier change to a detached entity still fails the next save after an undo.</summary>
-    DetachedChangeFailsAgain = 8,
 }

@@ -14,9 +14,6 @@ public sealed record Scenario(int Defaults, CallerTransaction Transaction, Immut
     /// <summary>Whether the application produces the <see cref="IntendedChanges"/> itself.</summary>
     public bool EmulatesChanges { get; init; }
 
-    /// <summary>Whether the emulation assumes that Catga doesn't undo failed attempts below behaviors.</summary>
-    public bool KeepsFailedAttempts { get; init; }
-
     /// <summary>The steps of the caller, the handlers, and the behaviors.</summary>
     internal IEnumerable<Step> AllSteps => Flatten(Steps);
 

@@ -13,7 +13,8 @@ namespace Catga.Compatibility.Tests.Releases;
 /// letters. It also contains jobs and delayed commands in every state, a fencing token, and the lease of the leader.
 /// The data of the depot has enqueued commands in every state, and events that only some handlers have handled.
 /// Since afc9352, it also has records of handlers and a reply to a user's key, for both versions of the defaults.
-/// The nodes ended with kill -9. A release has only the data of its new formats.
+/// The nodes ended with kill -9, except those with detached timer runs.
+/// A release has only the data of its new formats.
 /// </remarks>
 [Trait("Kind", "RealTime")]
 public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFixture<ReleasedAddresses>, IDisposable
@@ -239,6 +240,25 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
     public Task The_replicated_store_keeps_its_results_timers_holds_rate_stamps_paused_keys_and_claims(Release release) =>
         RepeatResultsAsync(release, "results-in-store");
 
+    [Theory]
+    [EveryRelease(With = "failures-in-database")]
+    public Task A_database_keeps_its_failure_events_detached_runs_last_errors_and_callers(Release release)
+    {
+        _settings["Database"] = "Data Source=depot.db";
+        _settings["HasRefunds"] = "true";
+
+        return RepeatHalfAnHourLaterAsync(release, "failures-in-database");
+    }
+
+    [Theory]
+    [EveryRelease(With = "failures-in-store")]
+    public Task The_replicated_store_keeps_its_failure_events_detached_runs_last_errors_and_callers(Release release)
+    {
+        _settings["HasRefunds"] = "true";
+
+        return RepeatHalfAnHourLaterAsync(release, "failures-in-store");
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>Sends the requests to each node in turn.</summary>
@@ -250,12 +270,17 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
             await exchange.RepeatAsync(nodes[index % nodes.Length].Http);
     }
 
+    private Task RepeatResultsAsync(Release release, string name)
+    {
+        _settings["Catga__Jobs__QueueRatesPerHour__shipments"] = "1";
+        return RepeatHalfAnHourLaterAsync(release, name);
+    }
+
     // Holds and results expire, so the node's clock starts half an hour after the data was written.
-    private async Task RepeatResultsAsync(Release release, string name)
+    private async Task RepeatHalfAnHourLaterAsync(Release release, string name)
     {
         await release.UnpackAsync(name, _folder);
         _settings["Catga__Defaults"] = "2";
-        _settings["Catga__Jobs__QueueRatesPerHour__shipments"] = "1";
         _settings["HasGates"] = "true";
         _settings["Now"] = "2027-01-01T00:30:00Z";
 

@@ -11,7 +11,9 @@ public sealed record Release(string Commit)
 {
     /// <summary>All releases, from the oldest to the newest.</summary>
     public static IReadOnlyList<Release> All { get; } =
-        [new("aa03a88"), new("19c72f5"), new("7d556ea"), new("afc9352"), new("456fcfd"), new("f72347e")];
+    [
+        new("aa03a88"), new("19c72f5"), new("7d556ea"), new("afc9352"), new("456fcfd"), new("f72347e"), new("2f4a496"),
+    ];
 
     /// <summary>The newest release. It is the only one that CI builds.</summary>
     public static Release Previous => All[^1];

@@ -37,6 +37,10 @@ DateTimeOffset? now = settings.GetValue<DateTimeOffset?>("Now");
 if (now is not null)
     builder.Services.AddQuotes(now.Value);
 #endif
+#if REFUNDS
+if (settings.GetValue<bool>("HasRefunds"))
+    builder.Services.AddRefunds();
+#endif
 
 await using WebApplication app = builder.Build();
 if (settings.GetValue<bool>("CreatesTables"))
@@ -56,5 +60,9 @@ if (settings.GetValue<bool>("HasGates"))
 #if QUOTES
 if (now is not null)
     app.MapQuotes();
+#endif
+#if REFUNDS
+if (settings.GetValue<bool>("HasRefunds"))
+    app.MapRefunds();
 #endif
 await app.RunAsync();

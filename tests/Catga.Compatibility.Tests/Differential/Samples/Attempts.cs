@@ -9,8 +9,7 @@ static class Attempts
         journal.Attempt = $"{sender}{send.Number}.{++send.Attempts}/";
         try
         {
-            return await journal.Emulation.RunAsync(
-                isHandler: true, () => HandleAsync<T>(command, steps, send, cancellationToken));
+            return await HandleAsync<T>(command, steps, send, cancellationToken);
         }
         finally
         {

@@ -8,12 +8,7 @@ class SecondBehavior<TRequest, TResponse>(StepRunner steps, Journal journal)
 abstract class PlannedBehavior<TRequest, TResponse>(StepRunner steps, Journal journal, int index)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
-        TRequest request, TNext next, CancellationToken cancellationToken)
-        where TNext : struct, INext<TRequest, TResponse> =>
-        journal.Emulation.RunAsync(isHandler: false, () => FollowPlanAsync(request, next, cancellationToken));
-
-    private async ValueTask<CatgaResult<TResponse>> FollowPlanAsync<TNext>(
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
@@ -38,7 +33,7 @@ abstract class PlannedBehavior<TRequest, TResponse>(StepRunner steps, Journal jo
                 when (Conflicts.CanResolve(conflict, plan.Resolution, attempt))
             {
                 journal.Observe(name, Results.Describe(conflict));
-                if (await Conflicts.ResolveAsync(journal, send, plan.Resolution, conflict, cancellationToken))
+                if (await Conflicts.ResolveAsync(journal, plan.Resolution, conflict, cancellationToken))
                     return Results.Success<TResponse>(own! with { Name = name });
                 continue;
             }

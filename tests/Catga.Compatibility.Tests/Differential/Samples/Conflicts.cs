@@ -12,7 +12,6 @@ static class Conflicts
     /// <summary>Returns true if the conflict is resolved, or false if the command must run again.</summary>
     public static async Task<bool> ResolveAsync(
         Journal journal,
-        RunningSend? resolver,
         Resolution resolution,
         DbUpdateConcurrencyException conflict,
         CancellationToken cancellationToken)
@@ -21,13 +20,11 @@ static class Conflicts
         {
             foreach (EntityEntry entry in resolution == Resolution.Retry ? [] : conflict.Entries)
             {
-                EntityEntry? target = await journal.Emulation.RedirectAsync(entry, conflict, resolution, resolver);
                 if (resolution == Resolution.ClientWins)
                     journal.Expected.NoteClientWins(entry.Entity, conflict);
                 else
                     journal.Expected.NoteDiscarded(entry.Entity);
-                if (target is not null)
-                    await ApplyAsync(resolution, target, cancellationToken);
+                await ApplyAsync(resolution, entry, cancellationToken);
             }
 
             if (resolution is Resolution.Retry or Resolution.ReloadAndRetry or Resolution.DetachAndRetry)

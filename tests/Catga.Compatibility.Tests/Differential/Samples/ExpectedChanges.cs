@@ -64,10 +64,6 @@ class ExpectedChanges
         }
     }
 
-    /// <summary>Whether the call that has thrown an exception has changed an entity.</summary>
-    public bool HasRefusedEdit(object entity, Exception failure) =>
-        _changes.Exists(change => change.Entity == entity && change.Failure == failure);
-
     /// <summary>Expects the edits that a conflict has refused. They overwrite those of other copies.</summary>
     public void NoteClientWins(object entity, Exception conflict)
     {

@@ -32,7 +32,6 @@ class Interpreter : IInterpreter
         await using (AsyncServiceScope scope = node.Services.CreateAsyncScope())
         {
             Books books = scope.ServiceProvider.GetRequiredService<Books>();
-            books.SavingChanges += (_, _) => journal.Emulation.NoteSave();
             books.SavedChanges += (_, saved) => saves += int.Sign(saved.EntitiesSavedCount);
             await Caller.RunAsync(books, scope.ServiceProvider.GetRequiredService<StepRunner>(), journal);
         }

@@ -22,7 +22,7 @@ class Node : IAsyncDisposable
         builder.Services.AddDbContext<Books>((services, options) =>
         {
             UseProvider(options, connection);
-            if (journal().Scenario is { Interceptors: not Interceptors.None } or { EmulatesChanges: true })
+            if (journal().Scenario.Interceptors != Interceptors.None)
                 options.AddInterceptors(new SaveInterceptor(services, journal()));
         });
         builder.Services.AddScoped(_ => journal()).AddScoped<StepRunner>();

@@ -34,7 +34,6 @@ class SaveInterceptor(IServiceProvider services, Journal journal) : SaveChangesI
         // No number of saves could store all of these rows, so a success doesn't need them.
         if (Has(Interceptors.AddsRowAfterEverySave))
             eventData.Context!.Add(new Entry { Name = "save log", Amount = result });
-        await journal.Emulation.AfterSaveAsync(eventData.Context!, cancellationToken);
         return result;
     }
 

@@ -65,10 +65,9 @@ static class Sending
                 journal.Observe($"{step.Number}", Results.Describe(conflict));
 
                 // The caller has seen its command fail, so no success covers what it does with the entries.
-                RunningSend? resolver = journal.Sends.ElementAtOrDefault(1);
-                if (resolver is null)
+                if (journal.Sends.Count == 1)
                     journal.Expected.Forget(conflict);
-                if (await Conflicts.ResolveAsync(journal, resolver, plan.Resolution, conflict, cancellationToken))
+                if (await Conflicts.ResolveAsync(journal, plan.Resolution, conflict, cancellationToken))
                     return true;
             }
         }

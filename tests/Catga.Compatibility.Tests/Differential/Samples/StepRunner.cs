@@ -66,7 +66,6 @@ class StepRunner(Books books, ISender sender, IOutbox outbox, IJobScheduler jobs
                 break;
             case StepKind.UpdateCached:
                 Update(_cached ??= (await books.Accounts.FindAsync([1], cancellationToken))!, step.Number);
-                journal.Emulation.NoteCachedUpdate(books, _cached);
                 break;
             case StepKind.LoadStock:
                 await Rival.LoadAsync(books, journal, step.Account, cancellationToken);
