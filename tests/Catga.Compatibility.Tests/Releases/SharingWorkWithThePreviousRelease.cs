@@ -11,7 +11,7 @@ namespace Catga.Compatibility.Tests.Releases;
 
 /// <summary>
 /// A replica of the previous release and one of today share a database and a cluster. They exchange results, named
-/// timers, queue holds and commands for owners, and each is killed once.
+/// timers, queue holds, failure events and commands for owners, and each is killed once.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class SharingWorkWithThePreviousRelease
@@ -24,10 +24,12 @@ public sealed class SharingWorkWithThePreviousRelease
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task No_work_is_lost_or_duplicated_between_the_previous_release_and_the_current_build()
+    [Theory]
+    [EveryRelease(Since = EveryReleaseAttribute.Owners, OlderAreExplicit = true)]
+    public async Task No_work_is_lost_or_duplicated_between_a_release_and_the_current_build(Release release)
     {
-        string before = Path.Combine(await Release.Previous.BuildAsync(), "Courier.dll");
+        bool hasFailureEvents = release.Commit != EveryReleaseAttribute.Owners;
+        string before = Path.Combine(await release.BuildAsync(), "Courier.dll");
         await using DepotReplicas replicas = new(count: 2);
         replicas.Settings["Cluster__Lease"] = "00:00:04";
         replicas.Settings["Catga__Database__RelayLease"] = "00:00:04";
@@ -37,11 +39,14 @@ public sealed class SharingWorkWithThePreviousRelease
         await StartTourAsync(today, "relay", alternating: [previous, today]);
         await ExchangeAsync(from: previous, to: today);
         await ExchangeAsync(from: today, to: previous);
+        if (hasFailureEvents)
+            await FailDetachedRunsAsync(previous, today);
         await UntilAllAreDoneAsync(today);
         await KillAsync(previous, survivor: today);
         await KillAsync(today, survivor: previous);
 
-        // The two rejected quotes have failed. A canceled or moved timer that was left behind would still be waiting.
+        // The rejected quotes and the detached runs have failed. A canceled or moved timer that was left behind would
+        // still be waiting.
         QueueStatus[] queues = await Poll.UntilAsync("no run is left", async () =>
             await ReadAsync<QueueStatus[]>(today, "/queues") is var all
             && all.All(queue => queue is { Waiting: 0, Due: 0, Running: 0, HeldUntil: null }) ? all : null);
@@ -49,7 +54,7 @@ public sealed class SharingWorkWithThePreviousRelease
         Assert.Equal(_expected.Keys.Order(StringComparer.Ordinal), entries.Select(entry => entry.Text).Order(StringComparer.Ordinal));
         Assert.All(entries, entry => Assert.Equal(_expected[entry.Text] ?? entry.Replica, entry.Replica));
         Assert.Distinct(entries.Select(entry => entry.Run).OfType<Guid>());
-        Assert.Equal(2, queues.Sum(queue => queue.Failed));
+        Assert.Equal(hasFailureEvents ? 4 : 2, queues.Sum(queue => queue.Failed));
     }
 
     private static async Task<T> ReadAsync<T>(Node node, string path) =>
@@ -99,6 +104,25 @@ public sealed class SharingWorkWithThePreviousRelease
             string path = $"/vans/{to.Name}/{way}/{Expect($"{way} from {from.Name}", on: to)}?id={Guid.NewGuid()}";
             await PostAsync(from, path);
             await PostAsync(from, path);
+        }
+    }
+
+    /// <summary>Each replica detaches a timer run of the other, and then gets that run's failure event.</summary>
+    private async Task FailDetachedRunsAsync(Node first, Node second)
+    {
+        (Node Worker, Node Other)[] pairs = [(first, second), (second, first)];
+        foreach ((Node worker, Node other) in pairs)
+        {
+            Expect($"breakdown of {worker.Name} 1", on: other);
+            Expect($"breakdown of {worker.Name} 0", on: worker);
+            await PostAsync(worker, $"/breakdowns/breakdown of {worker.Name}");
+        }
+
+        await UntilAllAreDoneAsync(first);
+        foreach ((Node worker, Node other) in pairs)
+        {
+            Expect($"breakdown of {worker.Name}: {CatgaErrorCodes.Permanent}", on: other);
+            await AskAsync(worker, HttpMethod.Delete, "/breakdowns");
         }
     }
 

@@ -17,6 +17,9 @@ public sealed class EveryReleaseAttribute : DataAttribute
     /// <summary>The first release with the version 2 defaults.</summary>
     public const string NewDefaults = "afc9352";
 
+    /// <summary>The first release with results, named timers, queue holds and commands for owners.</summary>
+    public const string Owners = "f72347e";
+
     /// <summary>The first release for which the test runs.</summary>
     public string Since { get; set; } = Release.All[0].Commit;
 

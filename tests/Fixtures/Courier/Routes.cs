@@ -40,7 +40,7 @@ internal static class Routes
         van is Replica.First ? new HailFirst(id, text, van) : new HailSecond(id, text, van);
 
     // After a 503, the client repeats the request with the same ID.
-    private static IResult Answer<T>(CatgaResult<T> result) => result.Match(
+    internal static IResult Answer<T>(CatgaResult<T> result) => result.Match(
         value => Results.Json(value),
         error => Results.Json(error.ToString(), statusCode: error.Code is CatgaErrorCodes.Unavailable
             or ClusterErrorCodes.NoLeader or ClusterErrorCodes.NoOwner or ClusterErrorCodes.OutcomeUnknown
