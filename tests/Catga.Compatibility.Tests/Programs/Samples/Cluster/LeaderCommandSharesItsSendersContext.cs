@@ -1,4 +1,5 @@
 // Only the leader runs a [ForwardToLeader] command with its sender's context. Each node reports where that matters.
+// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts

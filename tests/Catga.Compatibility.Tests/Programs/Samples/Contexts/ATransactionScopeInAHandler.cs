@@ -1,4 +1,5 @@
 // A handler that begins a TransactionScope gets an error that identifies the handler and the fix.
+// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 using System.Transactions;

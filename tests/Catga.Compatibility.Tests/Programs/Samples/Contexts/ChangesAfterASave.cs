@@ -1,4 +1,5 @@
 // An interceptor publishes events or adds rows after a save. The commit includes them, and never loops.
+// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts

@@ -1,4 +1,5 @@
 // A transient database error in a domain event handler retries the command. Other errors keep their AggregateException.
+// Release: 2f4a496
 // Uses: Ledger
 // Uses: Scripts
 WebApplication app = await StartReplicaAsync(await NewPostgresAsync());

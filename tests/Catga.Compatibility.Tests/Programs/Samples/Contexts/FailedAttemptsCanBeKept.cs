@@ -1,4 +1,5 @@
 // With Catga:UndoesFailedAttempts=false, a failed handler's changes and entities remain, as in Preview 5.
+// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts

@@ -1,4 +1,5 @@
 // Catga:UndoesFailedAttempts and its warning also apply to the replicated store.
+// Release: 2f4a496
 // Uses: Attempts
 using Catga.Service;
 using Catga.Store;

@@ -1,4 +1,5 @@
 // A behavior or a caller handles a failed save through the entries of its exception. No success loses the change.
+// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts

@@ -1,4 +1,5 @@
 // Runs each situation of the table "What is saved" in the transactions guide, and compares the outcome with its row.
+// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts

@@ -1,4 +1,5 @@
 // With the opt-out of an assembly, ToHttpResult() returns 200 for a failure, and warns once. Both remedies end the warning.
+// Release: 2f4a496
 using Catga.AspNetCore;
 using ErrorOr;
 

@@ -1,4 +1,5 @@
 // Counts the round trips to PostgreSQL through a proxy, for the whole life of an operation whose handler adds one row.
+// Release: 2f4a496
 // Uses: Works
 using Catga.Compatibility.Tests.Programs;
 

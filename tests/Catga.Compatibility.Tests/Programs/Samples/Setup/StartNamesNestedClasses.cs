@@ -1,4 +1,5 @@
 // Each feature nests classes with the same names, so the warnings include the outer class.
+// Release: 2f4a496
 // Uses: Logins
 using FluentValidation;
 

@@ -1,0 +1,33 @@
+// With two settings, MapBackground rejects an invalid command and unwraps a result type, as MapPost does.
+// Release: 2f4a496
+// Uses: Works
+using System.ComponentModel.DataAnnotations;
+using System.Text.Json;
+using ErrorOr;
+
+[assembly: RecognizeResultType]
+
+WebApplicationBuilder builder =
+    CreateBuilder("Catga:Http:ValidatesBeforeEnqueue=true", "Catga:Http:UnwrapsBackgroundResults=true");
+builder.Services.AddDesk(NewSqlite()).AddCatga().WithDatabase<Desk>();
+WebApplication app = builder.Build();
+app.MapBackground<Export>("/exports");
+using HttpClient client = ClientOf(await StartAsync<Desk>(app));
+
+Assert.Equal(HttpStatusCode.BadRequest, (await client.PostAsJsonAsync("/exports", new Export(0))).StatusCode);
+Assert.Empty(await app.Jobs().FindRunsAsync(new()).OkAsync());
+
+Uri? location = (await client.PostAsJsonAsync("/exports", new Export(3))).Headers.Location;
+JsonElement status = default;
+await UntilAsync("the result", async () =>
+    (status = await client.GetFromJsonAsync<JsonElement>(location)).GetProperty("state").GetString() == "succeeded");
+Assert.Equal("3 pages", status.GetProperty("result").GetString());
+
+record Export([property: Range(1, 10)] int Pages) : ICommand<ErrorOr<string>>;
+
+[Background(KeepsResult = true)]
+class ExportHandler : IRequestHandler<Export, ErrorOr<string>>
+{
+    public ValueTask<CatgaResult<ErrorOr<string>>> HandleAsync(Export export, CancellationToken cancellationToken) =>
+        new(CatgaResult<ErrorOr<string>>.Success($"{export.Pages} pages"));
+}

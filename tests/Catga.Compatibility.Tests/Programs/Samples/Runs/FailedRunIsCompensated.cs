@@ -1,0 +1,46 @@
+// A timer that has fired cannot be canceled. Its failure sends an event, which prevents a manual retry by default.
+// Release: 2f4a496
+// Uses: Works
+WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Defaults=2");
+await app.Jobs().SetTimerAsync("order-1", "payment", new Charge("cups"), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
+await app.Jobs().SetTimerAsync("order-2", "payment", new Charge("tea"), DateTimeOffset.UtcNow).OkAsync();
+
+await UntilAsync("the compensation", async () => await app.RowsAsync() is [_, ..]);
+JobRun failed = Assert.Single(await app.Jobs().FindRunsAsync(new() { State = JobRunState.Failed }).OkAsync());
+Assert.Equal([$"tea {failed.Id} 1 The card has expired."], await app.RowsAsync());
+Assert.True(failed.HasFailureEvent);
+Assert.Equal(CatgaErrorCodes.Conflict, (await app.Jobs().RetryRunAsync(failed.Id)).Error?.Code);
+Assert.True(await app.Jobs().TryCancelTimerAsync("order-1", "payment").OkAsync());
+Assert.False(await app.Jobs().TryCancelTimerAsync("order-2", "payment").OkAsync());
+
+Guid reported = await app.Jobs().EnqueueAsync(new Print()).OkAsync();
+await app.EndedAsync(reported);
+await app.Jobs().RetryRunAsync(reported).OkAsync();
+await UntilAsync("both reports", async () => (await app.RowsAsync()).Length >= 3);
+Assert.Equal([CatgaErrorCodes.HandlerFailed, CatgaErrorCodes.HandlerFailed], (await app.RowsAsync()).Skip(1));
+
+record Charge(string Item) : ICommand;
+
+record Print : ICommand;
+
+class ChargeHandler : IRequestHandler<Charge>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Charge charge, CancellationToken cancellationToken) =>
+        new(CatgaError.Permanent("The card has expired."));
+}
+
+[Background(MaxAttempts = 1, AllowsRetryAfterFailureEvent = true)]
+class PrintHandler : IRequestHandler<Print>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Print print, CancellationToken cancellationToken) =>
+        throw new IOException("There is no paper.");
+}
+
+class FailureHandler(Desk desk) : INotificationHandler<RunFailed<Charge>>, INotificationHandler<RunFailed<Print>>
+{
+    public async ValueTask HandleAsync(RunFailed<Charge> failure, CancellationToken cancellationToken) =>
+        desk.Write($"{failure.Command.Item} {failure.RunId} {failure.Attempts} {failure.Error.Message}");
+
+    public async ValueTask HandleAsync(RunFailed<Print> failure, CancellationToken cancellationToken) =>
+        desk.Write(failure.Error.Code);
+}
