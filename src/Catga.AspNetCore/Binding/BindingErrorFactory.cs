@@ -101,8 +101,8 @@ internal static partial class BindingErrorFactory
     /// <param name="member">The name of the value that was read. It is empty for the whole body.</param>
     internal static CatgaError Explain(Exception failure, JsonTypeInfo? type, string member = "")
     {
-        // An inner JsonException means that the text is not JSON at all.
-        if (failure is JsonException { InnerException: JsonException, LineNumber: not null } syntax)
+        // The reader has its own exception type for text that is not JSON. The outer message can be from a converter.
+        if (failure is JsonException { InnerException: JsonException syntax } && IsOfReader(syntax))
             return NotJson(syntax);
 
         // The path begins with "$", which the client does not know. A truncated path leads to no type.
@@ -116,7 +116,7 @@ internal static partial class BindingErrorFactory
         int end = failure.Message.IndexOf(" Path:", StringComparison.Ordinal);
         string reason = end < 0 ? failure.Message : failure.Message[..end];
         int list = reason.IndexOf("including: ", StringComparison.Ordinal);
-        if (list >= 0)
+        if (list >= 0 && reason.StartsWith("JSON deserialization for type", StringComparison.Ordinal))
         {
             return Of(
                 from match in QuotedName.Matches(Shorten(reason[list..]))
@@ -129,6 +129,9 @@ internal static partial class BindingErrorFactory
             return field.Length == 0 ? NotUtf8("The request body") : Of([(field, NotUtf8(field).Message)]);
         return field.Length == 0 ? WrongBody(type) : Of([(field, ExplainValue(failure, type, field, steps))]);
     }
+
+    private static bool IsOfReader(JsonException failure) =>
+        failure.GetType() != typeof(JsonException) && failure.GetType().Assembly == typeof(JsonException).Assembly;
 
     private static string ExplainValue(Exception failure, JsonTypeInfo? type, string field, string?[] steps)
     {

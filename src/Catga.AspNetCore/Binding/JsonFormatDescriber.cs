@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -6,7 +7,10 @@ using System.Text.RegularExpressions;
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Describes the JSON that the application's serializer accepts at a path of a body.</summary>
-/// <remarks>The exception handler also uses this class with Native AOT, so it reads only JSON contracts.</remarks>
+/// <remarks>
+/// The exception handler also uses this class with Native AOT, so it reads only JSON contracts. It never writes with a
+/// converter of the application, whose output can be a signed or encrypted value that the server would accept.
+/// </remarks>
 internal static partial class JsonFormatDescriber
 {
     private const string AnyObject = "a JSON object";
@@ -78,7 +82,7 @@ internal static partial class JsonFormatDescriber
     private static JsonTypeInfo? TypeOf(JsonPropertyInfo property)
     {
         JsonSerializerOptions options = property.Options;
-        if (property.CustomConverter is { } converter)
+        if (ConverterOf(property) is { } converter)
         {
             options = new(options);
             options.Converters.Insert(0, converter);
@@ -86,6 +90,18 @@ internal static partial class JsonFormatDescriber
 
         return options.TryGetTypeInfo(property.PropertyType, out JsonTypeInfo? type) ? type : null;
     }
+
+    // A built-in wrapper hides the converter of a nullable enum, which decides whether its values can be listed.
+    private static JsonConverter? ConverterOf(JsonPropertyInfo property) =>
+        property.CustomConverter is { } wrapper && IsBuiltIn(wrapper)
+        && Nullable.GetUnderlyingType(property.PropertyType) is { IsEnum: true }
+        && (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonConverterAttribute>(inherit: false)
+            is { ConverterType: { } declared }
+            ? (JsonConverter?)Activator.CreateInstance(declared)
+            : property.CustomConverter;
+
+    private static bool IsBuiltIn(JsonConverter converter) =>
+        converter.GetType().Assembly == typeof(JsonConverter).Assembly;
 
     // An ignored property has neither accessor.
     private static IEnumerable<JsonPropertyInfo> MembersOf(JsonTypeInfo type) =>
@@ -104,8 +120,7 @@ internal static partial class JsonFormatDescriber
 
     // System.Text.Json wraps the converter of a nullable property in a built-in converter.
     private static bool HasCustomConverter(JsonTypeInfo type) =>
-        type.Converter.GetType().Assembly != typeof(JsonConverter).Assembly
-        || type.Options.Converters.Any(converter => converter.CanConvert(type.Type));
+        !IsBuiltIn(type.Converter) || type.Options.Converters.Any(converter => converter.CanConvert(type.Type));
 
     private static string DescribeType(JsonTypeInfo type, bool describesItems) => type switch
     {
@@ -135,7 +150,7 @@ internal static partial class JsonFormatDescriber
     private static string DescribeValue(JsonTypeInfo contract)
     {
         Type type = Nullable.GetUnderlyingType(contract.Type) ?? contract.Type;
-        if (type.IsEnum)
+        if (contract.Type.IsEnum && IsBuiltIn(contract.Converter))
         {
             return ValueFormat.DescribeEnum(type, value => Write(value, contract) switch
             {
@@ -144,14 +159,10 @@ internal static partial class JsonFormatDescriber
             });
         }
 
-        var format = ValueFormat.Of(type);
         if (HasCustomConverter(contract))
-        {
-            return (type == typeof(bool) ? true : format?.Sample) is { } sample && Write(sample, contract) is { } json
-                ? $"a value such as {json}"
-                : ValueFormat.DescribeUnknown(type);
-        }
+            return ValueFormat.DescribeUnknown(type);
 
+        var format = ValueFormat.Of(type);
         return format switch
         {
             null => type == typeof(bool) ? "true or false, without quotes" : ValueFormat.DescribeUnknown(type),
@@ -162,7 +173,7 @@ internal static partial class JsonFormatDescriber
         };
     }
 
-    /// <summary>Writes a value with its converter. Returns null unless the converter can also read it back.</summary>
+    /// <summary>Writes an enum value with a built-in converter. Returns null unless it can be read back.</summary>
     private static string? Write(object value, JsonTypeInfo contract)
     {
         try
@@ -172,7 +183,7 @@ internal static partial class JsonFormatDescriber
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            // A converter that only reads, or that rejects the sample, can throw anything.
+            // A naming policy of the application can throw anything.
             return null;
         }
     }

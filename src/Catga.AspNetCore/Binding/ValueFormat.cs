@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Describes the values of a simple .NET type to a client.</summary>
-/// <param name="Sample">A value of the type, for which a JSON converter can show its own format.</param>
+/// <param name="Sample">A value of the type.</param>
 /// <param name="Description">What a value must be.</param>
 /// <param name="Example">The sample as text.</param>
 /// <param name="IsNumber">Whether JSON has the value without quotes.</param>

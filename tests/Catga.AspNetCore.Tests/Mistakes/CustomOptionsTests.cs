@@ -10,8 +10,8 @@ public sealed partial class CustomOptionsTests(CustomOptionsTests.Endpoints endp
 {
     [Theory]
     [InlineData("""{"name":"Ann","color":"Blue"}""", "color must be one of \"RED\", \"GREEN\".")]
-    [InlineData("""{"name":"Ann","day":"2026-02-01"}""", "day must be a value such as \"31.12.2026\".")]
-    [InlineData("""{"name":"Ann","born":"2026-02-01"}""", "born must be a value such as \"31.12.2026\".")]
+    [InlineData("""{"name":"Ann","day":"2026-02-01"}""", "day must be a valid DateOnly.")]
+    [InlineData("""{"name":"Ann","born":"2026-02-01"}""", "born must be a valid DateOnly.")]
     [InlineData("""{"name":"Ann","floor":"2"}""", "floor must be a whole number from 0 to 255 with no decimal point, such as 5, without quotes.")]
     [InlineData("""{"name":"Ann","is_paid":"yes"}""", "is_paid must be true or false, without quotes.")]
     [InlineData("""{"name":"Ann","name":"Bob"}""", "name is specified more than once. Send only one value.")]

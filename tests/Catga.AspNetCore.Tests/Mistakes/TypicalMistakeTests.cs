@@ -58,7 +58,7 @@ public sealed class TypicalMistakeTests(TypicalMistakeTests.Endpoints endpoints)
     [InlineData("extras", "[1,2]", "extras must be one of 0 (None), 1 (Parking), 2 (Sauna), or a combination such as 3 (Parking, Sauna).")]
     [InlineData("wing", "\"East\"", "wing must be a single character, such as \"A\".")]
     [InlineData("photo", "\"data:image/png;base64,AA==\"", "photo must be a Base64 string, such as \"dGV4dA==\".")]
-    [InlineData("born", "\"2026-02-01\"", "born must be a value such as \"31.12.2026\".")]
+    [InlineData("born", "\"2026-02-01\"", "born must be a valid DateOnly.")]
     [InlineData("voucher", "5", "voucher must be a valid Voucher.")]
     [InlineData("rooms", "5", $"rooms must be a JSON array in which each value is {Whole}")]
     [InlineData("rooms", "[1,\"x\"]", $"rooms[1] must be {Whole}")]
