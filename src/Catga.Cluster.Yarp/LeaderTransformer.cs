@@ -1,3 +1,4 @@
+using Catga.Cluster.Forwarding.Receiving;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Yarp.ReverseProxy.Forwarder;
@@ -33,6 +34,10 @@ internal sealed class LeaderTransformer : HttpTransformer
         Set(Passed, "1");
         if (hasPrefix)
             Set("X-Forwarded-Prefix", request.PathBase.ToUriComponent());
+
+        // The leader sees only this node's connection, and only the leader knows which endpoint the path leads to.
+        NetworkGuard? guard = httpContext.RequestServices.GetService<NetworkGuard>();
+        Set(NetworkGuard.RestrictionHeader, guard?.FindRestriction(httpContext));
 
         void Set(string name, string? value)
         {

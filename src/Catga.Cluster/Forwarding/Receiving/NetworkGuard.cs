@@ -11,6 +11,13 @@ internal sealed class NetworkGuard(
     IOptions<RaftClusterConfiguration> cluster, AuthenticationFailureTracker failedCallers,
     ILogger<NetworkGuard> logger) : IStartupFilter
 {
+    /// <summary>The header in which a proxying node names the setting that its client does not satisfy.</summary>
+    /// <remarks>The header can only deny access, so it needs no signature.</remarks>
+    public const string RestrictionHeader = "Catga-Proxied-Restriction";
+
+    private const string Port = nameof(RaftClusterConfiguration.AllowedPort);
+    private const string Networks = nameof(RaftClusterConfiguration.AllowedNetworks);
+
     // The stream between nodes, forwarded commands and backups are all below this path.
     private static readonly PathString Guarded = "/.catga";
 
@@ -36,30 +43,38 @@ internal sealed class NetworkGuard(
     /// <returns>True if the request was rejected.</returns>
     public bool Refuses(HttpContext context)
     {
-        if (RefusesPort(context))
-            return true;
-        IPAddress? address = context.Features.Get<OriginalAddress>() is { } original
-            ? original.Value
-            : context.Connection.RemoteIpAddress;
-        if (_allowed.Length == 0 || IsAllowed(address))
+        string? own = FindRestriction(context);
+        string? restriction = own ?? (string?)context.Request.Headers[RestrictionHeader];
+        if (restriction is not (Port or Networks))
             return false;
+
         if (failedCallers.Refuse(context) is { } caller)
-            ForwardingLog.Refused(logger, caller, "its address is not in Cluster:AllowedNetworks");
-        context.Response.StatusCode = StatusCodes.Status403Forbidden;
+        {
+            string reason = own switch
+            {
+                Port => $"it arrived on port {context.Connection.LocalPort}, but Cluster:AllowedPort is "
+                    + $"{cluster.Value.AllowedPort}",
+                Networks => "its address is not in Cluster:AllowedNetworks",
+                _ => $"it was proxied by a node whose Cluster:{restriction} excludes the client",
+            };
+            ForwardingLog.Refused(logger, caller, reason);
+        }
+
+        context.Response.StatusCode =
+            restriction is Port ? StatusCodes.Status404NotFound : StatusCodes.Status403Forbidden;
         return true;
     }
 
-    /// <summary>Responds with 404 if the connection uses another port. No header affects this.</summary>
-    /// <returns>True if the request was rejected.</returns>
-    private bool RefusesPort(HttpContext context)
+    /// <summary>Returns the setting that excludes the connection, or null. No header affects this.</summary>
+    public string? FindRestriction(HttpContext context)
     {
-        int port = context.Connection.LocalPort;
-        if (cluster.Value.AllowedPort is not { } allowed || port == allowed)
-            return false;
-        if (failedCallers.Refuse(context) is { } caller)
-            ForwardingLog.Refused(logger, caller, $"it arrived on port {port}, but Cluster:AllowedPort is {allowed}");
-        context.Response.StatusCode = StatusCodes.Status404NotFound;
-        return true;
+        if (cluster.Value.AllowedPort is { } allowed && context.Connection.LocalPort != allowed)
+            return Port;
+
+        IPAddress? address = context.Features.Get<OriginalAddress>() is { } original
+            ? original.Value
+            : context.Connection.RemoteIpAddress;
+        return _allowed.Length == 0 || IsAllowed(address) ? null : Networks;
     }
 
     // A server that listens on IPv6 reports an IPv4 address as ::ffff:10.0.0.1.
