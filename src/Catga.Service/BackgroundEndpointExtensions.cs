@@ -48,7 +48,7 @@ public static class BackgroundEndpointExtensions
 
             return typeof(BackgroundEndpoints<,>).MakeGenericType(route.HandlerService.GenericTypeArguments)
                 .GetMethod(nameof(BackgroundEndpoints<,>.Map))!
-                .CreateDelegate<Func<IEndpointRouteBuilder, string, HandlerRoute, EndpointResponder<TCommand>>>()
+                .CreateDelegate<Func<RouteGroupBuilder, string, HandlerRoute, EndpointResponder<TCommand>>>()
                 .Invoke(group, pattern, route);
         });
         return group;

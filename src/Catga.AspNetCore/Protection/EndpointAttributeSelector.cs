@@ -40,6 +40,31 @@ internal sealed class EndpointAttributeSelector(
         return selected;
     }
 
+    /// <summary>Reports the conventions that would win on <c>MapPost</c>, but lose on <c>MapBackground</c>.</summary>
+    /// <param name="pattern">The route pattern of the command.</param>
+    /// <param name="readOwn">Returns the requirements of the group that <c>MapBackground</c> returns.</param>
+    internal void ReportOverridden(string pattern, Func<EndpointRequirements> readOwn)
+    {
+        if (Mode != EndpointAttributeMode.Override
+            || !new WarningFilter(services).Allows(WarningCode.AttributeConflict))
+        {
+            return;
+        }
+
+        ILogger logger = services.GetRequiredService<ILogger<AttributeSelection>>();
+        foreach (object attribute in attributes.Where(readOwn().AreOverriddenOnlyOnGroupBy))
+        {
+            string problem = $"{NameOf(attribute)} of {request} overrides a convention of {pattern}, because "
+                + $"MapBackground returns a route group and {Setting} is Override. On MapPost, the convention would "
+                + "apply. To enforce it, remove the attribute. Otherwise, remove the convention";
+            if (_warnings.IsNew(problem))
+                ProtectionLog.Attribute(logger, LogLevel.Warning, problem);
+        }
+    }
+
+    private static string NameOf(object attribute) =>
+        $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
+
     private object[] Override(EndpointRequirements demands) =>
         demands.HasOwnAuthorization && attributes.OfType<IAllowAnonymous>().Any()
             ? Array.FindAll(
@@ -50,7 +75,7 @@ internal sealed class EndpointAttributeSelector(
     {
         foreach (object attribute in attributes)
         {
-            string name = $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
+            string name = NameOf(attribute);
             if (attribute is IAllowAnonymous && demands is { HasOwnAuthorization: true, NeedsAuthorization: true })
             {
                 Report(LogLevel.Warning,

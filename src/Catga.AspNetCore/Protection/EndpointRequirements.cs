@@ -59,6 +59,17 @@ internal sealed class EndpointRequirements(IReadOnlyList<object> metadata, IServ
         _ => false,
     };
 
+    /// <summary>Whether an attribute overrides these requirements on a group, but would not on an endpoint.</summary>
+    internal bool AreOverriddenOnlyOnGroupBy(object attribute) => attribute switch
+    {
+        IAllowAnonymous => HasOwnAuthorization,
+        EnableRateLimitingAttribute => AreChangedBy(attribute),
+
+        // ASP.NET Core applies these two attributes regardless of their position in the metadata.
+        DisableRateLimitingAttribute or DisableRequestTimeoutAttribute => false,
+        _ => AreLiftedBy(attribute),
+    };
+
     internal async Task<IAuthorizationRequirement[]> FindRequirementsAsync(IAuthorizationPolicyProvider policies)
     {
         AuthorizationPolicy? policy = await AuthorizationPolicy

@@ -16,8 +16,9 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
 {
     /// <summary>Maps the status endpoint, and returns the responder for the POST endpoint.</summary>
-    public static EndpointResponder<TCommand> Map(IEndpointRouteBuilder endpoints, string pattern, HandlerRoute route)
+    public static EndpointResponder<TCommand> Map(RouteGroupBuilder group, string pattern, HandlerRoute route)
     {
+        IEndpointRouteBuilder endpoints = group;
         RunStatusFormatter<TResponse> format = new(typeof(TCommand), endpoints.ServiceProvider);
         EnqueueValidation<TCommand, TResponse> validation = new(route, endpoints.ServiceProvider);
         RouteHandlerBuilder status = endpoints
@@ -31,7 +32,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             (command, context) => PostAsync(command, validation, context),
             new ProducesResponseTypeAttribute(typeof(void), StatusCodes.Status202Accepted))
         {
-            Result = new(status, ReadCommandAsync),
+            Result = new(group, pattern, status, ReadCommandAsync),
         };
     }
 
