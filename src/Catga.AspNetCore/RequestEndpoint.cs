@@ -22,6 +22,7 @@ internal sealed class RequestEndpoint<TRequest>
     // compiler-generated class, because the OpenAPI document groups endpoints by the class of their functions.
     private readonly Func<TRequest, HttpContext, Task<IResult>> _send;
     private IdempotencyKeyBinder? _identity;
+    private IgnoredValueCheck? _ignoredValues;
 
     internal RequestEndpoint(
         IEndpointRouteBuilder endpoints, string method, RoutePattern pattern,
@@ -86,6 +87,12 @@ internal sealed class RequestEndpoint<TRequest>
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
         plan.WarnOfOpenMembers(binder);
         WarnOfLostMembers(binder);
+        if (Answer.Result is not null || IsForwarded)
+        {
+            _ignoredValues ??= IgnoredValueCheck.Create(
+                typeof(TRequest), binder, isCompletedLater: _prepare is not null, _endpoints.ServiceProvider);
+        }
+
         EndpointFilterFactoryContext context = new()
         {
             MethodInfo = _send.Method,
@@ -170,6 +177,7 @@ internal sealed class RequestEndpoint<TRequest>
         if (_identity is not null)
             prepared = (TRequest)_identity.Complete(prepared, bound, context);
 
+        _ignoredValues?.Watch(prepared);
         return await Answer.SendAsync(prepared, context).ConfigureAwait(false);
     }
 

@@ -207,13 +207,13 @@ internal sealed class BindingPlan
             return new TextSource(member, ValueLocation.Query, member.JsonName, format);
 
         if (member is { IsNeverBound: true, IsRequired: false } || (member.IsNeverBound && IsCompletedLater))
-            return new DelegateSource(member, ValueLocation.Server, member.JsonName, static _ => null);
+            return DelegateSource.ForUnbound(member);
 
         // Working applications have such properties, so they do not make the mapping fail.
         if (member is { Parameter: null, IsRequired: false })
         {
             return member.IsJsonIgnored || IsCompletedLater
-                ? new DelegateSource(member, ValueLocation.Server, member.JsonName, static _ => null)
+                ? DelegateSource.ForUnbound(member)
                 : new UnsupportedTypeSource(member);
         }
 

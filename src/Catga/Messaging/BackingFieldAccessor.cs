@@ -82,6 +82,13 @@ internal sealed class BackingFieldAccessor
     internal static bool IsOfTheFramework(Type type) =>
         type.Namespace is { } space && (space == "System" || space.StartsWith("System.", StringComparison.Ordinal));
 
+    // Any other sequence may run a query, or may be enumerable only once.
+    internal static bool IsInMemory(Type collection) =>
+        collection.IsArray
+        || collection.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal)
+        || (collection.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true
+            && !collection.IsNested);
+
     private static string AutomaticField(string property) => $"<{property}>k__BackingField";
 
     private static FieldInfo? FindNamedField(PropertyInfo property, Type type)

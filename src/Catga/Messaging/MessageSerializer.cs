@@ -72,7 +72,11 @@ public sealed class MessageSerializer
     {
         try
         {
-            return SizeLimitedJsonWriter.Write(message, TypeInfoOf(message.GetType()), limit);
+            JsonTypeInfo contract = TypeInfoOf(message.GetType());
+            byte[]? json = SizeLimitedJsonWriter.Write(message, contract, limit);
+            if (json is not null)
+                _options.Observers.Notify(message, json, contract);
+            return json;
         }
         catch (NotSupportedException refusal)
         {

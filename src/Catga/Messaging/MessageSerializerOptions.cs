@@ -51,6 +51,9 @@ public sealed class MessageSerializerOptions
     /// <summary>The size of the largest message that the bus carries; zero if it does not say.</summary>
     internal int BusLimit { get; set; }
 
+    /// <summary>The checks that the serializers for storage and for forwarding both call.</summary>
+    internal SerializationObservers Observers { get; } = new();
+
     /// <summary>
     /// Whether published messages use member names as declared, such as <c>OrderId</c> instead of <c>orderId</c>.
     /// Services that read JSON with the default .NET options need this.

@@ -38,15 +38,21 @@ internal static class UnserializedMemberDetector
     internal static PropertyInfo[] PropertiesOf(Type request) =>
         request.GetProperties(BindingFlags.Public | BindingFlags.Instance);
 
+    /// <summary>Whether a sender can set an ignored member. Any other one is internal state, such as a cache.</summary>
+    internal static bool IsIgnoredInput(MemberInfo member) => IsIgnored(member)
+        && (member is FieldInfo { IsInitOnly: false }
+                or PropertyInfo { SetMethod: { IsPrivate: false, IsFamily: false } }
+            || (member is PropertyInfo property && ParametersFor(property).Any()));
+
     private static string Describe(Type request, PropertyInfo lost) =>
         $"{TypeNames.Of(request)}.{lost.Name} has [JsonIgnore], so it arrives empty when the request is forwarded, "
         + $"enqueued or scheduled. {Remedy} For any other value, remove [JsonIgnore], and always set the member where "
         + "you map the request.";
 
-    private static bool IsIgnored(PropertyInfo member) =>
+    private static bool IsIgnored(MemberInfo member) =>
         AttributeReader.Find<JsonIgnoreAttribute>(member) is { Condition: JsonIgnoreCondition.Always };
 
-    private static bool IsSetByServer(PropertyInfo member) => member.PropertyType == typeof(ClaimsPrincipal)
+    internal static bool IsSetByServer(PropertyInfo member) => member.PropertyType == typeof(ClaimsPrincipal)
         || ParametersFor(member).SelectMany(parameter => parameter.CustomAttributes).Concat(member.CustomAttributes)
             .Any(attribute => attribute.AttributeType.Name is "BindNeverAttribute" or nameof(FromUserClaimAttribute));
 

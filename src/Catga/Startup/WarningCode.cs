@@ -289,6 +289,9 @@ internal enum WarningCode
     /// <summary>A client sends a duration as a number without a unit, which is read as days.</summary>
     DurationWithoutUnit = 7513,
 
+    /// <summary>An endpoint enqueues or forwards a command whose [JsonIgnore] member loses its value.</summary>
+    IgnoredValue = 7514,
+
     // Jobs and the dashboard
 
     /// <summary>Jobs exist only in the memory of the leader.</summary>

@@ -25,6 +25,7 @@ internal sealed class CommandSerializer(
 
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly SerializationObservers _observers = messages.Value.Observers;
 
     /// <summary>Writes a request.</summary>
     /// <param name="request">The request.</param>
@@ -57,6 +58,7 @@ internal sealed class CommandSerializer(
         if (body is null)
             return ClusterErrors.TooLarge(registry.GetName(type), limit, "Cluster:Forwarding:MaxRequestBytes");
 
+        _observers.Notify(request, body, _json.GetTypeInfo(type));
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
         ForwardedCommand written = new()
         {

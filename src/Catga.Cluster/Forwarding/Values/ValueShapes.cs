@@ -68,16 +68,9 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
         {
             JsonTypeInfoKind.Object => DescribeObject(contract),
             JsonTypeInfoKind.None => new(),
-            _ => IsInMemory(actual) ? new() { ItemType = contract.ElementType } : new(),
+            _ => BackingFieldAccessor.IsInMemory(actual) ? new() { ItemType = contract.ElementType } : new(),
         };
     }
-
-    // Any other sequence may run a query, or may be enumerable only once.
-    private static bool IsInMemory(Type collection) =>
-        collection.IsArray
-        || collection.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal)
-        || (collection.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true
-            && !collection.IsNested);
 
     private static ValueShape DescribeObject(JsonTypeInfo contract)
     {

@@ -1,0 +1,85 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Messaging;
+using Catga.Startup;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Finds the settable <c>[JsonIgnore]</c> members that have a value, at any depth of a command.</summary>
+/// <remarks>It reads only fields and in-memory collections, so it calls no getter of the application.</remarks>
+internal sealed class IgnoredValueFinder(JsonSerializerOptions json, Func<MemberInfo, bool> isExempt)
+{
+    private const int MaxDepth = 64;
+
+    private readonly ConcurrentDictionary<Type, Shape> _shapes = new();
+
+    internal HashSet<MemberInfo> FindIn(object? command)
+    {
+        HashSet<MemberInfo> found = [];
+        Visit(command, new(ReferenceEqualityComparer.Instance), found);
+        return found;
+    }
+
+    private void Visit(object? value, HashSet<object> owners, HashSet<MemberInfo> found)
+    {
+        if (value is null || owners.Count > MaxDepth)
+            return;
+
+        Shape shape = _shapes.GetOrAdd(value.GetType(), static (type, self) => self.Describe(type), this);
+        if (shape is { Ignored: [], Nested: [], HasItems: false } || !owners.Add(value))
+            return;
+
+        // A reference to a parent must be ignored, because JSON cannot have a cycle.
+        foreach ((MemberInfo member, FieldInfo field) in shape.Ignored)
+        {
+            if (field.GetValue(value) is { } held && !IsEmpty(held, field.FieldType) && !owners.Contains(held))
+                found.Add(member);
+        }
+
+        foreach (FieldInfo field in shape.Nested)
+            Visit(field.GetValue(value), owners, found);
+        if (shape.HasItems && value is IEnumerable items)
+        {
+            foreach (object? item in items is IDictionary dictionary ? dictionary.Values : items)
+                Visit(item, owners, found);
+        }
+
+        owners.Remove(value);
+    }
+
+    private static bool IsEmpty(object value, Type declared) => declared.IsValueType
+        ? declared == value.GetType() && RuntimeHelpers.Equals(value, RuntimeHelpers.GetUninitializedObject(declared))
+        : value is "" || (BackingFieldAccessor.IsInMemory(value.GetType()) && value is ICollection { Count: 0 });
+
+    private Shape Describe(Type type)
+    {
+        // Generated JSON metadata may lack the actual type of a collection.
+        if (BackingFieldAccessor.IsInMemory(type))
+            return new([], [], HasItems: ContractOf(type)?.ElementType is not { } item || CanHaveMembers(item));
+        if (ContractOf(type) is not { Kind: JsonTypeInfoKind.Object } contract)
+            return new([], [], HasItems: false);
+
+        IEnumerable<(MemberInfo, FieldInfo)> ignored =
+            from member in type.GetMembers(BindingFlags.Public | BindingFlags.Instance)
+            where UnserializedMemberDetector.IsIgnoredInput(member) && !isExempt(member)
+            let storage = new BackingFieldAccessor(member).Field
+            where storage is not null
+            select (member, storage);
+        IEnumerable<FieldInfo> nested = contract.Properties
+            .Where(member => member is { Get: not null, CustomConverter: null } && CanHaveMembers(member.PropertyType))
+            .Select(member => new BackingFieldAccessor(member.AttributeProvider).Field)
+            .OfType<FieldInfo>();
+        return new([.. ignored], [.. nested], HasItems: false);
+    }
+
+    private bool CanHaveMembers(Type type) =>
+        ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { Kind: not JsonTypeInfoKind.None };
+
+    private JsonTypeInfo? ContractOf(Type type) => json.TryGetTypeInfo(type, out JsonTypeInfo? found) ? found : null;
+
+    private sealed record Shape((MemberInfo Member, FieldInfo Field)[] Ignored, FieldInfo[] Nested, bool HasItems);
+}

@@ -1,0 +1,154 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Serialization;
+using Catga.AspNetCore;
+using Catga.Cluster;
+using Catga.Jobs;
+using Catga.Service.Tests.Shop;
+using Catga.TestKit.Network;
+using Microsoft.AspNetCore.Http;
+using ExportContext = Catga.Service.Tests.OneCall.BackgroundEndpointTests.ExportContext;
+
+namespace Catga.Service.Tests.OneCall;
+
+/// <summary>Checks the values that an endpoint sets where the mapping cannot see them.</summary>
+public sealed class IgnoredValueTests(Databases databases)
+{
+    private const string Refuses = "Catga:WarningsAsErrors=CATGA7514";
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Each_lost_member_is_reported_once_and_a_service_from_an_older_template_still_accepts_the_command()
+    {
+        await using TestService web = await Create("Catga:WarningsAsErrors=CATGA7107").StartAsync();
+
+        foreach (string path in (string[])["/nested/north", "/nested/south", "/items/north", "/filtered"])
+            Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, path));
+
+        Assert.Equal(["Scope.Tenant", "Line.Shop", "Filtered.Tenant"], ReportedBy(web));
+        Assert.DoesNotContain("north", web.Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task As_an_error_the_warning_refuses_only_the_commands_that_lose_a_value()
+    {
+        await using TestService web = await Create(Refuses).StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/intact"));
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, "/nested/north"));
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, "/nested/south"));
+
+        Assert.Single(await web.InScopeAsync(async services =>
+            (await services.Get<IJobScheduler>().FindRunsAsync(new(), Cancelled)).GetValueOrThrow()));
+    }
+
+    [Fact]
+    [Trait("Kind", "Elections")]
+    public async Task A_follower_reports_the_value_that_it_does_not_forward_or_enqueue()
+    {
+        IReadOnlyList<int> ports = FreePorts.Choose(2);
+        TestService[] nodes = [.. ports.Select(port => CreateNode(port, ports))];
+        await using TestService first = nodes[0], second = nodes[1];
+        await Task.WhenAll(nodes.Select(node => node.StartAsync()));
+        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled)));
+
+        foreach (TestService node in nodes)
+        {
+            Assert.Equal(HttpStatusCode.OK, await PostAsync(node, "/sent/north"));
+            Assert.Equal(HttpStatusCode.Accepted, await PostAsync(node, "/items/north"));
+        }
+
+        Assert.Contains(nodes, node => ReportedBy(node) is ["Scope.Tenant", "Line.Shop"]);
+    }
+
+    private static string[] ReportedBy(TestService web) =>
+        [.. web.Warnings.Split($"CATGA7514: {nameof(IgnoredValueTests)}.").Skip(1).Select(warning => warning.Split(' ')[0])];
+
+    private static async Task<HttpStatusCode> PostAsync(TestService web, string path)
+    {
+        using HttpResponseMessage response = await web.Http.PostAsJsonAsync(path, new { format = "csv" }, Cancelled);
+        return response.StatusCode;
+    }
+
+    private TestService Create(string setting) => new("Catga:Defaults=2", setting)
+    {
+        Register = services => Add(services).AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
+        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
+        Map = Map,
+    };
+
+    private TestService CreateNode(int port, IReadOnlyList<int> ports)
+    {
+        string address = $"http://localhost:{port}";
+        TestService node = new(
+        [
+            $"urls={address}", $"Cluster:LocalNodeEndpoint={address}", "Cluster:Forwarding:Timeout=00:01:30",
+            $"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}",
+            .. ports.Select((member, place) => $"Cluster:Members:{place}=http://localhost:{member}"),
+        ])
+        {
+            Register = static services => Add(services).WithReplicatedStore(),
+            Map = Map,
+        };
+        node.Http.BaseAddress = new(address);
+        return node;
+    }
+
+    private static IServiceCollection Add(IServiceCollection services) => services
+        .AddRequestHandler<Nested, string, IgnoredMemberTests.QueuedHandler<Nested>>()
+        .AddRequestHandler<Filtered, string, IgnoredMemberTests.QueuedHandler<Filtered>>();
+
+    private static void Map(WebApplication app)
+    {
+        app.MapPost<Nested>("/sent/{name}", WithTenant);
+        app.MapBackground<Nested>("/nested/{name}", WithTenant);
+        app.MapBackground<Nested>("/items/{name}", static (command, _) =>
+            command with { Lines = new(StringComparer.Ordinal) { ["tea"] = [new(1, 0), new(1, 7)] } });
+        app.MapBackground<Nested>("/intact", static (command, _) =>
+        {
+            Nested linked = command with { Scope = new("east") };
+            linked.Scope.Parent = linked;
+            return linked;
+        });
+        app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
+        {
+            if (invocation.Arguments[0] is Filtered command)
+                invocation.Arguments[0] = command with { Tenant = "north" };
+            return next(invocation);
+        });
+
+        static Nested WithTenant(Nested command, HttpContext context) =>
+            command with { Scope = new("east") { Tenant = (string?)context.Request.RouteValues["name"] } };
+    }
+
+    internal sealed record Nested(string Format, Scope? Scope = null, Dictionary<string, Line[]>? Lines = null) : ICommand<string>;
+
+    internal sealed record Filtered(string Format, [property: JsonIgnore] Guid MessageId) : ICommand<string>, IIdentified
+    {
+        [JsonIgnore]
+        public string? Tenant { get; init; }
+    }
+
+    internal sealed record Line(int Count, [property: JsonIgnore] int Shop);
+
+    internal sealed class Scope(string region)
+    {
+        public string Region { get; } = region;
+
+        [JsonIgnore]
+        public string? Tenant { get; init; }
+
+        [JsonIgnore]
+        public string Code { get; set; } = region.ToUpperInvariant();
+
+        [JsonIgnore]
+        public Guid Instance { get; set; } = Guid.NewGuid();
+
+        [JsonIgnore]
+        public Nested? Parent { get; set; }
+
+        [JsonIgnore]
+        public string RequiredTenant => Tenant ?? throw new InvalidOperationException("The scope has no tenant.");
+    }
+}
