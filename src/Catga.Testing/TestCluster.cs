@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Catga.Cluster;
 using Catga.Cluster.Forwarding.Receiving;
 using Catga.Jobs;
@@ -19,14 +18,13 @@ public sealed class TestCluster : IAsyncDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     private readonly SharedLog _log = new();
-    private readonly RunningClock _clock = new();
+    private readonly NodeActivity _activity = new();
+    private readonly RunningClock _clock;
     private readonly LostReplyTrigger _lostReply = new();
     private readonly List<TestNode> _nodes = [];
     private bool _isDisposed;
 
-    private TestCluster()
-    {
-    }
+    private TestCluster() => _clock = new(_activity);
 
     /// <summary>
     /// The clock that all nodes share. It runs in real time, and <see cref="FakeTimeProvider.Advance"/> moves it
@@ -67,7 +65,7 @@ public sealed class TestCluster : IAsyncDisposable
         {
             FakeNode[] all =
                 [.. Enumerable.Range(1, nodes).Select(number => new FakeNode(cluster._log, $"http://node{number}"))];
-            ApplicationFactory applications = new(cluster, cluster._lostReply, configure);
+            ApplicationFactory applications = new(cluster, cluster._lostReply, cluster._activity, configure);
             cluster._nodes.AddRange(all.Select(node => new TestNode(node, applications.Create(node, all))));
             await Task.WhenAll(cluster._nodes.Select(node => node.Application.StartAsync(cancellationToken)))
                 .ConfigureAwait(false);
@@ -158,26 +156,22 @@ public sealed class TestCluster : IAsyncDisposable
         (_lostReply.Command, _lostReply.IsOfOwner) = (typeof(TCommand), true);
 
     /// <summary>Advances time in steps until a condition is true.</summary>
-    /// <param name="condition">The condition, which is checked after each step.</param>
+    /// <remarks>
+    /// Before each step, it waits for running requests, calls between nodes and key balancing. It gives up on them
+    /// after at most one second, because a handler can itself await the clock.
+    /// </remarks>
+    /// <param name="condition">The condition, which is checked after each step and while the nodes are busy.</param>
     /// <param name="step">How far each step advances time. Default: one second.</param>
-    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
+    /// <param name="timeout">
+    /// How long to advance, in real time. Waiting for the nodes can take as long again. Default: 30 seconds.
+    /// </param>
     /// <returns>A task that completes when the condition is true.</returns>
     /// <exception cref="TimeoutException">The condition did not become true.</exception>
     public async Task AdvanceUntilAsync(Func<bool> condition, TimeSpan? step = null, TimeSpan? timeout = null)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        long start = Stopwatch.GetTimestamp();
-        using PeriodicTimer steps = new(RunningClock.Step);
-        while (!condition())
-        {
-            if (Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
-                throw new TimeoutException(
-                    $"The condition was still not met at the simulated time {Clock.GetUtcNow():u}.");
-            Clock.Advance(step ?? TimeSpan.FromSeconds(1));
-
-            // The threads of the nodes need a moment to react.
-            await steps.WaitForNextTickAsync().ConfigureAwait(false);
-        }
+        await new ClockAdvancer(this, _activity)
+            .RunAsync(condition, step ?? TimeSpan.FromSeconds(1), timeout ?? DefaultTimeout).ConfigureAwait(false);
     }
 
     /// <summary>Advances time to a job's next run, and waits for the run to finish.</summary>

@@ -44,6 +44,9 @@ internal sealed class KeyedTaskHost(
     /// <summary>Completes when this node has had its first round, in which it joins the others.</summary>
     public Task FirstRound => _firstRound.Task;
 
+    /// <summary>The latest pause between rounds, for tests. It is completed while a round is due or running.</summary>
+    public Task LatestPause { get; private set; } = Task.CompletedTask;
+
     private string[] Problems => [.. _tasks.SelectMany(task => task.Problems)];
 
     public Task StartingAsync(CancellationToken cancellationToken) => engine.FencingRefusal is { } reason
@@ -224,7 +227,8 @@ internal sealed class KeyedTaskHost(
     private async Task PauseAsync(Task changed, Task released, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAny(changed, released, Task.Delay(parts.Round, parts.Clock, over.Token)).ConfigureAwait(false);
+        LatestPause = Task.WhenAny(changed, released, Task.Delay(parts.Round, parts.Clock, over.Token));
+        await LatestPause.ConfigureAwait(false);
         await over.CancelAsync().ConfigureAwait(false);
     }
 

@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Forwarding.Sending;
 using Catga.Testing.Engines;
 using Catga.Testing.Messages;
 using Microsoft.AspNetCore.TestHost;
@@ -9,7 +10,7 @@ namespace Catga.Testing.Clusters;
 
 /// <summary>Creates the application of each node.</summary>
 internal sealed class ApplicationFactory(
-    TestCluster cluster, LostReplyTrigger lostReply, Action<IServiceCollection> configure)
+    TestCluster cluster, LostReplyTrigger lostReply, NodeActivity activity, Action<IServiceCollection> configure)
 {
     private readonly MessageHistory _messages = new();
     private readonly TestKeyLocks _keyLocks = new();
@@ -31,6 +32,9 @@ internal sealed class ApplicationFactory(
             .AddSingleton(cluster)
             .AddSingleton(new HostedNode(node))
             .AddPipelineBehavior(typeof(LostReplyBehavior<,>), LostReplyBehavior<object, object>.Order)
+            .AddSingleton(activity)
+            .AddPipelineBehavior(typeof(NodeActivityBehavior<,>), NodeActivityBehavior<object, object>.Order)
+            .Replace(ServiceDescriptor.Singleton<ICommandTransport, NodeActivityTransport>())
             .AddHttpClient(ForwardingOptions.HttpClientName)
             .ConfigurePrimaryHttpMessageHandler(() => new InMemoryNodeHttpHandler(cluster, node));
         builder.Services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, AbortOnKillFilter>());

@@ -11,9 +11,16 @@ internal sealed class RunningClock : IDisposable
 
     private readonly Timer _steps;
 
-    public RunningClock() => _steps = new Timer(_ => Time.Advance(Step), state: null, Step, Step);
+    public RunningClock(NodeActivity activity) => _steps = new Timer(_ => Tick(activity), state: null, Step, Step);
 
     public FakeTimeProvider Time { get; } = new();
 
     public void Dispose() => _steps.Dispose();
+
+    // While this thread runs a timer's callback, an advance on another thread would move the time but fire no timers.
+    private void Tick(NodeActivity activity)
+    {
+        using IDisposable operation = activity.Begin();
+        Time.Advance(Step);
+    }
 }

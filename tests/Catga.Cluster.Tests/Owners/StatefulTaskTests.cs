@@ -4,7 +4,6 @@ using Catga.Cluster.Tests.Testing;
 using Catga.Store;
 using Catga.Testing;
 using Catga.TestKit.Logs;
-using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
@@ -124,9 +123,6 @@ public sealed class StatefulTaskTests : IDisposable
         (TestNode owner, TestNode other) = Find(cluster);
 
         Task draining = other.Control().DrainNodeAsync(owner.Name, Canceled).AsTask();
-
-        // Advancing the clock earlier could make the drain time out before it reaches the task.
-        await Poll.UntilAsync("the stopping task sends", () => Task.FromResult(sending is not null));
         await cluster.AdvanceUntilAsync(() => draining.IsCompleted && sending is { IsCompleted: true });
 
         string report = isError
@@ -178,10 +174,7 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
 
         _accounts.First().Failure.SetException(new IOException("The feed is down."));
-        await cluster.AdvanceUntilAsync(() => _gate.Task.IsCompleted);
-
-        // The clock must stop during the two commands, or it would run past their timeouts on a busy machine.
-        await Poll.UntilAsync("the second instance runs", () => Task.FromResult(_accounts.Count(account => account.HasRun) == 2));
+        await cluster.AdvanceUntilAsync(() => _accounts.Count(account => account.HasRun) == 2);
 
         Assert.Equal((CatgaErrorCodes.Fenced, 1), ((await late!).Error?.Code, current.Value));
         Assert.Single(_accounts.DistinctBy(account => account.Node));

@@ -55,11 +55,11 @@ public sealed class TaskOwnerTests
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
         Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
 
-        // A request to another node could time out while the clock jumps.
+        // A waiting command is sent on the owner, because another node's last attempt could be in transit at the deadline.
         TestNode sender = rejects ? cluster.Nodes.First(node => node != owner) : owner;
         long start = cluster.Clock.GetTimestamp();
         Task<CatgaResult<string>> refused = sender.SendAsync(new ReadMeter("north"), Canceled);
-        await cluster.AdvanceUntilAsync(() => refused.IsCompleted, TimeSpan.FromSeconds(rejects ? 0 : 1));
+        await cluster.AdvanceUntilAsync(() => refused.IsCompleted);
 
         Assert.Equal(rejects, cluster.Clock.GetElapsedTime(start) < TimeSpan.FromSeconds(10));
         Assert.Equal(ClusterErrors.NoOwner("An operator has paused the key 'north' of Meter."), (await refused).Error);

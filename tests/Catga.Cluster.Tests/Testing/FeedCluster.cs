@@ -1,7 +1,6 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Store;
 using Catga.Testing;
-using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Testing;
@@ -44,15 +43,4 @@ internal static class FeedCluster
             await cluster.SpreadKeysAsync<Reader>();
         }
     }
-
-    /// <summary>Advances the clock until a condition is true, and lets all nodes act after each step.</summary>
-    /// <remarks>
-    /// If the clock did not wait for them, a slow thread would look like a node that ignores its free keys, and a
-    /// restarting task would time out while it forwards its fencing token.
-    /// </remarks>
-    public static Task PassUntilAsync(this TestCluster cluster, Func<bool> condition) => Poll.UntilAsync("the condition holds", async () =>
-    {
-        await cluster.PassAsync(steps: 1, secondsEach: 2);
-        return condition();
-    });
 }

@@ -164,7 +164,7 @@ public sealed class KeyedTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync(key, "nyse");
         await cluster.SpreadKeysAsync<Reader>();
 
-        await cluster.PassUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
+        await cluster.AdvanceUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
         TestNode node = (await cluster.SpreadKeysAsync<Reader>())[key];
 
         Assert.Equal(
