@@ -34,7 +34,7 @@ public sealed class DelayedCommandRaceTests
         CatgaResult<Guid> id = await jobs.SendAtAsync(new Remind("Ada"), now + delay, cancellationToken: Cancelled);
 
         Assert.Null(id.Error);
-        await Eventually.HoldsAsync(() => host.Services.GetRequiredService<Journal>().Count("remind Ada") > 0, "the command runs");
+        await Poll.UntilAsync("the command runs", () => host.Services.GetRequiredService<Journal>().Count("remind Ada") > 0);
         Assert.Equal(id.Value, Assert.Single((await jobs.ReadRunsAsync("", cancellationToken: Cancelled)).Value).Id);
         await host.StopAsync(Cancelled);
     }

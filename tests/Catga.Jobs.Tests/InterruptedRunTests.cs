@@ -35,7 +35,7 @@ public sealed class InterruptedRunTests : IAsyncDisposable
     {
         await StartAsync(starts: 1);
 
-        await Eventually.HoldsAsync(() => _journal.Count("wait") == 3, "all three runs");
+        await Poll.UntilAsync("all three runs", () => _journal.Count("wait") == 3);
 
         Assert.False(_journal.Release.Task.IsCompleted);
     }
@@ -44,13 +44,13 @@ public sealed class InterruptedRunTests : IAsyncDisposable
     public async Task After_two_crashes_interrupted_runs_execute_one_at_a_time_and_the_health_check_is_degraded()
     {
         await StartAsync(starts: 2);
-        await Eventually.HoldsAsync(() => _journal.Count("wait") > 0, "the first run");
+        await Poll.UntilAsync("the first run", () => _journal.Count("wait") > 0);
 
         _clock.Advance(TimeSpan.FromMinutes(2));
         HealthReport health = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled);
         int atOnce = _journal.Count("wait");
         _journal.Release.SetResult();
-        await Eventually.HoldsAsync(() => _journal.Count("wait") == 3, "the other runs");
+        await Poll.UntilAsync("the other runs", () => _journal.Count("wait") == 3);
 
         Assert.Equal((1, HealthStatus.Degraded), (atOnce, health.Status));
     }

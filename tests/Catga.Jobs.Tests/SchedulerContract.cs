@@ -264,11 +264,11 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     }
 
     private protected static Task Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
-        Eventually.HoldsAsync(condition, what);
+        Poll.UntilAsync(what, condition);
 
     private protected static Task Until(
         Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
-        Eventually.HoldsAsync(condition, what);
+        Poll.UntilAsync(what, condition, interval: Poll.ShortInterval);
 
     private protected void Advance(TimeSpan duration)
     {

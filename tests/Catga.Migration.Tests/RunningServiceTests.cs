@@ -94,7 +94,7 @@ public sealed class RunningServiceTests : IAsyncLifetime
         IHost moved = await StartNewAsync();
         await PlaceNewAsync(moved, Guid.NewGuid());
 
-        await Poll.UntilAsync("Both events are sent.", () => Task.FromResult(_broker.Sent.Count == 2));
+        await Poll.UntilAsync("Both events are sent.", () => _broker.Sent.Count == 2);
         Assert.All(_broker.Sent.Values, sent =>
         {
             Assert.Equal("OrderPlaced", sent.Name);

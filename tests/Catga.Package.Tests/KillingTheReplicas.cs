@@ -45,7 +45,7 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
         for (int kill = 0; kill < kills; kill++)
         {
             int enough = _confirmed.Count + OrdersBetweenKills;
-            await Poll.UntilAsync("more orders", () => Task.FromResult(_confirmed.Count >= enough || clients.IsFaulted));
+            await Poll.UntilAsync("more orders", () => _confirmed.Count >= enough || clients.IsFaulted);
 
             // Of two kills in a row, at least one hits the replica that publishes, and one hits that which runs the jobs.
             Stop(kill % 2);

@@ -40,7 +40,7 @@ public sealed class PublishingEvents
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             async () => _ = await shop.Mediator.SendAsync(AnOrder(), new CancellationToken(canceled: true)));
         await shop.Mediator.SendAsync(AnOrder("c2"));
-        await Poll.UntilAsync("the second order is told", () => Task.FromResult(listener.Heard.Count > 0));
+        await Poll.UntilAsync("the second order is told", () => listener.Heard.Count > 0);
 
         Assert.Empty(await shop.ListAsync("c1"));
         OrderReply placed = Assert.Single(await shop.ListAsync("c2"));

@@ -85,7 +85,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
         NoteEnd(of: 0, to: 1);
 
-        await Poll.UntilAsync("the wait ends", () => Task.FromResult(waiting.IsCompleted));
+        await Poll.UntilAsync("the wait ends", () => waiting.IsCompleted);
         await using HeldLease? taken = await waiting ?? await LeaseOf(1, work).TakeOrWaitAsync(TimeSpan.Zero, Cancelled);
         Assert.NotNull(taken);
     }
@@ -189,7 +189,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
         {
             TimeSpan time = round < rounds ? Round : TimeSpan.Zero;
             foreach (int process in processes)
-                await Poll.UntilAsync("the round ends", () => Task.FromResult(_processes[process].Clock.TryAdvance(time)));
+                await Poll.UntilAsync("the round ends", () => _processes[process].Clock.TryAdvance(time));
         }
     }
 

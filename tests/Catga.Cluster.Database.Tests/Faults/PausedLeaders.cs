@@ -60,7 +60,7 @@ public sealed class PausedLeaders(TestServers servers)
         for (int round = 0; round < rounds; round++)
         {
             int before = confirmed.Count;
-            await Poll.UntilAsync("entries are written", () => Task.FromResult(confirmed.Count > before + 20));
+            await Poll.UntilAsync("entries are written", () => confirmed.Count > before + 20);
             LedgerProcess leader = await cluster.LeaderAsync();
 
             leader.Pause();

@@ -87,7 +87,7 @@ public sealed class FencedKeys(TestServers servers)
         Assert.Same(paused, _writers.Last("acme"));
 
         (await ControlOf(cluster).ResumeKeyAsync(nameof(Writer), "acme", Cancelled)).GetValueOrThrow();
-        await Poll.UntilAsync("the key runs", () => Task.FromResult(_writers.Last("acme") != paused));
+        await Poll.UntilAsync("the key runs", () => _writers.Last("acme") != paused);
         await _writers.Last("acme").RunAsync(WaysToCommit[0]);
 
         static IClusterControl ControlOf(TestCluster cluster) => cluster.Leader.Services.GetRequiredService<IClusterControl>();

@@ -87,7 +87,7 @@ public sealed class KeysOnProcesses(TestServers servers)
         paused.Continue();
 
         Note[] Late() => [.. cluster.Notes.Where(note => note.At > start && IsOn(note, paused) && note.What is not ("cancelled" or "began"))];
-        await Poll.UntilAsync("each task has tried to commit", () => Task.FromResult(Late().Length >= 10));
+        await Poll.UntilAsync("each task has tried to commit", () => Late().Length >= 10);
         Assert.Equal(Enumerable.Repeat(CatgaErrorCodes.Fenced, 10), Late().Select(note => note.What));
     }
 

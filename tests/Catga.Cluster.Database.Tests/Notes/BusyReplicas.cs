@@ -44,7 +44,7 @@ internal sealed class BusyReplicas : IAsyncDisposable
     public async Task ProgressAsync()
     {
         int before = _confirmed.Count;
-        await Poll.UntilAsync("notes are written", () => Task.FromResult(_confirmed.Count > before + 20));
+        await Poll.UntilAsync("notes are written", () => _confirmed.Count > before + 20);
         _terms.Add((await _replicas.LeaderAsync()).Status.Term);
     }
 

@@ -33,7 +33,7 @@ public sealed class WakingTheLeader(TestServers servers)
 
             Assert.True(sent.IsSuccess, $"{sent.Error}");
             await Poll.UntilAsync(
-                $"message {number} is handled", () => Task.FromResult(handled.Numbers.Contains(number)));
+                $"message {number} is handled", () => handled.Numbers.Contains(number));
         }
     }
 

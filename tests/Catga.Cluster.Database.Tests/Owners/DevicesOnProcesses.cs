@@ -191,7 +191,7 @@ public sealed class DevicesOnProcesses(TestServers servers)
         {
             int before = old.Received.Count;
             commands.Add(fleet.SendAsync(new(old.Device), sender));
-            await Poll.UntilAsync("the command hangs", () => Task.FromResult(old.Received.Count > before));
+            await Poll.UntilAsync("the command hangs", () => old.Received.Count > before);
         }
 
         long start = Stopwatch.GetTimestamp();
@@ -222,7 +222,7 @@ public sealed class DevicesOnProcesses(TestServers servers)
             foreach (LedgerProcess node in restarted)
             {
                 int sent = outcomes.Count;
-                await Poll.UntilAsync("commands flow", () => Task.FromResult(outcomes.Count > sent + devices.Length));
+                await Poll.UntilAsync("commands flow", () => outcomes.Count > sent + devices.Length);
                 await RestartAsync(cluster, node, devices);
             }
 
@@ -252,8 +252,8 @@ public sealed class DevicesOnProcesses(TestServers servers)
         await node.TerminateAsync();
         double stopped = Stopwatch.GetElapsedTime(start).TotalSeconds;
         node.Start();
-        await Poll.UntilAsync("all devices are connected", () => Task.FromResult(
-            devices.All(device => device.Ready.IsCompleted && !device.Closed.IsCompleted)));
+        await Poll.UntilAsync("all devices are connected", () =>
+            devices.All(device => device.Ready.IsCompleted && !device.Closed.IsCompleted));
 
         Report($"{(leads ? "The leader" : "A follower")} with {before.Count(device => device.Node == node)} devices stops "
             + $"in {stopped:0.0} s; {devices.Except(before).Count()} devices have reconnected after "

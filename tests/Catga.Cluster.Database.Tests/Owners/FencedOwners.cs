@@ -76,7 +76,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         cluster.KillOwnerBeforeReplyTo<Bill>();
 
         Task<CatgaResult<string>> reply = sender.SendAsync(new Bill("a"), Canceled);
-        await Poll.UntilAsync("the owner is killed", () => Task.FromResult(!owner.IsRunning));
+        await Poll.UntilAsync("the owner is killed", () => !owner.IsRunning);
         await cluster.SpreadKeysAsync<Tenant>();
 
         Assert.Equal(NameOf(owner), (await reply).GetValueOrThrow());
@@ -136,7 +136,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         _journal.Refusal = CatgaError.Conflict("The month is closed.");
         _journal.AfterNextTransaction = () => cluster.Kill(owner);
         Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: Canceled)).GetValueOrThrow();
-        await Poll.UntilAsync("the owner is killed", () => Task.FromResult(!owner.IsRunning));
+        await Poll.UntilAsync("the owner is killed", () => !owner.IsRunning);
         await cluster.SpreadKeysAsync<Tenant>();
         Assert.Equal(JobRunState.Failed, await EndOfAsync(jobs, id));
         Assert.Equal(2, _journal.Handled.Count);

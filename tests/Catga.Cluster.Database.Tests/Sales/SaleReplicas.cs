@@ -109,7 +109,7 @@ internal sealed class SaleReplicas : IAsyncDisposable
     public async Task RunAWhileAsync()
     {
         int before = Confirmed;
-        await Poll.UntilAsync("commands succeed", () => Task.FromResult(Confirmed > before + 20));
+        await Poll.UntilAsync("commands succeed", () => Confirmed > before + 20);
         await Poll.LastAsync(TimeSpan.FromMilliseconds(Random.Shared.Next(1, 1_000)));
     }
 

@@ -60,7 +60,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         Assert.Equal("[]", await _cluster.PostAsync(Nodes[1], "/groups/staff/messages?text=acme"));
         Assert.Equal("[]", await _cluster.PostAsync(Nodes[2], "/groups/staff/messages?text=other", "other/ada"));
 
-        await UntilAsync("each tab has its last message", () => tabs.TrueForAll(tab => tab.Messages.Contains(tab.Tenant)));
+        await Poll.UntilAsync("each tab has its last message", () => tabs.TrueForAll(tab => tab.Messages.Contains(tab.Tenant)));
         Assert.All(tabs, tab => Assert.Equal(tab is { Tenant: "acme", Name: "ada" } ? ["private", "acme"] : [tab.Tenant], tab.Messages));
     }
 
@@ -76,7 +76,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         SignalRClient second = await _cluster.ConnectAsync(new("devices", $"{_tenant}/door", Nodes[secondNode], transport));
 
         // A client that misses its close message reconnects, and replaces the other one.
-        await UntilAsync("one client stays away", () => first.StaysAway || second.StaysAway);
+        await Poll.UntilAsync("one client stays away", () => first.StaysAway || second.StaysAway);
         SignalRClient winner = first.StaysAway ? second : first;
         await _cluster.ReachAsync(winner);
         foreach (LedgerProcess node in Nodes)
@@ -140,13 +140,11 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
 
     public ValueTask DisposeAsync() => new(_cluster.DisconnectAllAsync());
 
-    private static Task UntilAsync(string what, Func<bool> condition) => Poll.UntilAsync(what, () => Task.FromResult(condition()));
-
     private async Task MoveAsync(SignalRClient[] devices, LedgerProcess target)
     {
         foreach (SignalRClient device in devices)
             device.Node = target;
-        await UntilAsync("the devices are disconnected", () => devices.All(device => device.Disconnects > 0 || device.StaysAway));
+        await Poll.UntilAsync("the devices are disconnected", () => devices.All(device => device.Disconnects > 0 || device.StaysAway));
         Assert.DoesNotContain(devices, device => device.StaysAway);
         await Task.WhenAll(devices.Select(_cluster.ReachAsync));
     }

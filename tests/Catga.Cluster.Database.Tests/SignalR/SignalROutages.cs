@@ -23,8 +23,8 @@ public sealed class SignalROutages
         await ConnectAsync(cluster, count: 6);
 
         await Task.WhenAll(cluster.Nodes[1].TerminateAsync(), cluster.Nodes[2].KillAsync());
-        await Poll.UntilAsync("all are disconnected", () => Task.FromResult(
-            cluster.Clients.TrueForAll(client => client.Disconnects > 0 || client.StaysAway)));
+        await Poll.UntilAsync("all are disconnected", () =>
+            cluster.Clients.TrueForAll(client => client.Disconnects > 0 || client.StaysAway));
         Array.ForEach(cluster.Nodes[1..], node => node.Start());
 
         await VerifyAsync(cluster);
@@ -121,7 +121,7 @@ public sealed class SignalROutages
             SignalRClient second =
                 await cluster.ConnectAsync(new("devices", $"acme/{first.Name}", cluster.Nodes[number / 8], TransportOf(number)));
 
-            await Poll.UntilAsync("one client stays away", () => Task.FromResult(first.StaysAway || second.StaysAway));
+            await Poll.UntilAsync("one client stays away", () => first.StaysAway || second.StaysAway);
             await cluster.ReachAsync(first.StaysAway ? second : first);
             reconnects += first.Disconnects + second.Disconnects;
         }

@@ -110,7 +110,7 @@ public sealed class MessengerTests
             WebApplication victim = cluster.Nodes.First(node => node != sender);
             string endpoint = $"http://{NameOf(victim)}";
             await cluster.CrashAsync(victim);
-            await Eventually.HoldsAsync(() => sent.Count > before + 50, "answers after the crash");
+            await Poll.UntilAsync("answers after the crash", () => sent.Count > before + 50);
             journals.Add(Open(await cluster.AddAsync(endpoint, endpoints)));
             await ConnectedAsync(cluster);
         }
@@ -154,10 +154,10 @@ public sealed class MessengerTests
     /// <summary>Waits until every node is connected to all voters.</summary>
     private static async Task<WebApplication> ConnectedAsync(RealCluster cluster)
     {
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "connections to all voters",
             () => cluster.Nodes.All(node => RealCluster.CoordinatorOf(node).Members is { Count: 3 } members
-                && members.All(member => member is { IsHealthy: true, IsVoter: true })),
-            "connections to all voters");
+                && members.All(member => member is { IsHealthy: true, IsVoter: true })));
         return await cluster.LeaderAsync();
     }
 

@@ -64,12 +64,12 @@ public sealed class HttpsTests : IDisposable
                 Configure(builder, isMutual: true, _strange);
                 builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:03";
             });
-        await Eventually.HoldsAsync(
-            () => members.Log.Lines.Any(line => line.Contains("accepts: it is not trusted (CN=stranger, valid until ")), "it is refused");
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "it is refused", () => members.Log.Lines.Any(line => line.Contains("accepts: it is not trusted (CN=stranger, valid until ")));
+        await Poll.UntilAsync(
+            "the refused node knows the reason",
             () => cluster.Log.Lines.Any(line => line.StartsWith("Warning: No connection to ", StringComparison.Ordinal)
-                && line.Contains("it rejected the certificate of this node: it is not trusted (CN=stranger")),
-            "the refused node knows the reason");
+                && line.Contains("it rejected the certificate of this node: it is not trusted (CN=stranger")));
         CatgaResult<string> refused =
             await RealCluster.MediatorOf(stranger).SendAsync(new PlaceOrder("gin")).InTimeAsync();
         CatgaResult<string> taken =

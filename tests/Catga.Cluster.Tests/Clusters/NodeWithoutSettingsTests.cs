@@ -24,7 +24,7 @@ public sealed class NodeWithoutSettingsTests
         await app.StartAsync();
 
         IClusterCoordinator coordinator = app.Services.GetRequiredService<IClusterCoordinator>();
-        await Eventually.HoldsAsync(() => coordinator.IsLeader, "the node leads");
+        await Poll.UntilAsync("the node leads", () => coordinator.IsLeader);
         using HttpClient http = new() { BaseAddress = new Uri(app.Urls.Single().Replace("0.0.0.0", "127.0.0.1")) };
         foreach (string path in new[] { "/.catga/raft", "/.catga/commands" })
         {

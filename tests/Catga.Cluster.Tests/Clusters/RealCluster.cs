@@ -58,14 +58,14 @@ internal sealed class RealCluster : IAsyncDisposable
     internal async Task<WebApplication> LeaderAsync()
     {
         WebApplication? leader = null;
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "a leader",
             () =>
             {
                 leader = _nodes.FirstOrDefault(node => CoordinatorOf(node).IsLeader);
                 return leader is not null && _nodes.TrueForAll(node =>
                     CoordinatorOf(node).LeaderEndpoint == CoordinatorOf(leader).LeaderEndpoint);
-            },
-            "a leader");
+            });
         return leader!;
     }
 

@@ -134,10 +134,10 @@ public sealed class RenewedCertificateTests : IDisposable
         Assert.Equal((old, _certificates.Serial), (whileIncomplete, file.Current.SerialNumber));
     }
 
-    private static Task LoggedAsync(RealCluster cluster, string beginning, string content) => Eventually.HoldsAsync(
+    private static Task LoggedAsync(RealCluster cluster, string beginning, string content) => Poll.UntilAsync(
+        $"{beginning} … {content}",
         () => cluster.Log.Lines.Any(
-            line => line.StartsWith(beginning, StringComparison.Ordinal) && line.Contains(content)),
-        $"{beginning} … {content}");
+            line => line.StartsWith(beginning, StringComparison.Ordinal) && line.Contains(content)));
 
     private static string[] Endpoints(int count) =>
         [.. FreePorts.Endpoints(count).Select(endpoint => endpoint.Replace("http:", "https:", StringComparison.Ordinal))];

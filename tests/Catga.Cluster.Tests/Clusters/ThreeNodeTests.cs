@@ -47,21 +47,21 @@ public sealed class ThreeNodeTests
             [.. cluster.Nodes.Where(node => node != leader).Select(RealCluster.CoordinatorOf)];
 
         await using DistributedLock? first =
-            await DistributedLock.TryAcquireAsync(followers[0], "door", Eventually.Patience);
+            await DistributedLock.TryAcquireAsync(followers[0], "door", Deadline.Default);
         Assert.True(first!.IsValid);
         Assert.Null(await DistributedLock.TryAcquireAsync(followers[1], "door", TimeSpan.Zero));
         await cluster.StopAsync(leader);
 
         // The new leader grants another lock only after its grace period, which the first lock has then outlasted.
         await using DistributedLock? other =
-            await DistributedLock.TryAcquireAsync(followers[1], "window", Eventually.Patience);
+            await DistributedLock.TryAcquireAsync(followers[1], "window", Deadline.Default);
         Assert.True(other!.IsValid);
         Assert.True(first.IsValid);
         Assert.Null(await DistributedLock.TryAcquireAsync(followers[1], "door", TimeSpan.Zero));
 
         await first.DisposeAsync();
         await using DistributedLock? second =
-            await DistributedLock.TryAcquireAsync(followers[1], "door", Eventually.Patience);
+            await DistributedLock.TryAcquireAsync(followers[1], "door", Deadline.Default);
         Assert.True(second!.FencingToken > first.FencingToken);
     }
 

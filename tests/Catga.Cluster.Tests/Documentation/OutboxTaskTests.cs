@@ -24,10 +24,10 @@ public sealed class OutboxTaskTests
         node.Host.Leads(term: 4);
 
         await outbox.AppendAsync([Message("first")], TestContext.Current.CancellationToken);
-        await Eventually.HoldsAsync(() => bus.Published.Contains("first"), "the first message");
+        await Poll.UntilAsync("the first message", () => bus.Published.Contains("first"));
         await outbox.AppendAsync([Message("second")], TestContext.Current.CancellationToken);
 
-        await Eventually.HoldsAsync(() => bus.Published.Contains("second"), "the second message");
+        await Poll.UntilAsync("the second message", () => bus.Published.Contains("second"));
         await task.StopAsync(CancellationToken.None);
     }
 

@@ -71,7 +71,7 @@ internal sealed class NodeCertificates : IDisposable
         if (OperatingSystem.IsWindows())
         {
             string file = Path.Combine(Path.GetDirectoryName(path)!, target);
-            Assert.True(SpinWait.SpinUntil(() => TryCopy(file, path), Eventually.Patience), $"{path} stays in use.");
+            Assert.True(SpinWait.SpinUntil(() => TryCopy(file, path), Deadline.Default), $"{path} stays in use.");
             return;
         }
 

@@ -152,8 +152,8 @@ public sealed class ForwardingTests
             builder => builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.200");
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
-        await Eventually.HoldsAsync(
-            () => nodes.Follower.Log.Lines.Any(line => line.Contains("did not respond in time")), "a second attempt");
+        await Poll.UntilAsync(
+            "a second attempt", () => nodes.Follower.Log.Lines.Any(line => line.Contains("did not respond in time")));
 
         nodes.Leader.Parking.Open();
 
@@ -183,7 +183,7 @@ public sealed class ForwardingTests
         Task<CatgaResult<Unit>> handingOver = nodes.Leader.Services.GetRequiredService<IClusterCoordinator>()
             .HandOverAsync(cancellationToken: TestContext.Current.CancellationToken).AsTask();
         int before = CountAttempts();
-        await Eventually.HoldsAsync(() => CountAttempts() >= before + 2, "an attempt during the hand-over");
+        await Poll.UntilAsync("an attempt during the hand-over", () => CountAttempts() >= before + 2);
         nodes.Leader.Parking.Open();
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);

@@ -43,9 +43,9 @@ public sealed class LostResponseTests
         await using TwoNodes nodes = await TwoNodes.StartAsync(RetryOnlyOnNewLeader);
         await using TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes);
         Task<CatgaResult<string>> sending = await LoseAnswerAsync(nodes, proxy, new PlaceOrder("tea"));
-        await Eventually.HoldsAsync(
-            () => nodes.Leader.Log.Lines.Any(line => line.Contains("stopped waiting")),
-            "the leader to notice that the sender has left");
+        await Poll.UntilAsync(
+            "the leader to notice that the sender has left",
+            () => nodes.Leader.Log.Lines.Any(line => line.Contains("stopped waiting")));
         await HandOverAsync(nodes.Leader);
         using CancellationTokenSource shutdown = new();
 
@@ -132,8 +132,8 @@ public sealed class LostResponseTests
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync<TCommand, string>(command).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();
         proxy.Break();
-        await Eventually.HoldsAsync(
-            () => nodes.Follower.Log.Lines.Any(line => line.Contains("was forwarded to")), "the end of the attempt");
+        await Poll.UntilAsync(
+            "the end of the attempt", () => nodes.Follower.Log.Lines.Any(line => line.Contains("was forwarded to")));
         return sending;
     }
 

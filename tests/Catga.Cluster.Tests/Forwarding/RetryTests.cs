@@ -15,7 +15,7 @@ public sealed class RetryTests
         string gone = FreePorts.Endpoints(1)[0];
         nodes.Follower.Host.Follows(gone, TwoNodes.Term - 1);
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
-        await Eventually.HoldsAsync(() => AttemptsAt(gone) > 0, "the first attempt");
+        await Poll.UntilAsync("the first attempt", () => AttemptsAt(gone) > 0);
 
         nodes.Follower.Host.Follows(nodes.LeaderEndpoint, TwoNodes.Term);
 

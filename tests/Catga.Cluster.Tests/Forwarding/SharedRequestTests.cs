@@ -61,7 +61,7 @@ public sealed class SharedRequestTests
 
         _ = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea"));
 
-        await Eventually.HoldsAsync(() => Seen().Length == 2, "both parts of the trace");
+        await Poll.UntilAsync("both parts of the trace", () => Seen().Length == 2);
         Activity sent = Assert.Single(Seen(), one => one.Kind == ActivityKind.Client);
         Activity run = Assert.Single(Seen(), one => one.Kind == ActivityKind.Server);
         Assert.Equal((cause.SpanId, sent.SpanId), (sent.ParentSpanId, run.ParentSpanId));

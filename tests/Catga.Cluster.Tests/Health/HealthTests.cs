@@ -116,7 +116,7 @@ public sealed class HealthTests
         await using Node node = new(services => services.AddHealthChecks().AddClusterHealthCheck());
 
         Task<HealthReport> probe = node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the probe waits for a leader");
+        await Poll.UntilAsync("the probe waits for a leader", () => node.Clock.ActiveTimers == 1);
         node.Clock.Advance(TimeSpan.FromMilliseconds(500));
 
         Assert.Equal(HealthStatus.Unhealthy, (await probe.InTimeAsync()).Status);

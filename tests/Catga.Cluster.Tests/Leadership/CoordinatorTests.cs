@@ -48,7 +48,7 @@ public sealed class CoordinatorTests
         node.Host.Follows(FakeRaftHost.There, term: 2);
         node.Host.Leads(term: 3);
 
-        await Eventually.HoldsAsync(() => told.Count == 3, "three calls");
+        await Poll.UntilAsync("three calls", () => told.Count == 3);
         Assert.Equal([true, false, true], told);
     }
 
@@ -66,7 +66,7 @@ public sealed class CoordinatorTests
 
         await told.Task.InTimeAsync();
         slow.SetResult();
-        await Eventually.HoldsAsync(() => node.Log.Lines.Any(line => line.Contains("A status or leadership change callback failed")), "the log");
+        await Poll.UntilAsync("the log", () => node.Log.Lines.Any(line => line.Contains("A status or leadership change callback failed")));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class CoordinatorTests
 
         Task<CatgaResult<Unit>> handingOver = node.Coordinator.HandOverAsync().AsTask();
 
-        await Eventually.HoldsAsync(() => leadershipTerm.Ending.IsCancellationRequested, "the sign to end");
+        await Poll.UntilAsync("the sign to end", () => leadershipTerm.Ending.IsCancellationRequested);
         Assert.Equal((0, false, false), (node.Host.Transfers, leadershipTerm.Lost.IsCancellationRequested, node.Coordinator.IsLeader));
         work.Dispose();
         Assert.True((await handingOver.InTimeAsync()).IsSuccess);
@@ -127,7 +127,7 @@ public sealed class CoordinatorTests
         node.Host.Leads(term: 3);
         using IDisposable work = node.Coordinator.Status.LeadershipTerm!.DelayHandOver();
         Task<CatgaResult<Unit>> handingOver = node.Coordinator.HandOverAsync().AsTask();
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "a limit");
+        await Poll.UntilAsync("a limit", () => node.Clock.ActiveTimers == 1);
 
         node.Clock.Advance(TimeSpan.FromSeconds(5));
 

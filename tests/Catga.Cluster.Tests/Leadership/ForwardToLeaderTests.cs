@@ -67,7 +67,7 @@ public sealed class ForwardToLeaderTests
     {
         await using Node node = new();
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "someone who waits");
+        await Poll.UntilAsync("someone who waits", () => node.Clock.ActiveTimers == 1);
 
         node.Host.Follows(FakeRaftHost.There, term: 4);
 
@@ -80,7 +80,7 @@ public sealed class ForwardToLeaderTests
     {
         await using Node node = new();
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "someone who waits");
+        await Poll.UntilAsync("someone who waits", () => node.Clock.ActiveTimers == 1);
 
         node.Clock.Advance(TimeSpan.FromSeconds(10));
 
@@ -130,7 +130,7 @@ public sealed class ForwardToLeaderTests
         await using Node node = new(services => services.AddCatgaCluster(
             options => options.Forwarding.MaxWaitingForLeader = 1));
         Task<CatgaResult<string>> waiting = node.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "someone who waits");
+        await Poll.UntilAsync("someone who waits", () => node.Clock.ActiveTimers == 1);
 
         CatgaResult<string> refused = await node.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
@@ -197,13 +197,7 @@ public sealed class ForwardToLeaderTests
         await node.Parking.Arrived.InTimeAsync();
 
         node.Host.Follows(FakeRaftHost.There, term: 4);
-        await Eventually.HoldsAsync(
-            () =>
-            {
-                node.Clock.Advance(TimeSpan.FromMilliseconds(5));
-                return sending.IsCompleted;
-            },
-            "an answer");
+        await Poll.AdvanceUntilAsync(node.Clock.Advance, TimeSpan.FromMilliseconds(5), () => sending.IsCompleted);
 
         Assert.Equal(id, Assert.Single(node.Forwarder.Carried).Context.CommandId);
     }

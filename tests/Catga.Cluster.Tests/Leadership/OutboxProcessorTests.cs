@@ -32,20 +32,20 @@ public sealed class OutboxProcessorTests
             node.Coordinator, relay, _store, node.Services.GetRequiredService<ILogger<OutboxProcessor>>(), node.Clock);
         await processor.StartAsync(CancellationToken.None);
         node.Host.Leads(term: 1);
-        await Eventually.HoldsAsync(() => HasLogged(node, Refusal), "the processor is refused");
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the processor waits for the new leader");
+        await Poll.UntilAsync("the processor is refused", () => HasLogged(node, Refusal));
+        await Poll.UntilAsync("the processor waits for the new leader", () => node.Clock.ActiveTimers == 1);
 
         node.Clock.Advance(TimeSpan.FromSeconds(10));
-        await Eventually.HoldsAsync(() => HasLogged(node, Failure), "an error in the log");
+        await Poll.UntilAsync("an error in the log", () => HasLogged(node, Failure));
         Assert.Equal(
             "This leader's writes are being rejected. Another relay uses the token 7.", (await CheckAsync(node)).Description);
         _isFenced = false;
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the pause after a failure");
+        await Poll.UntilAsync("the pause after a failure", () => node.Clock.ActiveTimers == 1);
         node.Clock.Advance(TimeSpan.FromSeconds(1));
 
-        await Eventually.HoldsAsync(
-            () => _store.ReceivedCalls().Any(call => call.GetMethodInfo().Name == nameof(IOutboxStore.WaitForPendingAsync)),
-            "the processor waits for messages");
+        await Poll.UntilAsync(
+            "the processor waits for messages",
+            () => _store.ReceivedCalls().Any(call => call.GetMethodInfo().Name == nameof(IOutboxStore.WaitForPendingAsync)));
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(node)).Status);
         await processor.StopAsync(CancellationToken.None);
     }

@@ -18,7 +18,7 @@ public sealed class ReturnedTaskTests
         using EndedTasks ended = ActivatorUtilities.CreateInstance<EndedTasks>(node.Services);
         await ended.StartAsync(CancellationToken.None);
         using Poller task = await StartAsync(node, AfterReturn.Report, "measured poller");
-        await Eventually.HoldsAsync(() => Logs(node, "has returned"), "the task has returned");
+        await Poll.UntilAsync("the task has returned", () => Logs(node, "has returned"));
         using Measurements gauge = new(ClusterTelemetry.EndedTask);
 
         gauge.Observe();
@@ -34,13 +34,7 @@ public sealed class ReturnedTaskTests
         await using Node node = new();
         using Poller task = await StartAsync(node, AfterReturn.Restart);
 
-        await Eventually.HoldsAsync(
-            () =>
-            {
-                node.Clock.Advance(TimeSpan.FromSeconds(1));
-                return task.Starts >= 3;
-            },
-            "the task starts a third time");
+        await Poll.AdvanceUntilAsync(node.Clock.Advance, TimeSpan.FromSeconds(1), () => task.Starts >= 3);
 
         Assert.Empty(node.Coordinator.Status.LeadershipTerm!.EndedTasks);
     }
@@ -50,7 +44,7 @@ public sealed class ReturnedTaskTests
     {
         await using Node node = new();
         using Poller task = await StartAsync(node, AfterReturn.Finish);
-        await Eventually.HoldsAsync(() => task.Starts == 1, "the task starts");
+        await Poll.UntilAsync("the task starts", () => task.Starts == 1);
         LeadershipTerm term = node.Coordinator.Status.LeadershipTerm!;
 
         await term.Work.WhenIdleAsync().InTimeAsync();

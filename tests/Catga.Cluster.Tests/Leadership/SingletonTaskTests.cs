@@ -74,9 +74,9 @@ public sealed class SingletonTaskTests
         await watch.StartAsync(CancellationToken.None);
         node.Host.Leads(term: 4);
 
-        await Eventually.HoldsAsync(() => watch.Lines.Length == 1 && node.Clock.ActiveTimers == 1, "the first pause");
+        await Poll.UntilAsync("the first pause", () => watch.Lines.Length == 1 && node.Clock.ActiveTimers == 1);
         node.Clock.Advance(TimeSpan.FromSeconds(1));
-        await Eventually.HoldsAsync(() => watch.Lines.Length == 2 && node.Clock.ActiveTimers == 1, "the second pause");
+        await Poll.UntilAsync("the second pause", () => watch.Lines.Length == 2 && node.Clock.ActiveTimers == 1);
         node.Clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(2, watch.Lines.Length);
         node.Clock.Advance(TimeSpan.FromSeconds(1));
@@ -94,10 +94,10 @@ public sealed class SingletonTaskTests
 
         node.Host.Leads(term: 4);
 
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "a warning",
             () => node.Log.Lines.Any(line => line.StartsWith(
-                "Warning: Singleton task Errand has returned. It restarts only when", StringComparison.Ordinal)),
-            "a warning");
+                "Warning: Singleton task Errand has returned. It restarts only when", StringComparison.Ordinal)));
         await errand.StopAsync(CancellationToken.None);
     }
 
@@ -112,12 +112,12 @@ public sealed class SingletonTaskTests
         await watch.SeesAsync("start 4");
         node.Host.Loses();
         await watch.SeesAsync("told 4");
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "patience");
+        await Poll.UntilAsync("patience", () => node.Clock.ActiveTimers == 1);
 
         node.Clock.Advance(TimeSpan.FromSeconds(5));
 
-        await Eventually.HoldsAsync(
-            () => node.Log.Lines.Any(line => line.Contains("Singleton task Watch was canceled")), "a report");
+        await Poll.UntilAsync(
+            "a report", () => node.Log.Lines.Any(line => line.Contains("Singleton task Watch was canceled")));
         ending.SetResult();
         await watch.StopAsync(CancellationToken.None);
     }
@@ -156,7 +156,7 @@ public sealed class SingletonTaskTests
 
         protected override string TaskName => "Watch";
 
-        internal Task SeesAsync(string line) => Eventually.HoldsAsync(() => Lines.Contains(line), line);
+        internal Task SeesAsync(string line) => Poll.UntilAsync(line, () => Lines.Contains(line));
 
         protected override async Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken)
         {

@@ -129,7 +129,7 @@ public sealed class DistributedLockTests : IAsyncDisposable
 
         await using DistributedLock? next = await TryAcquire("door", TimeSpan.Zero);
         Assert.True(next!.FencingToken > held.FencingToken);
-        await Eventually.HoldsAsync(() => held.Lost.IsCancellationRequested, "the holder is told of its loss");
+        await Poll.UntilAsync("the holder is told of its loss", () => held.Lost.IsCancellationRequested);
     }
 
     [Fact]
@@ -202,15 +202,8 @@ public sealed class DistributedLockTests : IAsyncDisposable
     }
 
     // Lets time pass in small steps, so that renewals on other threads are never late by much.
-    private Task PassUntilAsync(Func<bool> condition) => Eventually.HoldsAsync(
-        () =>
-        {
-            if (condition())
-                return true;
-            _node.Clock.Advance(TimeSpan.FromMilliseconds(20));
-            return false;
-        },
-        "the end of a wait");
+    private Task PassUntilAsync(Func<bool> condition) =>
+        Poll.AdvanceUntilAsync(_node.Clock.Advance, TimeSpan.FromMilliseconds(20), condition);
 
     private sealed class Requests
     {

@@ -28,7 +28,7 @@ public sealed class ClusterMembershipTests
         Check(await membership.RemoveAsync(leaderName).InTimeAsync());
 
         await SeesAsync(changes, members => members.All(member => member.NodeId != leaderName));
-        await Eventually.HoldsAsync(() => MembershipOf(fourth).Members.Count == 3, "the fourth node sees the removal");
+        await Poll.UntilAsync("the fourth node sees the removal", () => MembershipOf(fourth).Members.Count == 3);
         Assert.Equal(CatgaErrorCodes.NotFound, (await membership.RemoveAsync(leaderName).InTimeAsync()).Error?.Code);
         Assert.Contains("it must be an absolute http", (await membership.AddAsync("node4").InTimeAsync()).Error?.Message);
     }
@@ -47,10 +47,10 @@ public sealed class ClusterMembershipTests
         });
 
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
-        await Eventually.HoldsAsync(
-            () => http.GetAsync(new Uri($"{endpoints[1]}/health/ready")).InTimeAsync().GetAwaiter().GetResult().StatusCode
-                == HttpStatusCode.OK,
-            "the observer is ready");
+        await Poll.UntilAsync(
+            "the observer is ready",
+            async () => (await http.GetAsync(new Uri($"{endpoints[1]}/health/ready"))).StatusCode
+                == HttpStatusCode.OK);
         using MembershipClient client = new(new Uri(endpoints[0]), "a secret of many letters");
         ClusterMember observer = (await client.GetMembersAsync().InTimeAsync()).Value.Single(
             member => member.Endpoint == endpoints[1]);

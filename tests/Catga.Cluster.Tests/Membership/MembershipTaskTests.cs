@@ -26,7 +26,7 @@ public sealed class MembershipTaskTests
         Assert.Empty(node.Host.MemberChanges);
         await PassAsync(node, 2 * Interval);
 
-        await Eventually.HoldsAsync(() => node.Host.MemberChanges.Contains("remove node2:5000"), "the removal");
+        await Poll.UntilAsync("the removal", () => node.Host.MemberChanges.Contains("remove node2:5000"));
         await task.StopAsync(CancellationToken.None);
     }
 
@@ -51,7 +51,7 @@ public sealed class MembershipTaskTests
         Disconnect(node, Added);
         await PassAsync(node, TimeSpan.FromMinutes(2));
 
-        await Eventually.HoldsAsync(() => !node.Host.MemberChanges.IsEmpty, "a removal");
+        await Poll.UntilAsync("a removal", () => !node.Host.MemberChanges.IsEmpty);
         Assert.Equal(["remove localhost:5003"], node.Host.MemberChanges.Distinct());
         await task.StopAsync(CancellationToken.None);
     }
@@ -91,7 +91,7 @@ public sealed class MembershipTaskTests
         Assert.Empty(node.Host.MemberChanges);
         await PassAsync(node, TimeSpan.FromSeconds(10));
 
-        await Eventually.HoldsAsync(() => node.Host.MemberChanges.Contains("demote node2:5000"), "the demotion");
+        await Poll.UntilAsync("the demotion", () => node.Host.MemberChanges.Contains("demote node2:5000"));
         await task.StopAsync(CancellationToken.None);
     }
 
@@ -116,11 +116,11 @@ public sealed class MembershipTaskTests
     {
         for (TimeSpan passed = TimeSpan.Zero; passed < duration; passed += Interval)
         {
-            await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the next check");
+            await Poll.UntilAsync("the next check", () => node.Clock.ActiveTimers == 1);
             node.Clock.Advance(Interval);
         }
 
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the last check");
+        await Poll.UntilAsync("the last check", () => node.Clock.ActiveTimers == 1);
     }
 
     private sealed class FakeSource : IMemberSource

@@ -17,7 +17,7 @@ public sealed class RefusedChangeTests
         await using Node node = Lead();
         node.Host.ChangingMembers = () => RefusalReason.WouldLoseQuorum;
         Task<CatgaError?> change = RemoveThirdAsync(node);
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the change waits for the late answer");
+        await Poll.UntilAsync("the change waits for the late answer", () => node.Clock.ActiveTimers == 1);
 
         node.Host.ChangingMembers = () => null;
         node.Clock.Advance(TimeSpan.FromSeconds(1));
@@ -31,7 +31,7 @@ public sealed class RefusedChangeTests
         await using Node node = Lead();
         node.Host.ChangingMembers = () => RefusalReason.WouldLoseQuorum;
         Task<CatgaError?> change = RemoveThirdAsync(node);
-        await Eventually.HoldsAsync(() => node.Clock.ActiveTimers == 1, "the change waits for the late answer");
+        await Poll.UntilAsync("the change waits for the late answer", () => node.Clock.ActiveTimers == 1);
 
         node.Host.HasMembers(
             node.Host.Status.Members.Select(member => member with { IsConnected = member.Node?.Value != "node1:5000" }));

@@ -64,14 +64,14 @@ public sealed class FenceWriterTests : IDisposable
         _store.BeforeBatch = (_, token) => response.Task.WaitAsync(token);
         (Task canceled, Task<CatgaError?> other) = (RaiseAsync("a", leaving.Token), RaiseAsync("b", Canceled));
         _slots.Release();
-        await Eventually.HoldsAsync(() => !_store.Calls.IsEmpty, "the batch has begun");
+        await Poll.UntilAsync("the batch has begun", () => !_store.Calls.IsEmpty);
 
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled.InTimeAsync());
         response.SetResult();
 
         Assert.Null(await other.InTimeAsync());
-        await Eventually.HoldsAsync(() => _store.Stored.Keys.SequenceEqual(["b"]), "the canceled fence is removed");
+        await Poll.UntilAsync("the canceled fence is removed", () => _store.Stored.Keys.SequenceEqual(["b"]));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class FenceWriterTests : IDisposable
         _store.BeforeBatch = (_, token) => _store.Calls.Count == 1 ? Task.Delay(Timeout.Infinite, token) : Task.CompletedTask;
         Task canceled = Task.WhenAll(RaiseAsync("a", leaving.Token), RaiseAsync("b", leaving.Token));
         _slots.Release();
-        await Eventually.HoldsAsync(() => !_store.Calls.IsEmpty, "the batch has begun");
+        await Poll.UntilAsync("the batch has begun", () => !_store.Calls.IsEmpty);
 
         await leaving.CancelAsync();
 
@@ -103,7 +103,7 @@ public sealed class FenceWriterTests : IDisposable
         await removing.InTimeAsync();
         _slots.Release();
 
-        await Eventually.HoldsAsync(() => _store.Stored.IsEmpty, "all fences are removed");
+        await Poll.UntilAsync("all fences are removed", () => _store.Stored.IsEmpty);
         Assert.Equal(doBatchesFail ? keys.Length : 0, _store.Calls.Count(size => size == 1));
     }
 

@@ -33,7 +33,7 @@ public sealed class ManyClaimsTests
         ClaimLockBatcher batcher = new(locks, TimeToLive, node.Clock);
         DistributedLock held = (await batcher.TryTakeAsync(Keys[^1], Canceled).InTimeAsync())!;
         Task<CatgaResult<KeyHolder>>[] lookups = [.. Keys.Select(key => batcher.FindWantedAsync(key, Canceled))];
-        await Eventually.HoldsAsync(() => _requests.Count<FindHolder>() > 0, "the first lookup has arrived");
+        await Poll.UntilAsync("the first lookup has arrived", () => _requests.Count<FindHolder>() > 0);
 
         node.Clock.Advance(TimeToLive * 0.3);
         Assert.True(held.IsOverdue);
@@ -112,8 +112,8 @@ public sealed class ManyClaimsTests
         Task<KeyClaim[]> claiming = Task.WhenAll(Keys.Select(key => host.ClaimAsync(nameof(Charger), key, new Charger(key), Canceled)));
         foreach ((int failures, TaskCompletionSource attempt) in attempts.Index())
         {
-            await Eventually.HoldsAsync(
-                () => store.Calls.Count >= failures && parts.FenceWriter!.WaitingRaises == Keys.Length, "all fences wait for a slot");
+            await Poll.UntilAsync(
+                "all fences wait for a slot", () => store.Calls.Count >= failures && parts.FenceWriter!.WaitingRaises == Keys.Length);
             attempt.SetResult();
         }
 

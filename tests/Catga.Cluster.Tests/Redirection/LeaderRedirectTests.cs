@@ -43,7 +43,7 @@ public sealed class LeaderRedirectTests : IDisposable
         await cluster.CrashAsync(cluster.Nodes[2]);
         await cluster.CrashAsync(cluster.Nodes[1]);
         IClusterCoordinator last = RealCluster.CoordinatorOf(cluster.Nodes[0]);
-        await Eventually.HoldsAsync(() => last.LeaderEndpoint is null, "the end of the leadership");
+        await Poll.UntilAsync("the end of the leadership", () => last.LeaderEndpoint is null);
 
         using HttpResponseMessage response =
             await _http.PostAsync($"http://{last.NodeId}/orders/tea", new StringContent("2"), Cancelled);

@@ -34,7 +34,7 @@ public sealed class BroadcastTests
         await BuyAsync(leader, "salt");
 
         foreach (WebApplication node in cluster.Nodes)
-            await Eventually.HoldsAsync(() => HeardOn(node).Skus.Order().SequenceEqual(["salt", "tea"]), "both messages");
+            await Poll.UntilAsync("both messages", () => HeardOn(node).Skus.Order().SequenceEqual(["salt", "tea"]));
         await IsEmptyAsync(leader);
     }
 
@@ -69,7 +69,7 @@ public sealed class BroadcastTests
         leader = await ConnectedAsync(cluster);
         await BuyAsync(leader, "salt");
 
-        await Eventually.HoldsAsync(() => !HeardOn(back).Skus.IsEmpty, "the message after it was back");
+        await Poll.UntilAsync("the message after it was back", () => !HeardOn(back).Skus.IsEmpty);
         Assert.Equal(["salt"], HeardOn(back).Skus);
     }
 
@@ -133,18 +133,18 @@ public sealed class BroadcastTests
     private static async Task<WebApplication> ConnectedAsync(RealCluster cluster)
     {
         WebApplication leader = await cluster.LeaderAsync();
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "streams to all voters",
             () => RealCluster.CoordinatorOf(leader).Members is { Count: 3 } members
-                && members.All(member => member is { IsHealthy: true, IsVoter: true }),
-            "streams to all voters");
+                && members.All(member => member is { IsHealthy: true, IsVoter: true }));
         return leader;
     }
 
-    private static Task IsEmptyAsync(WebApplication leader) => Eventually.HoldsAsync(
+    private static Task IsEmptyAsync(WebApplication leader) => Poll.UntilAsync(
+        "an empty outbox",
         () => leader.Services.GetRequiredService<StoreStateMachine>().State.Counters.Published > 0
             && leader.Services.GetRequiredService<StoreStateMachine>()
-                .State[StoreTable.Messages].Count == 0,
-        "an empty outbox");
+                .State[StoreTable.Messages].Count == 0);
 
     private static void Configure(WebApplicationBuilder builder) => builder.Services
         .AddReplicatedStore()

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
@@ -32,12 +31,12 @@ public sealed class JobFailoverTests
         Sell sale = new("tea") { Note = new('x', size) };
         Assert.True((await JobsOf(follower).SendAtAsync(
             sale, TimeProvider.System.GetUtcNow(), cancellationToken: Cancelled)).IsSuccess);
-        await UntilAsync(async () => await ReadAsync(leader, "tea") is not null, "the commit");
+        await Poll.UntilAsync("the commit", async () => await ReadAsync(leader, "tea") is not null);
 
         await cluster.CrashAsync(leader);
 
         WebApplication next = await cluster.LeaderAsync();
-        await UntilAsync(async () => await HistoryAsync(next, "") is [{ State: JobRunState.Succeeded }], "the answer");
+        await Poll.UntilAsync("the answer", async () => await HistoryAsync(next, "") is [{ State: JobRunState.Succeeded }]);
         Assert.Equal(starts, Assert.Single(await HistoryAsync(next, "")).Starts);
         Assert.Equal("1", await ReadAsync(next, "tea"));
     }
@@ -51,17 +50,17 @@ public sealed class JobFailoverTests
         for (int change = 1; change <= 3; change++)
         {
             WebApplication leader = await cluster.LeaderAsync();
-            await UntilAsync(async () => await SalesAsync(cluster) >= change * 2, $"{change * 2} sales");
+            await Poll.UntilAsync($"{change * 2} sales", async () => await SalesAsync(cluster) >= change * 2);
             await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, Cancelled);
         }
 
         await cluster.CrashAsync(await cluster.LeaderAsync());
         WebApplication last = await cluster.LeaderAsync();
         int before = await SalesAsync(cluster);
-        await UntilAsync(async () => await SalesAsync(cluster) > before, "a sale on the last leader");
+        await Poll.UntilAsync("a sale on the last leader", async () => await SalesAsync(cluster) > before);
         Assert.True((await JobsOf(last).PauseAsync("sale", Cancelled)).IsSuccess);
-        await UntilAsync(
-            async () => (await HistoryAsync(last, "sale")).All(run => run.EndedAt is not null), "the end of all runs");
+        await Poll.UntilAsync(
+            "the end of all runs", async () => (await HistoryAsync(last, "sale")).All(run => run.EndedAt is not null));
 
         IReadOnlyList<JobRun> runs = await HistoryAsync(last, "sale");
         Assert.DoesNotContain(runs, run => run.State == JobRunState.Failed);
@@ -81,17 +80,6 @@ public sealed class JobFailoverTests
         CatgaResult<IStoreReader> reader = await node.Services.GetRequiredService<IReplicatedStore>()
             .ReadAsync(ReadConsistency.Linearizable, Cancelled);
         return reader.IsSuccess && reader.Value.TryGet(key, out string? value) ? value : null;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition, string what)
-    {
-        long start = Stopwatch.GetTimestamp();
-        while (!await condition())
-        {
-            if (Stopwatch.GetElapsedTime(start) >= Eventually.Patience)
-                Assert.Fail($"It never came: {what}.{TestKit.Waiting.LastSeen.By(condition)}");
-            await Task.Yield();
-        }
     }
 
     private static Task<RealCluster> StartAsync(Action<IServiceCollection>? configure = null) =>

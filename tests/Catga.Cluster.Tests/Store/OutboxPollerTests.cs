@@ -78,11 +78,11 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     {
         for (int check = 0; check < 2; check++)
         {
-            await Eventually.HoldsAsync(() => _store.Clock.ActiveTimers == 1, "the watch waits");
+            await Poll.UntilAsync("the watch waits", () => _store.Clock.ActiveTimers == 1);
             _store.Clock.Advance(TimeSpan.FromSeconds(5));
         }
 
-        await Eventually.HoldsAsync(() => _store.Clock.ActiveTimers == 1, "the watch has checked twice");
+        await Poll.UntilAsync("the watch has checked twice", () => _store.Clock.ActiveTimers == 1);
     }
 
     private async Task<OutboxStatistics> ReadAsync() =>

@@ -80,11 +80,11 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
         StoreOutbox stored = leader.Services.GetRequiredService<StoreOutbox>();
 
         // The relay also appears to be waiting when it has been woken but not yet scheduled.
-        await Eventually.HoldsAsync(
-            () => stored.GetPendingAsync(1).AsTask().GetAwaiter().GetResult().Count == 0, "the end of the message");
-        await Eventually.HoldsAsync(
-            () => outbox.IsWaiting && cluster.Nodes.Select(EntriesOf).Distinct().Count() == 1,
-            "the relay sleeps, and all nodes have applied the same");
+        await Poll.UntilAsync(
+            "the end of the message", async () => (await stored.GetPendingAsync(1)).Count == 0);
+        await Poll.UntilAsync(
+            "the relay sleeps, and all nodes have applied the same",
+            () => outbox.IsWaiting && cluster.Nodes.Select(EntriesOf).Distinct().Count() == 1);
         return Look(cluster);
     }
 
@@ -112,12 +112,12 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
             await RealCluster.MediatorOf(leader).SendAsync(new Buy(Guid.NewGuid(), "tea"), Cancelled).InTimeAsync();
         long answered = Stopwatch.GetTimestamp();
         Assert.True(reply.IsSuccess);
-        await Eventually.HoldsAsync(() => heard.Times.Count >= count, "a notification");
+        await Poll.UntilAsync("a notification", () => heard.Times.Count >= count);
         long began = heard.Times.ElementAt(count - 1);
 
         // The next message must wake the relay up.
         WatchedOutbox outbox = leader.Services.GetRequiredService<WatchedOutbox>();
-        await Eventually.HoldsAsync(() => outbox.IsWaiting, "the relay sleeps");
+        await Poll.UntilAsync("the relay sleeps", () => outbox.IsWaiting);
         TimeSpan sinceAnswer = Stopwatch.GetElapsedTime(answered, began);
         return (Stopwatch.GetElapsedTime(sent, began), sinceAnswer > TimeSpan.Zero ? sinceAnswer : TimeSpan.Zero);
     }

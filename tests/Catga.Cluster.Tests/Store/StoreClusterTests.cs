@@ -33,7 +33,7 @@ public sealed class StoreClusterTests
         foreach (WebApplication node in cluster.Nodes)
             Assert.Equal("2", (await RealCluster.MediatorOf(node).SendAsync(new Look("tea"), Cancelled).InTimeAsync()).Value);
         Listener heard = leader.Services.GetRequiredService<Listener>();
-        await Eventually.HoldsAsync(() => heard.Times.Count == 2, "two notifications on the leader");
+        await Poll.UntilAsync("two notifications on the leader", () => heard.Times.Count == 2);
     }
 
     private static Task<CatgaResult<string>> Send(WebApplication node, Buy command) =>

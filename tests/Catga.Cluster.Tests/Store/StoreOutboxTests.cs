@@ -1,5 +1,6 @@
 using Catga.Outbox;
 using Catga.Store.Adapters;
+using Catga.TestKit.Clocks;
 using Catga.Tests.Outbox;
 
 namespace Catga.Cluster.Tests.Store;
@@ -95,26 +96,14 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     [Fact]
     public async Task A_delayed_message_is_not_due_earlier_if_the_system_clock_is_set_forward()
     {
-        JumpingClock clock = new();
+        SkewedClock clock = new();
         using TestStore store = new(clock);
         StoreOutbox outbox = store.Get<StoreOutbox>();
         await outbox.AppendAsync([OutboxMessages.New("later", delay: TimeSpan.FromMinutes(1))], Cancelled);
 
-        clock.Jump(TimeSpan.FromHours(1));
+        clock.Skew = TimeSpan.FromHours(1);
 
         Assert.Empty((await outbox.ClaimAsync(Token, 10, Cancelled)).Value);
-    }
-
-    /// <summary>A clock whose date can be changed. Its monotonic time does not change.</summary>
-    private sealed class JumpingClock : TimeProvider
-    {
-        private DateTimeOffset _now = new(2026, 11, 21, 9, 0, 0, TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => _now;
-
-        public override long GetTimestamp() => 0;
-
-        internal void Jump(TimeSpan by) => _now += by;
     }
 
     [Fact]

@@ -56,14 +56,7 @@ internal sealed class TestStore : IDisposable
     internal async Task<T> PassAsync<T>(ValueTask<T> waiting)
     {
         Task<T> task = waiting.AsTask();
-        await Eventually.HoldsAsync(
-            () =>
-            {
-                if (!task.IsCompleted)
-                    Clock.Advance(TimeSpan.FromMilliseconds(25));
-                return task.IsCompleted;
-            },
-            "the end of a wait");
+        await Poll.AdvanceUntilAsync(Clock.Advance, TimeSpan.FromMilliseconds(25), () => task.IsCompleted);
         return await task;
     }
 

@@ -1,5 +1,6 @@
 using Catga.Cluster.Tests.Clusters;
 using Catga.Store;
+using Catga.TestKit.Clocks;
 using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,7 +22,7 @@ public sealed class WrongClockTests
         await using RealCluster cluster = await RealCluster.StartAsync(3, builder =>
         {
             if (isFirst)
-                builder.Services.AddSingleton<TimeProvider>(new ShiftedTimeProvider(TwoDays));
+                builder.Services.AddSingleton<TimeProvider>(new SkewedClock { Skew = TwoDays });
             isFirst = false;
             builder.Services.AddReplicatedStore().AddShop();
         });
@@ -52,11 +53,5 @@ public sealed class WrongClockTests
         }
 
         return (await RealCluster.MediatorOf(node).SendAsync(command, Cancelled).InTimeAsync()).Value;
-    }
-
-    /// <summary>A clock with a wrong date. Its monotonic time is correct.</summary>
-    private sealed class ShiftedTimeProvider(TimeSpan shift) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + shift;
     }
 }

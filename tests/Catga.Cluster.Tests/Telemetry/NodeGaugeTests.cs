@@ -76,12 +76,12 @@ public sealed class NodeGaugeTests
             if (usage == "client")
                 builder.Services.Configure<RaftHostOptions>(host => host.Tls.CertificateFile = expiring.Open());
         });
-        await Eventually.HoldsAsync(() => DaysLeft("server") == 8, "the first check");
+        await Poll.UntilAsync("the first check", () => DaysLeft("server") == 8);
         string[] early = Warnings();
 
         expiring.Renew(daysUntilEnd: 1);
         _clock.Advance(TimeSpan.FromMinutes(10));
-        await Eventually.HoldsAsync(() => Warnings().Length > 0, "the warning");
+        await Poll.UntilAsync("the warning", () => Warnings().Length > 0);
 
         Assert.Empty(early);
         Assert.Equal(1, DaysLeft(usage));

@@ -23,10 +23,10 @@ public sealed class NodeMetricsTests
         string name = RealCluster.CoordinatorOf(leader).NodeId;
         string[] followers = [.. cluster.Nodes.Where(node => node != leader).Select(node => RealCluster.CoordinatorOf(node).NodeId)];
 
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "a reply of each follower",
             () => followers.All(follower => replies.Taken.Any(taken => taken.Value > 0
-                && taken.Tags == $"{RaftTelemetry.Node}={name}, {RaftTelemetry.Member}={follower}")),
-            "a reply of each follower");
+                && taken.Tags == $"{RaftTelemetry.Node}={name}, {RaftTelemetry.Member}={follower}")));
         log.Observe();
 
         Assert.Contains(elections.Taken, taken => taken.Tags == $"{RaftTelemetry.Node}={name}");

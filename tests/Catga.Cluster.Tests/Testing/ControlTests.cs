@@ -102,7 +102,7 @@ public sealed class ControlTests
         await using TestCluster cluster = await StartOnFollowersAsync(static services => services.AddSingletonTasks<Reader>(["stubborn"]));
         Run run = _feeds.Find("stubborn");
         Task<CatgaResult<Unit>> first = cluster.Leader.Control().DrainNodeAsync(run.Node, Cancelled).AsTask();
-        await Poll.UntilAsync("the task is canceled", () => Task.FromResult(run.Cancelled.IsCancellationRequested));
+        await Poll.UntilAsync("the task is canceled", () => run.Cancelled.IsCancellationRequested);
 
         CatgaResult<Unit> second =
             await cluster.Leader.Control().DrainNodeAsync(cluster.Followers.Single(node => node.Name != run.Node).Name, Cancelled);
@@ -157,7 +157,7 @@ public sealed class ControlTests
         Assert.True(isCancelled);
         Assert.Equal((starts, 5), (_feeds.Starts.Count(each => each.Key == Key), _feeds.Running.Length));
         (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
-        await Poll.UntilAsync("the key runs", () => Task.FromResult(_feeds.Running.Length == 6));
+        await Poll.UntilAsync("the key runs", () => _feeds.Running.Length == 6);
     }
 
     [Fact]
@@ -177,7 +177,7 @@ public sealed class ControlTests
 
         Assert.Contains("waiting for the store", (await early).Error?.Message, StringComparison.Ordinal);
         (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
-        await Poll.UntilAsync("the key runs", () => Task.FromResult(_feeds.Running.Length == 1));
+        await Poll.UntilAsync("the key runs", () => _feeds.Running.Length == 1);
     }
 
     [Fact]

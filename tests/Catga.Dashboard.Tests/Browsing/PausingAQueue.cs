@@ -71,7 +71,7 @@ public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
         await window.Button("Resume the default queue").ClickAsync();
         await Expect(queue.Locator("[data-label=Waiting]")).ToHaveTextAsync("0");
         await Expect(window.Button("Pause the default queue")).ToBeVisibleAsync();
-        await Poll.UntilAsync("the run", () => Task.FromResult(_workshop.Repairs.Sweeps == 1));
+        await Poll.UntilAsync("the run", () => _workshop.Repairs.Sweeps == 1);
         Assert.Contains(_workshop.Application.Log.Lines, line => line.Contains("(anonymous)", StringComparison.Ordinal)
             && line.Contains("queues/pause?name=default", StringComparison.Ordinal));
         Assert.Empty(window.Errors);

@@ -93,7 +93,7 @@ public sealed class CountingSlowly : IAsyncLifetime
         await _application.StopAsync(Cancelled);
         (await page).Dispose();
 
-        await Poll.UntilAsync("the cancellation", () => Task.FromResult(count.IsCancellationRequested));
+        await Poll.UntilAsync("the cancellation", () => count.IsCancellationRequested);
     }
 
     private Task AwaitCountAsync(int count) => Poll.UntilAsync(

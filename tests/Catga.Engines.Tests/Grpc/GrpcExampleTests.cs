@@ -46,7 +46,7 @@ public sealed class GrpcExampleTests : IAsyncDisposable
         Assert.Equal([new(1, leader[7..]), new(2, leader[7..])], before.OrderBy(ticket => ticket.Number));
         Assert.Equal([1, 2], after.Select(ticket => ticket.Number).Order());
         Assert.Contains($"http://{after[0].IssuedBy}", followers);
-        await Eventually.HoldsAsync(() => Volatile.Read(ref _grpcCalls) >= 3, "the gRPC calls in the logs");
+        await Poll.UntilAsync("the gRPC calls in the logs", () => Volatile.Read(ref _grpcCalls) >= 3);
     }
 
     private Process Start(string endpoint)

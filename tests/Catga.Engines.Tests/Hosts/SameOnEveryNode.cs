@@ -64,7 +64,7 @@ public sealed class SameOnEveryNode(Servers servers)
             seen.Add($"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}");
         }
 
-        await Poll.UntilAsync("the task runs", () => Task.FromResult(shop.Nodes.Any(RunsTask)));
+        await Poll.UntilAsync("the task runs", () => shop.Nodes.Any(RunsTask));
         return [.. seen, $"the task runs on {shop.Nodes.Count(RunsTask)} node", $"{(await node.CheckHealthAsync()).Status}"];
     }
 
@@ -100,7 +100,7 @@ public sealed class SameOnEveryNode(Servers servers)
         await (isSlow ? slow.Reached : Task.CompletedTask);
         await Task.WhenAll(shop.Nodes.Skip(1).Select(node => node.StartAsync()));
         if (isSlow && nodes > 1)
-            await Poll.UntilAsync("a node leads", () => Task.FromResult(shop.Nodes.Any(node => node.Coordinator.IsLeader)));
+            await Poll.UntilAsync("a node leads", () => shop.Nodes.Any(node => node.Coordinator.IsLeader));
         slow.End();
         await first;
 

@@ -88,7 +88,7 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
     private static async Task PlaceOnFollowerAsync(List<WebApplication> nodes)
     {
         await Poll.UntilAsync(
-            "One node leads", () => Task.FromResult(nodes.Count(node => CoordinatorOf(node).IsLeader) == 1));
+            "One node leads", () => nodes.Count(node => CoordinatorOf(node).IsLeader) == 1);
         await using AsyncServiceScope scope =
             nodes.First(node => !CoordinatorOf(node).IsLeader).Services.CreateAsyncScope();
         CatgaResult<Unit> placed = await scope.ServiceProvider.GetRequiredService<IMediator>()

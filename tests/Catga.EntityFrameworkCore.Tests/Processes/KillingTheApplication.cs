@@ -35,7 +35,7 @@ public sealed class KillingTheApplication(TestServers servers)
             using Process shop = Start(kind, database.Connection, Writers, confirmed);
             await Poll.UntilAsync(
                 $"{enough} orders are confirmed",
-                () => Task.FromResult(shop.HasExited || confirmed.Count >= before + enough));
+                () => shop.HasExited || confirmed.Count >= before + enough);
             Assert.False(shop.HasExited, "The application has ended by itself.");
 
             await KillAsync(shop);

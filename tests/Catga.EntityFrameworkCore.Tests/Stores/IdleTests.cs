@@ -73,13 +73,13 @@ public sealed class IdleTests(TestServers servers)
         Assert.True((await former.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"))).IsSuccess);
         clock.Advance(new EntityFrameworkOptions().PollingInterval);
 
-        await Poll.UntilAsync("The message is published", () => Task.FromResult(bus.Published.Count == 1));
+        await Poll.UntilAsync("The message is published", () => bus.Published.Count == 1);
         await relay.StopAsync(TestContext.Current.CancellationToken);
     }
 
     // One timer removes old replies, and one polls for messages. On PostgreSQL, a third one renews the lease.
     private static Task AwaitPauseAsync(FakeTimeProvider clock, int timers) =>
-        Poll.UntilAsync("The service waits", () => Task.FromResult(clock.ActiveTimers >= timers));
+        Poll.UntilAsync("The service waits", () => clock.ActiveTimers >= timers);
 
     private sealed class CountedConnections : DbConnectionInterceptor
     {

@@ -25,7 +25,7 @@ public sealed class NotifyingTheLeader(TestServers servers)
 
         for (int order = 0; order < 10; order++)
             await shop.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"));
-        await Poll.UntilAsync("the leader is notified", () => Task.FromResult(Count(leader) > 0));
+        await Poll.UntilAsync("the leader is notified", () => Count(leader) > 0);
         await shop.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"));
         int first = Count(leader);
         await Poll.UntilAsync("it is notified again after a pause", () =>

@@ -225,7 +225,7 @@ public sealed class RelayTests(TestServers servers)
         OutboxMessage claimed = Assert.Single((await store.ClaimAsync(new FencingToken(4), 10, Cancelled)).Value);
 
         await StartAsync(next);
-        await Poll.UntilAsync("The next leader has published the message", () => Task.FromResult(bus.Published.Count > 0));
+        await Poll.UntilAsync("The next leader has published the message", () => bus.Published.Count > 0);
         CatgaResult<Unit> late = await store.FailAsync(
             new FencingToken(4), [new OutboxFailure(claimed.Id, "late", RetryAfter: null)], Cancelled);
 
@@ -254,7 +254,7 @@ public sealed class RelayTests(TestServers servers)
     {
         Assert.True((await application.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"))).IsSuccess);
         await Poll.UntilAsync(
-            $"{messages} messages are published", () => Task.FromResult(bus.Published.Count == messages));
+            $"{messages} messages are published", () => bus.Published.Count == messages);
     }
 
     private static IClusterCoordinator LeaderIn(long term)

@@ -24,14 +24,14 @@ public sealed class WorkersAtTheirLimits(TestServers servers)
         await using WorkerProcess first = Create(1, settings), second = Create(2, settings), third = Create(3, settings);
         WorkerProcess[] all = [first, second, third];
         Array.ForEach(all, worker => worker.Start());
-        await Poll.UntilAsync("the workers have started", () => Task.FromResult(all.All(each => each.Log.Contains("Application started", StringComparison.Ordinal))));
+        await Poll.UntilAsync("the workers have started", () => all.All(each => each.Log.Contains("Application started", StringComparison.Ordinal)));
         (await client.Services.GetRequiredService<IJobScheduler>()
             .EnqueueManyAsync(Enumerable.Range(0, 300).Select(number => new Mail($"{number}")), null, Site.Cancelled)).GetValueOrThrow();
 
-        await Poll.UntilAsync("half of the starts", () => Task.FromResult(all.SelectMany(StartsOf).Count() >= 150));
+        await Poll.UntilAsync("half of the starts", () => all.SelectMany(StartsOf).Count() >= 150);
         double[] before = [.. all.SelectMany(StartsOf).Order()];
         await all.MaxBy(each => StartsOf(each).LastOrDefault())!.DisposeAsync();
-        await Poll.UntilAsync("all starts", () => Task.FromResult(all.SelectMany(StartsOf).Count() >= 300));
+        await Poll.UntilAsync("all starts", () => all.SelectMany(StartsOf).Count() >= 300);
 
         double[] starts = [.. all.SelectMany(StartsOf)];
         int most = starts.Max(start => starts.Count(other => other >= start && other <= start + 10));
@@ -51,8 +51,8 @@ public sealed class WorkersAtTheirLimits(TestServers servers)
         await using WorkerProcess worker = Create(1, $"Enqueues={count}");
 
         worker.Start(heapBytes: 512 << 20);
-        await Poll.UntilAsync("the call has ended", () => Task.FromResult(
-            worker.Log.Contains("Ended after", StringComparison.Ordinal) || worker.Log.Contains("Exception", StringComparison.Ordinal)));
+        await Poll.UntilAsync("the call has ended", () =>
+            worker.Log.Contains("Ended after", StringComparison.Ordinal) || worker.Log.Contains("Exception", StringComparison.Ordinal));
 
         TestContext.Current.SendDiagnosticMessage($"{count} commands: {worker.Log.Split('\n')[^2]}");
         Assert.Contains($" s: {outcome}", worker.Log, StringComparison.Ordinal);

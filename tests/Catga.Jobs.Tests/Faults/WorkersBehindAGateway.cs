@@ -42,8 +42,8 @@ public sealed class WorkersBehindAGateway(TestServers servers)
             .CountBy(effect => effect.Replica, StringComparer.Ordinal).Count(worker => worker.Value > Keys * 2) == 2);
 
         int dropped = 0;
-        await Poll.UntilAsync("a connection is dropped", () => Task.FromResult(
-            (dropped = gateway.Drop(request => request.Contains(lastRequest, StringComparison.Ordinal), most)) > 0));
+        await Poll.UntilAsync("a connection is dropped", () =>
+            (dropped = gateway.Drop(request => request.Contains(lastRequest, StringComparison.Ordinal), most)) > 0);
         long watched = Stopwatch.GetTimestamp() + (long)(ShortestWatch.TotalSeconds * Stopwatch.Frequency);
         await Poll.UntilAsync("all keys move", async () =>
             ByKey((await effects.ReadAsync()).Where(effect => effect.Began > watched)).Length == Keys);

@@ -39,7 +39,7 @@ public sealed class WorkersBehindAPooler(TestServers servers)
         await using WorkerProcess first = Create(1), second = Create(2);
         WorkerProcess[] all = workers == 1 ? [first] : [first, second];
         Array.ForEach(all, worker => worker.Start());
-        await Poll.UntilAsync("the workers have started", () => Task.FromResult(Count("Application started") == workers));
+        await Poll.UntilAsync("the workers have started", () => Count("Application started") == workers);
 
         long start = Stopwatch.GetTimestamp();
         if (areEvents)

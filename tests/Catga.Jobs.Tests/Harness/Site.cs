@@ -138,17 +138,8 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
         return condition();
     });
 
-    internal async Task UntilAsync(string what, Func<Task<bool>> condition)
-    {
-        try
-        {
-            await Poll.UntilAsync(what, condition);
-        }
-        catch (TimeoutException late)
-        {
-            throw new TimeoutException($"{late.Message}\n{string.Join('\n', _log.Lines.TakeLast(10))}", late);
-        }
-    }
+    internal Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Poll.UntilAsync(what, condition, describe: () => string.Join('\n', _log.Lines.TakeLast(10)));
 
     public async ValueTask DisposeAsync()
     {

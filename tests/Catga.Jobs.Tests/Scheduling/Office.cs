@@ -95,21 +95,14 @@ internal sealed class Office(Action<DbContextOptionsBuilder>? database) : IAsync
         UntilAsync(text, () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal)), step);
 
     /// <summary>Waits for a condition, and advances the clock by <c>step</c> seconds before each check.</summary>
-    internal async Task UntilAsync(string what, Func<Task<bool>> condition, double step = 0)
-    {
-        try
+    internal Task UntilAsync(string what, Func<Task<bool>> condition, double step = 0) => Poll.UntilAsync(
+        what,
+        () =>
         {
-            await Poll.UntilAsync(what, () =>
-            {
-                Clock.Advance(TimeSpan.FromSeconds(step));
-                return condition();
-            });
-        }
-        catch (TimeoutException late)
-        {
-            throw new TimeoutException($"{late.Message}\n{string.Join('\n', _log.Lines.TakeLast(5))}", late);
-        }
-    }
+            Clock.Advance(TimeSpan.FromSeconds(step));
+            return condition();
+        },
+        describe: () => string.Join('\n', _log.Lines.TakeLast(5)));
 
     public async ValueTask DisposeAsync()
     {

@@ -103,7 +103,7 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     }
 
     private protected Task WaitForAsync(string line) =>
-        Poll.UntilAsync($"The shop receives: {line}", () => Task.FromResult(Shop.Received.Contains(line)));
+        Poll.UntilAsync($"The shop receives: {line}", () => Shop.Received.Contains(line));
 
     private protected async Task DeleteQueuesAsync(params string[] queues)
     {

@@ -69,7 +69,7 @@ public sealed class NewsletterTests : IAsyncLifetime, IMailServer
         await Assert.ThrowsAsync<DbUpdateException>(
             () => UseAsync(host, news => news.SubscribeAsync("ada", TimeSpan.Zero)));
         await UseAsync(host, news => news.SendDigestNowAsync());
-        await Poll.UntilAsync("five mails", () => Task.FromResult(_sent.Count >= 5));
+        await Poll.UntilAsync("five mails", () => _sent.Count >= 5);
 
         Assert.Equal(
             ["digest ada", "digest grace", "question ada", "welcome ada", "welcome grace"],
@@ -92,7 +92,7 @@ public sealed class NewsletterTests : IAsyncLifetime, IMailServer
         });
         WithCatga.Start(both.Services.GetRequiredService<IRecurringJobManager>());
         await UseAsync(both, news => news.SubscribeAsync("grace", TimeSpan.Zero));
-        await Poll.UntilAsync("four mails", () => Task.FromResult(_sent.Count >= 4));
+        await Poll.UntilAsync("four mails", () => _sent.Count >= 4);
 
         Assert.Empty(await both.Services.RunUntilIdleAsync());
         Assert.Equal(

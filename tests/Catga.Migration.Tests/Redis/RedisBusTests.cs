@@ -70,7 +70,7 @@ public sealed class RedisBusTests : IAsyncLifetime
         await _replicas[0].Services.GetRequiredService<ISender>().SendAsync(new PlaceOrder(item), Cancelled);
 
     private Task WaitForAsync(int count) =>
-        Poll.UntilAsync($"{count} items are printed.", () => Task.FromResult(_printer.Items.Count >= count));
+        Poll.UntilAsync($"{count} items are printed.", () => _printer.Items.Count >= count);
 
     private sealed class Printer : IPrinter
     {

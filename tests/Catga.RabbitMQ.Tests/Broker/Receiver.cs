@@ -25,9 +25,9 @@ internal sealed class Receiver(IConnection connection, IChannel channel, string 
     internal async Task<BasicGetResult> ReceiveAsync()
     {
         BasicGetResult? message = null;
-        await Eventually.HoldsAsync(
-            async () => (message = await channel.BasicGetAsync(queue, autoAck: true, Cancelled)) is not null,
-            $"a message in {queue}");
+        await Poll.UntilAsync(
+            $"a message in {queue}",
+            async () => (message = await channel.BasicGetAsync(queue, autoAck: true, Cancelled)) is not null);
         return message!;
     }
 

@@ -67,24 +67,18 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
     /// <summary>Waits until the health check reports the given status and text.</summary>
     internal async Task WaitForHealthAsync(HealthStatus status, string text = "")
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        using CancellationTokenSource deadline = new(Eventually.Patience);
-        while (await CheckHealthAsync() is var entry
-            && (entry.Status != status || entry.Description?.Contains(text, StringComparison.Ordinal) != true))
-        {
-            Assert.False(deadline.IsCancellationRequested, $"The health stays {entry.Status}: {entry.Description}");
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
+        HealthReportEntry entry = default;
+        await Poll.UntilAsync(
+            $"the health is {status}: {text}",
+            async () => (entry = await CheckHealthAsync()).Status == status
+                && entry.Description?.Contains(text, StringComparison.Ordinal) == true,
+            describe: () => $"It stays {entry.Status}: {entry.Description}",
+            interval: TimeSpan.FromMilliseconds(20));
     }
 
     /// <summary>Waits until the service has connected again.</summary>
-    internal async Task WaitForSessionAfterAsync(BrokerSession former)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        using CancellationTokenSource deadline = new(Eventually.Patience);
-        while (await Get<BrokerConnection>().GetSessionAsync(deadline.Token) == former)
-            await timer.WaitForNextTickAsync(deadline.Token);
-    }
+    internal Task WaitForSessionAfterAsync(BrokerSession former) =>
+        Poll.UntilAsync("a new session", async () => await Get<BrokerConnection>().GetSessionAsync(Deadline.Token) != former);
 
     public async ValueTask DisposeAsync()
     {

@@ -39,7 +39,7 @@ public sealed class SlowHandlers(TestBroker shared) : IAsyncLifetime
         opening.SetResult();
         await shop.PublishAsync(new Step("a2"), key: "a");
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Contains("a2"), "the next message");
+        await Poll.UntilAsync("the next message", () => shop.Get<Journal>().Lines.Contains("a2"));
         Assert.Equal(["a1", "a2"], shop.Get<Journal>().Lines.Distinct());
         Assert.StartsWith("The broker timed out waiting for a handler to finish", reason.Message);
     }

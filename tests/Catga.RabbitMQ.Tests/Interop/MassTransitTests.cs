@@ -116,7 +116,7 @@ public sealed class MassTransitTests(TestBroker broker)
     private static async Task ExpectAsync(Journal journal, IEnumerable<string> lines)
     {
         string[] expected = [.. lines.Order(StringComparer.Ordinal)];
-        await Eventually.HoldsAsync(() => journal.Lines.Length >= expected.Length, "all messages");
+        await Poll.UntilAsync("all messages", () => journal.Lines.Length >= expected.Length);
         Assert.Equal(expected, journal.Lines.Order(StringComparer.Ordinal));
     }
 

@@ -25,14 +25,14 @@ public sealed class AcknowledgementTests(TestBroker broker)
         BrokerSession first = await shop.Get<BrokerConnection>().GetSessionAsync(TestContext.Current.CancellationToken);
 
         await Task.WhenAll(Enumerable.Range(0, Messages).Select(key => shop.PublishAsync(new OrderPlaced(key, 1), $"{key}")));
-        await Eventually.HoldsAsync(() => receiver.Keys.Count == Messages, "all messages");
+        await Poll.UntilAsync("all messages", () => receiver.Keys.Count == Messages);
         bool wasRefused = first.Ended.IsCompleted;
         first.End(new IOException("A test has interrupted the connection."));
         await shop.WaitForSessionAfterAsync(first);
         end.SetResult();
 
         Assert.False(wasRefused);
-        await Eventually.HoldsAsync(() => receiver.Keys.Count(key => key == $"{slow}") == 2, "the slow message again");
+        await Poll.UntilAsync("the slow message again", () => receiver.Keys.Count(key => key == $"{slow}") == 2);
     }
 
     private sealed class SlowReceiver(string slowKey, Task end) : IMessageReceiver

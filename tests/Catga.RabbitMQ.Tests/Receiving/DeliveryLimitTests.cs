@@ -114,14 +114,14 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await using TestService shop = await StartAsync();
         Journal journal = shop.Get<Journal>();
         Guid[] sent = await SendAsync(_queue, Messages);
-        await Eventually.HoldsAsync(
-            () => _clock.Pauses > Messages * Looks || journal.Lines.Length > Messages, "more moves than the limit");
+        await Poll.UntilAsync(
+            "more moves than the limit", () => _clock.Pauses > Messages * Looks || journal.Lines.Length > Messages);
         Assert.Equal(Messages, journal.Lines.Length);
         await shop.WaitForHealthAsync(HealthStatus.Unhealthy, Failed);
 
         shop.Get<Bank>().Repair();
         await SendAsync(_queue, 1);
-        await Eventually.HoldsAsync(() => journal.Lines.Length > Messages, "the next message");
+        await Poll.UntilAsync("the next message", () => journal.Lines.Length > Messages);
         for (int filler = 0; filler <= Messages; filler++)
             await _channel.BasicGetAsync(Failed, autoAck: true, Cancelled);
 

@@ -49,8 +49,8 @@ public sealed class FailedMessagesTests(TestBroker broker)
         Assert.True((await failed.SendAgainAsync(repeated, Cancelled)).IsSuccess);
         CatgaResult<Unit> again = await failed.DiscardAsync(discarded, Cancelled);
 
-        await Eventually.HoldsAsync(
-            () => shop.Get<Journal>().Lines[^1].StartsWith("2 ", StringComparison.Ordinal), "the repeated message");
+        await Poll.UntilAsync(
+            "the repeated message", () => shop.Get<Journal>().Lines[^1].StartsWith("2 ", StringComparison.Ordinal));
         Assert.Equal(CatgaErrorCodes.NotFound, again.Error?.Code);
         Assert.Equal([kept], (await failed.GetFailedAsync(10, Cancelled)).Select(message => message.Id));
         Assert.Equal(1, await failed.DiscardAllAsync(Cancelled));
@@ -152,9 +152,9 @@ public sealed class FailedMessagesTests(TestBroker broker)
     private static async Task<IReadOnlyList<FailedDelivery>> WaitForFailedAsync(TestService shop, int count)
     {
         IReadOnlyList<FailedDelivery> failed = [];
-        await Eventually.HoldsAsync(
-            async () => (failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled)).Count == count,
-            $"{count} failed messages");
+        await Poll.UntilAsync(
+            $"{count} failed messages",
+            async () => (failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled)).Count == count);
         return failed;
     }
 

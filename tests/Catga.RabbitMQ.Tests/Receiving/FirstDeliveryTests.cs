@@ -25,9 +25,9 @@ public sealed class FirstDeliveryTests(TestBroker broker)
         MessageEnvelope message = shop.Get<MessageWriter>().Write(new OrderPlaced(7, 1));
 
         await PublishAsync(shop, new OutboxMessage(message) { CreatedAt = DateTimeOffset.UnixEpoch, IsFirst = true });
-        await Eventually.HoldsAsync(() => receiver.Deliveries.Count == 2, "the second attempt");
+        await Poll.UntilAsync("the second attempt", () => receiver.Deliveries.Count == 2);
         await PublishAsync(shop, message);
-        await Eventually.HoldsAsync(() => receiver.Deliveries.Count == 3, "the message that was published again");
+        await Poll.UntilAsync("the message that was published again", () => receiver.Deliveries.Count == 3);
 
         Assert.Equal([true, false, false], receiver.Deliveries);
     }

@@ -53,7 +53,7 @@ public sealed class InterruptedMoveTests(TestBroker broker)
             using CancellationTokenSource patience = new();
             int before = _receiver.Handled.Count;
             Task sending = failed.SendAgainAsync(cancellationToken: patience.Token).AsTask();
-            await Eventually.HoldsAsync(() => sending.IsCompleted || _receiver.Handled.Count > before + 2, "three more");
+            await Poll.UntilAsync("three more", () => sending.IsCompleted || _receiver.Handled.Count > before + 2);
             await patience.CancelAsync();
             await sending.ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -86,7 +86,7 @@ public sealed class InterruptedMoveTests(TestBroker broker)
         IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
         await failed.CountAsync(Cancelled); // This waits for the callers before it.
         await shop.PublishAsync(new OrderPlaced(0, 1), Last);
-        await Eventually.HoldsAsync(() => _receiver.Handled.Contains(Last), "the last message");
+        await Poll.UntilAsync("the last message", () => _receiver.Handled.Contains(Last));
         int count = 0;
         await Poll.UntilAsync("no message is missing", async () =>
             (count = _receiver.Handled.Count(key => key != Last) + await failed.CountAsync(Cancelled)) >= Messages);

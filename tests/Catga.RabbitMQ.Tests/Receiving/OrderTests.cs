@@ -21,10 +21,10 @@ public sealed class OrderTests(TestBroker broker)
             new Bank { Opening = opening.Task }, bus => bus.UsesMassTransit = usesMassTransit);
 
         await PublishAsync(shop, "a1", "a2", "a3", "b1");
-        await Eventually.HoldsAsync(() => StepsOf(shop).Length > 0, "the message with another key");
+        await Poll.UntilAsync("the message with another key", () => StepsOf(shop).Length > 0);
         opening.SetResult();
 
-        await Eventually.HoldsAsync(() => StepsOf(shop).Length == 4, "all messages");
+        await Poll.UntilAsync("all messages", () => StepsOf(shop).Length == 4);
         Assert.Equal(["b1", "a1", "a2", "a3"], StepsOf(shop));
     }
 
@@ -43,7 +43,7 @@ public sealed class OrderTests(TestBroker broker)
         await PublishAsync(shop, "a1", "a2", "a3");
         opening.SetResult();
 
-        await Eventually.HoldsAsync(() => StepsOf(shop).Length == 3, "all messages");
+        await Poll.UntilAsync("all messages", () => StepsOf(shop).Length == 3);
         Assert.Equal(expected.Split(' '), StepsOf(shop));
     }
 
@@ -56,11 +56,11 @@ public sealed class OrderTests(TestBroker broker)
         await PublishAsync(first, "b1");
         await using TestService second = await StartAsync(new Bank(), bus => bus.KeepsOrder = true, first.Name);
         await PublishAsync(second, "a1", "a2", "b2", "b3");
-        await Eventually.HoldsAsync(() => StepsOf(first).Length == 3, "what the first one can handle");
+        await Poll.UntilAsync("what the first one can handle", () => StepsOf(first).Length == 3);
 
         await first.DisposeAsync();
 
-        await Eventually.HoldsAsync(() => StepsOf(second).Length == 2, "what the first one has left");
+        await Poll.UntilAsync("what the first one has left", () => StepsOf(second).Length == 2);
         Assert.Equal(["a1", "a2"], StepsOf(second));
     }
 

@@ -33,7 +33,7 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await SendAsync(shop, name, content);
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 1, "the message");
+        await Poll.UntilAsync("the message", () => shop.Get<Journal>().Lines.Length == 1);
         string line = expected
             .Replace("{0}", $"{_id}", StringComparison.Ordinal).Replace("{1}", shop.Name, StringComparison.Ordinal);
         Assert.Equal([line], shop.Get<Journal>().Lines);
@@ -53,7 +53,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await SendAsync(
             shop, name: null, $$"""{"Id":"{{_id}}","Month":"May"}""", routingKey: nameof(MonthClosed), hasId: false);
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 1, "the message");
+        await Poll.UntilAsync("the message", () => shop.Get<Journal>().Lines.Length == 1);
         Assert.Equal([$"May {_id}"], shop.Get<Journal>().Lines);
     }
 
@@ -64,7 +64,7 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 3, "the third attempt");
+        await Poll.UntilAsync("the third attempt", () => shop.Get<Journal>().Lines.Length == 3);
         Assert.Equal(["failed", "failed"], shop.Get<Journal>().Lines[..2]);
         Assert.Equal(0, await shop.Get<IFailedDeliveries>().CountAsync(Cancelled));
     }
@@ -77,7 +77,7 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 3, "the third attempt");
+        await Poll.UntilAsync("the third attempt", () => shop.Get<Journal>().Lines.Length == 3);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await WaitForFailedAsync(failed, 1);
         shop.Get<Bank>().Repair();
         int sent = await failed.SendAgainAsync(cancellationToken: Cancelled);
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 3, "the message that was sent again");
+        await Poll.UntilAsync("the message that was sent again", () => shop.Get<Journal>().Lines.Length == 3);
 
         Assert.Equal(1, sent);
         Assert.StartsWith("7 ", shop.Get<Journal>().Lines[^1]);
@@ -108,7 +108,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await SendAsync(shop, "bank.paid", content, hasId: hasId);
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 1, "the second message");
+        await Poll.UntilAsync("the second message", () => shop.Get<Journal>().Lines.Length == 1);
         await WaitForFailedAsync(shop.Get<IFailedDeliveries>(), 1);
     }
 
@@ -165,7 +165,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
         await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: Cancelled);
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 1, "the message that was sent again");
+        await Poll.UntilAsync("the message that was sent again", () => shop.Get<Journal>().Lines.Length == 1);
         Assert.Equal(21, deliveries);
     }
 
@@ -183,7 +183,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await shop.WaitForSessionAfterAsync(first);
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Eventually.HoldsAsync(() => shop.Get<Journal>().Lines.Length == 1, "the message");
+        await Poll.UntilAsync("the message", () => shop.Get<Journal>().Lines.Length == 1);
         Assert.Contains("deleted", reason.Message);
     }
 
@@ -212,7 +212,7 @@ public sealed class ReceivingTests(TestBroker broker)
     private static Task WaitForFailedAsync(IFailedDeliveries failed, int count)
     {
         long found = 0;
-        return Eventually.HoldsAsync(
-            async () => (found = await failed.CountAsync(Cancelled)) == count, $"{count} failed messages");
+        return Poll.UntilAsync(
+            $"{count} failed messages", async () => (found = await failed.CountAsync(Cancelled)) == count);
     }
 }

@@ -35,7 +35,7 @@ public sealed class StoppingWhileSending(TestBroker broker)
                 Interlocked.Increment(ref published);
             }
         }));
-        await Eventually.HoldsAsync(() => Volatile.Read(ref published) > 200, "messages are published");
+        await Poll.UntilAsync("messages are published", () => Volatile.Read(ref published) > 200);
 
         await (stopped == "the relay" ? relay.CancelAsync() : shop.Get<BrokerConnection>().StopAsync(Cancelled));
 

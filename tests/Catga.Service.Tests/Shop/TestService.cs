@@ -61,7 +61,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
     internal Task<int> CountOrdersAsync() => InScopeAsync(services => services.Get<ShopContext>().Orders.CountAsync(Cancelled));
 
     internal Task WaitForAsync(params string[] entries) => Poll.UntilAsync(
-        string.Join(", ", entries), () => Task.FromResult(!entries.Except(Journal, StringComparer.Ordinal).Any()));
+        string.Join(", ", entries), () => !entries.Except(Journal, StringComparer.Ordinal).Any());
 
     internal async Task<T> InScopeAsync<T>(Func<IServiceProvider, Task<T>> work)
     {

@@ -69,10 +69,10 @@ public sealed class ClusterScript : IAsyncDisposable
         ClusterScript script = new(readme, marker, settings ?? new Dictionary<string, string>(), options);
         try
         {
-            await Poll.UntilAsync("the script has started the nodes", () => Task.FromResult(
+            await Poll.UntilAsync("the script has started the nodes", () =>
                 script._process.HasExited
                     ? throw new InvalidOperationException($"The script has ended: {script.Said}")
-                    : script.Said.Contains("Ctrl+C stops all nodes.", StringComparison.Ordinal)), Patience);
+                    : script.Said.Contains("Ctrl+C stops all nodes.", StringComparison.Ordinal), Patience);
             return script;
         }
         catch

@@ -1,6 +1,7 @@
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -156,17 +157,10 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         await _store.AppendAsync([new EnqueuedMessage(envelope)], Cancelled);
     }
 
-    private async Task UntilNothingIsPending()
-    {
-        while ((await _store.GetPendingAsync(1, Cancelled)).Count > 0)
-            await Task.Yield();
-    }
+    private Task UntilNothingIsPending() =>
+        Poll.UntilAsync("an empty outbox", async () => (await _store.GetPendingAsync(1, Cancelled)).Count == 0);
 
-    private async Task UntilATimerRuns()
-    {
-        while (_clock.ActiveTimers == 0)
-            await Task.Yield();
-    }
+    private Task UntilATimerRuns() => Poll.UntilAsync(() => _clock.ActiveTimers > 0);
 
     private sealed record Paid(int Amount) : INotification;
 

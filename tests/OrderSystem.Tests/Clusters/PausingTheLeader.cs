@@ -55,8 +55,8 @@ public sealed class PausingTheLeader
 
     private static async Task ParkedWereRefusedAsync(OrderCluster cluster, string[] texts)
     {
-        await Poll.UntilAsync("the parked handlers went on", () => Task.FromResult(
-            texts.All(text => cluster.Probe.Parked.Read().Any(line => line[0] == text))));
+        await Poll.UntilAsync("the parked handlers went on", () =>
+            texts.All(text => cluster.Probe.Parked.Read().Any(line => line[0] == text)));
         Assert.All(
             cluster.Probe.Parked.Read().Where(line => texts.Contains(line[0])),
             line => Assert.Equal(["cancelled", "refused"], line[1..]));

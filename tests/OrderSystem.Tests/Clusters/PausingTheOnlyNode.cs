@@ -24,7 +24,7 @@ public sealed class PausingTheOnlyNode
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings, size: 1);
         OrderNode node = cluster.Nodes[0];
         await Poll.UntilAsync(
-            "the singleton task runs", () => Task.FromResult(cluster.Probe.Intervals.Read().Length > 0));
+            "the singleton task runs", () => cluster.Probe.Intervals.Read().Length > 0);
         using CancellationTokenSource stopped = new();
         Task<List<Reply>>[] customers =
             [.. Enumerable.Range(0, Customers).Select(number => OrderAsync(node, $"c{number}", stopped.Token))];

@@ -43,10 +43,10 @@ internal sealed class PowerShellRun : IAsyncDisposable
     public string Output => string.Join('\n', _lines);
 
     public Task WaitForOutputAsync(string text) =>
-        Poll.UntilAsync($"PowerShell has printed '{text}'", () => Task.FromResult(
+        Poll.UntilAsync($"PowerShell has printed '{text}'", () =>
             _process.HasExited
                 ? throw new InvalidOperationException($"PowerShell has ended: {Output}")
-                : Output.Contains(text, StringComparison.Ordinal)), Patience);
+                : Output.Contains(text, StringComparison.Ordinal), Patience);
 
     /// <summary>Waits until PowerShell has ended, and returns its exit code.</summary>
     public async Task<int> WaitForExitAsync()

@@ -19,8 +19,8 @@ public sealed class RepeatingAnOrder
         OrderNode leader = await cluster.LeaderAsync();
         OrderNode asked = cluster.Beside(leader)[0];
         Task<Reply> order = asked.OrderAsync(customer);
-        await Poll.UntilAsync("the order is under way", () => Task.FromResult(
-            order.IsCompleted || cluster.Probe.StoppedOrders.Read() is [[_, _]]));
+        await Poll.UntilAsync("the order is under way", () =>
+            order.IsCompleted || cluster.Probe.StoppedOrders.Read() is [[_, _]]);
         Assert.Equal([customer, leader.Name], Assert.Single(cluster.Probe.StoppedOrders.Read()));
 
         await leader.KillAsync();

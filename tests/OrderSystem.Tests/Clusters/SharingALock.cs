@@ -69,12 +69,12 @@ public sealed class SharingALock
     {
         OrderNode node = cluster.Nodes.Single(node => node.Name == sleeper.Node);
         node.Pause();
-        await Poll.UntilAsync("another one has had the lock", () => Task.FromResult(
+        await Poll.UntilAsync("another one has had the lock", () =>
             LockHistory.Read(cluster.Probe).Holdings.Any(
-                holding => holding.Token > sleeper.Token && holding.Outcome == LockUser.Written)));
+                holding => holding.Token > sleeper.Token && holding.Outcome == LockUser.Written));
         node.Resume();
-        await Poll.UntilAsync("the frozen one has tried to write", () => Task.FromResult(
+        await Poll.UntilAsync("the frozen one has tried to write", () =>
             LockHistory.Read(cluster.Probe).Sleepers.Any(
-                holding => holding.Token == sleeper.Token && holding.Outcome is not null)));
+                holding => holding.Token == sleeper.Token && holding.Outcome is not null));
     }
 }

@@ -127,8 +127,8 @@ public sealed class SingletonIntervals
         && !lines.Any(line => IsStop(line, leader) && TickOf(line) > TickOf(start));
 
     private static Task UntilStoppedAsync(OrderCluster cluster, OrderNode node, long since) =>
-        Poll.UntilAsync($"the task on {node.Name} stops", () => Task.FromResult(
-            cluster.Probe.Intervals.Read().Any(line => IsStop(line, node) && TickOf(line) > since)));
+        Poll.UntilAsync($"the task on {node.Name} stops", () =>
+            cluster.Probe.Intervals.Read().Any(line => IsStop(line, node) && TickOf(line) > since));
 
     /// <summary>
     /// Reads the intervals from each start to its stop, or to the moment its process was killed or frozen.

@@ -52,7 +52,7 @@ public sealed class StartingWithManyKeys
         DirectoryInfo state = new(cluster.StateOf(node));
         await Poll.UntilAsync(
             "the snapshot is written",
-            () => Task.FromResult(state.GetFiles("snapshot-*").Length > 0),
+            () => state.GetFiles("snapshot-*").Length > 0,
             SnapshotDeadline);
 
         await EndAsync(cluster.Nodes, areKilled: false);

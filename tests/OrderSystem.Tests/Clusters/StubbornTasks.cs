@@ -20,7 +20,7 @@ public sealed class StubbornTasks
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(settings: Settings);
         OrderNode first = await cluster.LeaderAsync();
-        await Poll.UntilAsync("the task runs", () => Task.FromResult(Lines(cluster, first) is [[IntervalTask.Start, ..]]));
+        await Poll.UntilAsync("the task runs", () => Lines(cluster, first) is [[IntervalTask.Start, ..]]);
 
         // The first node loses its leadership. Then all other leaders lose theirs, until the first node has led for long
         // enough to start its tasks again.
@@ -39,12 +39,12 @@ public sealed class StubbornTasks
             LongEnoughForManyElections);
         await Poll.UntilAsync(
             "the task is reported",
-            () => Task.FromResult(first.ReadLog().Contains(Report, StringComparison.Ordinal)));
+            () => first.ReadLog().Contains(Report, StringComparison.Ordinal));
         Assert.Single(Lines(cluster, first));
 
         cluster.Probe.Release();
-        await Poll.UntilAsync("the task runs again", () => Task.FromResult(
-            Lines(cluster, first).Count(line => line[0] == IntervalTask.Start) >= 2));
+        await Poll.UntilAsync("the task runs again", () =>
+            Lines(cluster, first).Count(line => line[0] == IntervalTask.Start) >= 2);
 
         string[][] lines = Lines(cluster, first);
         Assert.Equal([IntervalTask.Start, IntervalTask.Stop, IntervalTask.Start], lines[..3].Select(line => line[0]));

@@ -50,7 +50,7 @@ public sealed class AppHost : IDisposable
                 await Poll.UntilAsync("the node has stopped", async () => await AskAsync(port) is null);
 
             // A node writes its JIT profile after it has closed its port, and the app host does not wait for that.
-            await Poll.UntilAsync("the processes of the nodes have ended", () => Task.FromResult(nodes.All(node => node.HasExited)));
+            await Poll.UntilAsync("the processes of the nodes have ended", () => nodes.All(node => node.HasExited));
             TemporaryFolder.Delete(data);
         }
     }

@@ -44,8 +44,8 @@ public sealed class SendingTelemetry
 
         Task ArrivesAsync(string signal, string name) => Poll.UntilAsync(
             $"{name} arrives at the collector",
-            () => Task.FromResult(
-                received.TryGetValue(signal, out string? text) && text.Contains(name, StringComparison.Ordinal)));
+            () =>
+                received.TryGetValue(signal, out string? text) && text.Contains(name, StringComparison.Ordinal));
     }
 
     /// <summary>The messages are in the format of Protocol Buffers, in which texts are readable.</summary>

@@ -44,7 +44,7 @@ internal sealed class BusyMembers : IAsyncDisposable
     {
         int before = Added.Count;
         await Poll.UntilAsync(
-            $"{tasks} more tasks are added", () => Task.FromResult(_work.IsCompleted || Added.Count >= before + tasks));
+            $"{tasks} more tasks are added", () => _work.IsCompleted || Added.Count >= before + tasks);
         if (_work.IsCompleted)
             await _work;
     }

@@ -40,7 +40,7 @@ public sealed class RecoveryTests : IDisposable
         Assert.Null(await ReadAsync(leader, "key100"));
         Assert.Equal(restored.Cluster, HostOf(leader).Status.Cluster);
         await using DistributedLock? held = await RealCluster.CoordinatorOf(leader).Locks
-            .TryAcquireAsync("door", Eventually.Patience, Cancelled).InTimeAsync();
+            .TryAcquireAsync("door", Deadline.Default, Cancelled).InTimeAsync();
         Assert.True(held!.FencingToken > later);
         Assert.True(HostOf(leader).Status.Raft!.Term.Value > term);
         Assert.True(leader.Services.GetRequiredService<StoreStateMachine>().State.Counters.Time >= time);
@@ -57,14 +57,14 @@ public sealed class RecoveryTests : IDisposable
         await using RealCluster cluster = new();
         WebApplication first = await cluster.AddAsync(_endpoints[0], _endpoints, On("new"));
         await cluster.AddAsync(_endpoints[1], _endpoints, On("new"));
-        await Eventually.HoldsAsync(() => VotersOf(first) == 2, "two voters");
+        await Poll.UntilAsync("two voters", () => VotersOf(first) == 2);
 
         await cluster.AddAsync(_endpoints[2], _endpoints, On("old"));
 
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "a refusal that names both clusters",
             () => cluster.Log.Lines.Any(line => line.Contains(restored.Former.Value, StringComparison.Ordinal)
-                && line.Contains($"{restored.Cluster} (formed from", StringComparison.Ordinal)),
-            "a refusal that names both clusters");
+                && line.Contains($"{restored.Cluster} (formed from", StringComparison.Ordinal)));
         Assert.Equal(2, VotersOf(first));
         await WriteAsync(cluster, 0, "still writing");
     }
@@ -139,7 +139,7 @@ public sealed class RecoveryTests : IDisposable
     private static async Task<FencingToken> LockAsync(WebApplication node)
     {
         await using DistributedLock? held = await RealCluster.CoordinatorOf(node).Locks
-            .TryAcquireAsync("door", Eventually.Patience, Cancelled).InTimeAsync();
+            .TryAcquireAsync("door", Deadline.Default, Cancelled).InTimeAsync();
         return held!.FencingToken;
     }
 
@@ -172,7 +172,7 @@ public sealed class RecoveryTests : IDisposable
     /// <summary>Waits until there are three voters and a leader.</summary>
     private static async Task<WebApplication> VotersAsync(RealCluster cluster)
     {
-        await Eventually.HoldsAsync(() => cluster.Nodes.All(node => VotersOf(node) == 3), "three voters");
+        await Poll.UntilAsync("three voters", () => cluster.Nodes.All(node => VotersOf(node) == 3));
         return await cluster.LeaderAsync();
     }
 

@@ -79,8 +79,8 @@ public sealed class ObservedCluster : IAsyncLifetime
         Assert.Equal("sold 1", await client.GetStringAsync($"{follower.Urls.First()}/buy").InTimeAsync());
         await handled.WaitAsync().InTimeAsync();
         IOutboxStore outbox = leader.Services.GetRequiredService<IOutboxStore>();
-        await Eventually.HoldsAsync(
-            () => outbox.GetPendingAsync(1).AsTask().GetAwaiter().GetResult().Count == 0, "the end of the message");
+        await Poll.UntilAsync(
+            "the end of the message", async () => (await outbox.GetPendingAsync(1)).Count == 0);
 
         // Nothing is added to the lists any more after this.
         metrics.ForceFlush();

@@ -40,7 +40,7 @@ internal sealed class Customers(IReadOnlyList<Node> nodes)
         int before = Confirmed.Count;
         await Poll.UntilAsync(
             $"{orders} more orders are confirmed",
-            () => Task.FromResult(_buying.IsCompleted || Confirmed.Count >= before + orders));
+            () => _buying.IsCompleted || Confirmed.Count >= before + orders);
         if (_buying.IsCompleted)
             await _buying;
     }

@@ -33,7 +33,7 @@ public abstract class EngineContract
 
         Assert.Null(refusal);
         Assert.NotEqual(before, leader.Leadership);
-        await Poll.UntilAsync("the token is cancelled", () => Task.FromResult(before.Lost.IsCancellationRequested));
+        await Poll.UntilAsync("the token is cancelled", () => before.Lost.IsCancellationRequested);
         IClusterEngine next = await cluster.LeaderAsync(after: before.Term);
         IClusterEngine follower = cluster.Engines.First(engine => engine != next);
         Assert.NotNull(await follower.StepDownAsync(null, TestContext.Current.CancellationToken));
@@ -50,7 +50,7 @@ public abstract class EngineContract
             IClusterEngine leader = await cluster.LeaderAsync(after: term);
             term = leader.Leadership!.Value.Term;
             int events = (2 * change) + 1;
-            await Poll.UntilAsync("the nodes are told", () => Task.FromResult(cluster.Events.Count >= events));
+            await Poll.UntilAsync("the nodes are told", () => cluster.Events.Count >= events);
             if (change < Changes)
                 Assert.Null((await cluster.CoordinatorOf(leader).HandOverAsync()).Error);
         }

@@ -35,7 +35,7 @@ public sealed class TroubledNetworkTests : IAsyncDisposable
     {
         IClusterEngine first = await StartAsync(_endpoints[0], members: _endpoints[..1]);
         IClusterEngine second = await StartAsync(_endpoints[1], members: _endpoints, joins: true);
-        await Eventually.HoldsAsync(() => first.Leadership is not null, "a leader");
+        await Poll.UntilAsync("a leader", () => first.Leadership is not null);
         long term = first.Status.Term;
         _beforeRequest = _ => first.Status is { Members.Count: 2, Role: ClusterRole.Leader } status && status.Term == term
             ? throw new HttpRequestException("The new member is busy.")
@@ -45,8 +45,8 @@ public sealed class TroubledNetworkTests : IAsyncDisposable
             await _nodes[0].Services.GetRequiredService<IClusterMembership>().AddAsync(_endpoints[1]).InTimeAsync();
 
         Assert.Null(added.Error);
-        await Eventually.HoldsAsync(
-            () => (first.Leadership ?? second.Leadership)?.Term > term && second.Status.Members.Count == 2, "a new leader");
+        await Poll.UntilAsync(
+            "a new leader", () => (first.Leadership ?? second.Leadership)?.Term > term && second.Status.Members.Count == 2);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class TroubledNetworkTests : IAsyncDisposable
         IClusterEngine first = await StartAsync(_endpoints[0], members: _endpoints[..1]);
         await StartAsync(_endpoints[1], members: _endpoints, joins: true);
         IClusterMembership membership = _nodes[0].Services.GetRequiredService<IClusterMembership>();
-        await Eventually.HoldsAsync(() => first.Leadership is not null, "a leader");
+        await Poll.UntilAsync("a leader", () => first.Leadership is not null);
 
         CatgaResult<Unit> added = await membership.AddAsync(_endpoints[1]).InTimeAsync();
         CatgaResult<Unit> repeated = await membership.AddAsync(_endpoints[1]).InTimeAsync();
@@ -67,15 +67,15 @@ public sealed class TroubledNetworkTests : IAsyncDisposable
     public async Task A_leader_whose_heartbeats_are_late_logs_why_its_work_restarts()
     {
         IClusterEngine[] engines = await Task.WhenAll(_endpoints.Select(endpoint => StartAsync(
-            endpoint, _endpoints, configure: node => node.RpcTimeout = node.RequestTimeout = Eventually.Patience)));
-        await Eventually.HoldsAsync(() => engines.Any(engine => engine.Leadership is not null), "a leader");
+            endpoint, _endpoints, configure: node => node.RpcTimeout = node.RequestTimeout = Deadline.Default)));
+        await Poll.UntilAsync("a leader", () => engines.Any(engine => engine.Leadership is not null));
         TaskCompletionSource resumed = new();
 
         _beforeRequest = resumed.Task.WaitAsync;
 
-        await Eventually.HoldsAsync(
-            () => _log.Lines.Any(line => line.Contains("Warning: ") && line.Contains("Cluster:ElectionTimeout")),
-            "the warning");
+        await Poll.UntilAsync(
+            "the warning",
+            () => _log.Lines.Any(line => line.Contains("Warning: ") && line.Contains("Cluster:ElectionTimeout")));
         resumed.SetResult();
     }
 
@@ -90,7 +90,7 @@ public sealed class TroubledNetworkTests : IAsyncDisposable
         };
 
         await StartAsync(_endpoints[0], _endpoints);
-        await Eventually.HoldsAsync(() => Volatile.Read(ref requests) >= 4, "several requests");
+        await Poll.UntilAsync("several requests", () => Volatile.Read(ref requests) >= 4);
 
         Assert.Single(_log.Lines, line => line.Contains("Warning: ") && line.Contains("is unavailable"));
     }

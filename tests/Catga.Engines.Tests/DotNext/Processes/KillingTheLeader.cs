@@ -24,8 +24,8 @@ public sealed class KillingTheLeader
         for (int kill = 0; kill < Rounds.Of(brief: 1, extended: 3, soak: 50); kill++)
         {
             int before = answers.Values.Count(answer => answer == HttpStatusCode.OK);
-            await Poll.UntilAsync("labels are printed again", () => Task.FromResult(
-                answers.Values.Count(answer => answer == HttpStatusCode.OK) >= before + AnswersBetween));
+            await Poll.UntilAsync("labels are printed again", () =>
+                answers.Values.Count(answer => answer == HttpStatusCode.OK) >= before + AnswersBetween);
             PrinterNode leader = await cluster.LeaderAsync();
             await leader.KillAsync();
             await cluster.LeaderAsync(besides: leader);

@@ -38,7 +38,7 @@ public sealed class ChoosingTheEngine
 
         IClusterCoordinator coordinator = node.Services.GetRequiredService<IClusterCoordinator>();
 
-        await Poll.UntilAsync("it leads", () => Task.FromResult(coordinator.IsLeader));
+        await Poll.UntilAsync("it leads", () => coordinator.IsLeader);
     }
 
     [Fact]

@@ -138,13 +138,7 @@ internal sealed class Bank : IAsyncDisposable
     internal Task LetPassAsync(TimeSpan duration)
     {
         DateTimeOffset end = Clock.GetUtcNow() + duration;
-        return Eventually.HoldsAsync(
-            () =>
-            {
-                Clock.Advance(TimeSpan.FromSeconds(2));
-                return Clock.GetUtcNow() >= end;
-            },
-            "the end of the time");
+        return Poll.AdvanceUntilAsync(Clock.Advance, TimeSpan.FromSeconds(2), () => Clock.GetUtcNow() >= end);
     }
 
     public async ValueTask DisposeAsync()

@@ -50,15 +50,8 @@ internal sealed class Replica : IAsyncDisposable
         .AddCatgaEntityFramework<BankContext>();
 
     /// <summary>Moves the clock, a second at a time, until a condition holds.</summary>
-    internal Task AdvanceUntilAsync(Func<bool> condition, string what) => Eventually.HoldsAsync(
-        () =>
-        {
-            if (condition())
-                return true;
-            Clock.Advance(TimeSpan.FromSeconds(1));
-            return false;
-        },
-        what);
+    internal Task AdvanceUntilAsync(Func<bool> condition, string what) =>
+        Poll.AdvanceUntilAsync(Clock.Advance, TimeSpan.FromSeconds(1), condition, what);
 
     public async ValueTask DisposeAsync()
     {

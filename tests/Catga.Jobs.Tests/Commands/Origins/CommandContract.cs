@@ -192,7 +192,7 @@ public abstract class CommandContract(Banks banks, Edition edition)
         Outcome outcome = await cell.SendAsync(cell.Order with { WhenStored = cell.Account.LetEnd });
 
         Assert.Equal((null, 1), (outcome.Failure, cell.Account.Calls.Count));
-        await Eventually.HoldsAsync(() => cell.Bank.Cluster is { Nodes.Count: 2, Followers.Count: 1 }, "the next leader");
+        await Poll.UntilAsync("the next leader", () => cell.Bank.Cluster is { Nodes.Count: 2, Followers.Count: 1 });
         Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
     }
 

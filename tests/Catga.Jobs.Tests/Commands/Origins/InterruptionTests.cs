@@ -33,8 +33,8 @@ public sealed class InterruptionTests(Banks banks)
         if (continues)
         {
             cell.Account.LetEnd();
-            await Eventually.HoldsAsync(
-                async () => cell.Account.Canceled.IsCompleted || await cell.ReadAmountsAsync() is [_], "the commit");
+            await Poll.UntilAsync(
+                "the commit", async () => cell.Account.Canceled.IsCompleted || await cell.ReadAmountsAsync() is [_]);
         }
         else
         {

@@ -180,11 +180,11 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
         IOutboxList outbox = ((IListedOutbox)Node.GetRequiredService<IOutboxStore>()).List;
         ListedMessage? listed = null;
         bank.Wake();
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "the end of the event's first attempt",
             async () => bus.Published.Any(message => message.Id == id)
                 || (listed = await outbox.FindAsync(id, TestEnded)) is { State: not MessageState.Waiting },
-            "the end of the event's first attempt",
-            QueryInterval);
+            interval: QueryInterval);
         return listed is { State: not MessageState.Waiting }
             ? new() { Failure = listed.Message.LastError, IsRetried = listed.State == MessageState.Retried }
             : new();
@@ -195,7 +195,8 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
         order.WhenStored?.Invoke();
         IReadOnlyList<JobRun> runs = [];
         int least = origin == Origin.RecurringJob ? _runs.Count + 1 : 1;
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            "the end of the run's first attempt",
             async () =>
             {
                 runs = await FindRunsAsync();
@@ -203,8 +204,7 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
                     bank.Wake();
                 return runs.Count >= least && runs.All(HasEndedAttempt);
             },
-            "the end of the run's first attempt",
-            QueryInterval);
+            interval: QueryInterval);
 
         // A duplicate adds no run.
         JobRun run = runs.FirstOrDefault(each => _runs.Add(each.Id)) ?? runs[0];

@@ -97,11 +97,11 @@ public sealed class TelemetryTests : IDisposable
     private async Task<string?[]> FindAsync(Call call, string instrument)
     {
         string?[] outcomes = [];
-        await Eventually.HoldsAsync(
+        await Poll.UntilAsync(
+            $"a measurement of {instrument}",
             () => (outcomes =
                 [.. _measurements.Where(each => each.Trace == call.Trace && each.Instrument == instrument).Select(each => each.Outcome)])
-                is not [],
-            $"a measurement of {instrument}");
+                is not []);
         return outcomes;
     }
 }

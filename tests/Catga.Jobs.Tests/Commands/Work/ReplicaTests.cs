@@ -17,7 +17,7 @@ public sealed class ReplicaTests : IDisposable
     {
         await using Replica first = await Replica.StartAsync(_database, _first);
         await PayAsync(first, amount: 1);
-        await Eventually.HoldsAsync(() => _database.ReadAmounts().Length == 1, "the first payment");
+        await Poll.UntilAsync("the first payment", () => _database.ReadAmounts().Length == 1);
         await using Replica second = await Replica.StartAsync(_database, _second);
 
         for (int amount = 2; amount <= 5; amount++)
@@ -37,7 +37,7 @@ public sealed class ReplicaTests : IDisposable
     {
         await using Replica frozen = await Replica.StartAsync(_database, _first);
         await PayAsync(frozen, amount: 1);
-        await Eventually.HoldsAsync(() => Count("CatgaJobRuns WHERE EndedAt IS NOT NULL") == 1, "the first payment");
+        await Poll.UntilAsync("the first payment", () => Count("CatgaJobRuns WHERE EndedAt IS NOT NULL") == 1);
         await using Replica next = await Replica.StartAsync(_database, _second);
 
         // The frozen replica's clock never reaches this time.
@@ -63,9 +63,9 @@ public sealed class ReplicaTests : IDisposable
 
         // The last batch fails. If a single statement deleted all rows, the failure would keep all of them.
         replica.Clock.Advance(TimeSpan.FromSeconds(30));
-        await Eventually.HoldsAsync(
-            () => replica.Log.Lines.Any(line => line.Contains("expired responses", StringComparison.Ordinal)),
-            "the failure of the last part");
+        await Poll.UntilAsync(
+            "the failure of the last part",
+            () => replica.Log.Lines.Any(line => line.Contains("expired responses", StringComparison.Ordinal)));
         int afterFailure = Count("CatgaReplies");
         _database.Execute("DROP TRIGGER KeepLast");
         await replica.AdvanceUntilAsync(() => Count("CatgaReplies") == 1, "the next attempt");

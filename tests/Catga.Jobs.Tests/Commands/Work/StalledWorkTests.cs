@@ -24,8 +24,8 @@ public sealed class StalledWorkTests : IDisposable
         _database.Execute($"ALTER TABLE {table} RENAME TO Renamed");
         await using Replica replica = await Replica.StartAsync(_database, _script, AddRelay);
 
-        await Eventually.HoldsAsync(
-            () => replica.Log.Lines.Any(line => line.StartsWith(logged, StringComparison.Ordinal)), "the error");
+        await Poll.UntilAsync(
+            "the error", () => replica.Log.Lines.Any(line => line.StartsWith(logged, StringComparison.Ordinal)));
         HealthReportEntry atOnce = Check(replica);
         await UntilAsync(replica, $"The work '{work}' is due");
         (HealthReportEntry later, double seconds) = (Check(replica), Measure(work));

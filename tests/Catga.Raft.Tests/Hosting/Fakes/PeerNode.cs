@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Hosting.Transport;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -96,10 +97,10 @@ internal sealed class PeerNode : IAsyncDisposable
         return node;
     }
 
-    public static Task MetAsync(PeerNode one, PeerNode other) => Eventually.IsTrueAsync(
+    public static Task MetAsync(PeerNode one, PeerNode other) => Poll.UntilAsync(
+        $"{one.Self} and {other.Self} have met",
         () => one.Transport.Find(other.Self.Node) == other.Self && other.Transport.Find(one.Self.Node) == one.Self
-            && one.Events.MetCount > 0 && other.Events.MetCount > 0, // The event follows shortly after the connection.
-        $"{one.Self} and {other.Self} have met");
+            && one.Events.MetCount > 0 && other.Events.MetCount > 0); // The event follows shortly after the connection.
 
     public override string ToString() =>
         $"{Self} was told [{string.Join(", ", Events.Told.TakeLast(20).Select(told => told.What))}], "

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Runtime;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Raft.Tests.Hosting.Fakes;
@@ -56,20 +57,20 @@ internal sealed class TestCluster : IAsyncDisposable
         return node;
     }
 
-    public Task<TestNode> LeaderAsync() => Eventually.IsAsync(() => Leader, Describe);
+    public Task<TestNode> LeaderAsync() => Poll.UntilAsync(() => Leader, Describe);
 
     /// <summary>Retries a proposal until it is applied. Use it only if applying it twice is harmless.</summary>
     public async Task<ProposalOutcome.Applied> WriteAsync(string line)
     {
         ProposalOutcome? outcome = null;
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => Leader is not null, Describe);
         while (outcome is not ProposalOutcome.Applied)
             outcome = await (await LeaderAsync()).ProposeAsync(line, TestContext.Current.CancellationToken);
         return (ProposalOutcome.Applied)outcome;
     }
 
-    public Task HaveAsync(params string[] lines) => Eventually.IsTrueAsync(
+    public Task HaveAsync(params string[] lines) => Poll.UntilAsync(
         () => Nodes.Where(node => node.IsRunning).All(node => node.State.Lines.SequenceEqual(lines)), Describe);
 
     public string Describe() => string.Join(

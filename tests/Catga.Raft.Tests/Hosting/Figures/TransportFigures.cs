@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Catga.Raft.Hosting.Security;
 using Catga.Raft.Tests.Hosting.Fakes;
 using Catga.Raft.Tests.Hosting.Streams;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Figures;
 
@@ -39,7 +40,7 @@ public sealed class TransportFigures(ITestOutputHelper output)
         Channel<object> back = Channel.CreateUnbounded<object>();
         one.Events.OnHeard = (_, heard) => back.Writer.TryWrite(heard);
         two.Events.OnHeard = (_, heard) => two.Transport.Send(one.Self, (TimeoutNow)heard);
-        CancellationToken limit = Eventually.Cancelled;
+        CancellationToken limit = Deadline.Token;
         List<double> microseconds = [];
 
         for (int count = 0; count < 22_000; count++)
@@ -107,7 +108,7 @@ public sealed class TransportFigures(ITestOutputHelper output)
             wrong += message is T arrived && areEqual(create(heard), arrived) ? 0 : 1;
             Interlocked.Increment(ref heard);
         };
-        CancellationToken limit = Eventually.Cancelled;
+        CancellationToken limit = Deadline.Token;
         for (int sent = 0; sent < count; sent++)
         {
             while (sent - Volatile.Read(ref heard) > inFlight)
@@ -119,7 +120,7 @@ public sealed class TransportFigures(ITestOutputHelper output)
             one.Transport.Send(two.Self, create(sent));
         }
 
-        await Eventually.IsTrueAsync(() => Volatile.Read(ref heard) == count, "all are heard");
+        await Poll.UntilAsync("all are heard", () => Volatile.Read(ref heard) == count);
         return wrong;
     }
 

@@ -3,6 +3,7 @@ using Catga.Raft.Hosting.Security;
 using Catga.Raft.Hosting.Transport;
 using Catga.Raft.Tests.Hosting.Codec;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Hostile;
 
@@ -126,6 +127,6 @@ public sealed class FuzzTests
 
         good.Transport.Send(node.Self, new TimeoutNow(new Term(1)));
 
-        await Eventually.IsTrueAsync(() => node.Events.HeardCount > before, "the good peer is heard");
+        await Poll.UntilAsync("the good peer is heard", () => node.Events.HeardCount > before);
     }
 }

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Hostile;
 
@@ -21,7 +22,7 @@ public sealed class PeerRejectionTests
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(() => Volatile.Read(ref judged) >= 5, "they have tried again and again");
+        await Poll.UntilAsync("they have tried again and again", () => Volatile.Read(ref judged) >= 5);
         Assert.Equal(1, one.Log.Count("two is of cluster B, and this node of cluster A"));
         Assert.Equal(1, two.Log.Count("it rejected this node: two is of cluster B, and this node of cluster A"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
@@ -35,7 +36,7 @@ public sealed class PeerRejectionTests
         one.Events.PeerCheckResult = _ => "not yet";
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
-        await Eventually.IsTrueAsync(() => two.Log.Has("not yet"), "it was refused");
+        await Poll.UntilAsync("it was refused", () => two.Log.Has("not yet"));
 
         one.Events.PeerCheckResult = _ => null;
 
@@ -52,9 +53,9 @@ public sealed class PeerRejectionTests
         one.Events.PeerCheckResult = _ => "the clusters differ";
         one.Transport.Refuse(two.Self, "it founded another cluster");
 
-        await Eventually.IsTrueAsync(
-            () => one.Log.Has("it founded another cluster") && two.Log.Has("it reported: it founded another cluster"), "both know");
-        await Eventually.IsTrueAsync(() => one.Events.PartedCount == 1 && two.Events.PartedCount == 1, "both parted");
+        await Poll.UntilAsync(
+            "both know", () => one.Log.Has("it founded another cluster") && two.Log.Has("it reported: it founded another cluster"));
+        await Poll.UntilAsync("both parted", () => one.Events.PartedCount == 1 && two.Events.PartedCount == 1);
     }
 
     [Theory]
@@ -71,10 +72,10 @@ public sealed class PeerRejectionTests
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
+            "both say why",
             () => one.Log.Has($"versions {oldest} to {newest}, and this node 2 to 2")
-                && two.Log.Has($"versions 2 to 2, and this node {oldest} to {newest}"),
-            "both say why");
+                && two.Log.Has($"versions 2 to 2, and this node {oldest} to {newest}"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 
@@ -102,7 +103,7 @@ public sealed class PeerRejectionTests
 
         one.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(() => one.Log.Has("has connected to itself"), "it says so");
+        await Poll.UntilAsync("it says so", () => one.Log.Has("has connected to itself"));
         Assert.Equal(0, one.Events.MetCount);
     }
 
@@ -116,8 +117,8 @@ public sealed class PeerRejectionTests
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(
-            () => one.Log.Has($"The nodes at {one.Address} and {two.Address} have the same name, same"), "it says where they are");
+        await Poll.UntilAsync(
+            "it says where they are", () => one.Log.Has($"The nodes at {one.Address} and {two.Address} have the same name, same"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 }

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting.Transport;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Hostile;
 
@@ -17,7 +18,7 @@ public sealed class UnauthenticatedCallerTests
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(() => one.Log.Has("Cluster:Secret") && two.Log.Has("Cluster:Secret"), "both say why");
+        await Poll.UntilAsync("both say why", () => one.Log.Has("Cluster:Secret") && two.Log.Has("Cluster:Secret"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 
@@ -63,7 +64,7 @@ public sealed class UnauthenticatedCallerTests
         int heard = await stranger.ReadToEndAsync();
 
         Assert.Equal(GreetingBytes, heard);
-        await Eventually.IsTrueAsync(() => one.Log.Has("its authentication failed"), "the log says why");
+        await Poll.UntilAsync("the log says why", () => one.Log.Has("its authentication failed"));
     }
 
     [Fact]
@@ -72,7 +73,7 @@ public sealed class UnauthenticatedCallerTests
         await using PeerNode one = await PeerNode.StartAsync("one");
         await using RawPeer good = await RawPeer.MeetAsync(one, "good");
         await good.SayAsync(new TimeoutNow(new Term(1)));
-        await Eventually.IsTrueAsync(() => one.Events.HeardCount == 1, "the good peer is heard");
+        await Poll.UntilAsync("the good peer is heard", () => one.Events.HeardCount == 1);
 
         await using RawPeer replayer = await RawPeer.AskAsync(one);
         await replayer.WriteAsync(good.Written);
@@ -80,7 +81,7 @@ public sealed class UnauthenticatedCallerTests
 
         Assert.Equal(GreetingBytes, heard);
         Assert.Equal((1, 1), (one.Events.MetCount, one.Events.HeardCount));
-        await Eventually.IsTrueAsync(() => one.Log.Has("its authentication failed"), "the log says why");
+        await Poll.UntilAsync("the log says why", () => one.Log.Has("its authentication failed"));
     }
 
     [Theory]

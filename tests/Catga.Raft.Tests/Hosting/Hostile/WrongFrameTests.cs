@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting.Security;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Hostile;
 
@@ -68,7 +69,7 @@ public sealed class WrongFrameTests
         await peer.WriteAsync(write(seal));
         await peer.ReadToEndAsync();
 
-        await Eventually.IsTrueAsync(() => node.Events.PartedCount == 1, "they have parted");
+        await Poll.UntilAsync("they have parted", () => node.Events.PartedCount == 1);
         Assert.Contains(
             node.Log.Lines, line => line.StartsWith("Warning", StringComparison.Ordinal) && line.Contains(reason, StringComparison.Ordinal));
         await using RawPeer good = await RawPeer.MeetAsync(node, "good");

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -18,7 +19,7 @@ public sealed class ClusterTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.LeaderEndpoint is not null), cluster.Describe);
 
         Assert.Single(cluster.Nodes.Select(node => node.Status.Cluster).Distinct());
@@ -46,10 +47,10 @@ public sealed class ClusterTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
         TestNode follower = cluster.Nodes.First(node => node != leader);
-        await Eventually.IsTrueAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
+        await Poll.UntilAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
         await leader.ProposeAsync("one");
 
-        Refusal? refusal = await follower.Host.AwaitReadIndexAsync(Eventually.Cancelled);
+        Refusal? refusal = await follower.Host.AwaitReadIndexAsync(Deadline.Token);
 
         Assert.Null(refusal);
         Assert.Equal(["one"], follower.State.Lines);
@@ -94,7 +95,7 @@ public sealed class ClusterTests
 
         Assert.IsType<ProposalOutcome.Applied>(outcome);
         Assert.Equal(TimeSpan.MaxValue, only.Status.Raft!.LeaseUntil);
-        Assert.NotNull(await only.Host.ConfirmLeadershipAsync(Eventually.Cancelled));
+        Assert.NotNull(await only.Host.ConfirmLeadershipAsync(Deadline.Token));
     }
 
     [Fact]
@@ -119,10 +120,10 @@ public sealed class ClusterTests
         TestNode target = cluster.Nodes.Last(node => node != former);
 
         Refusal? refusal = await former.Host.TransferLeadershipAsync(
-            new NodeId(target.Name), Eventually.Cancelled);
+            new NodeId(target.Name), Deadline.Token);
 
         Assert.Null(refusal);
-        await Eventually.IsTrueAsync(() => target.Host.Leadership is not null, cluster.Describe);
+        await Poll.UntilAsync(() => target.Host.Leadership is not null, cluster.Describe);
         Assert.Null(former.Host.Leadership);
     }
 }

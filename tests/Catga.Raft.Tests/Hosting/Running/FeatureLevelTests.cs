@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -17,7 +18,7 @@ public sealed class FeatureLevelTests
             await RestartAsync(cluster, node, supportedFeatureLevel: 2);
         }
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.Raft?.Configuration.FeatureLevel == 2), cluster.Describe);
     }
 
@@ -44,7 +45,7 @@ public sealed class FeatureLevelTests
 
         await lost.StartAsync(options => options.SupportedFeatureLevel = 1);
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Hub.Refusals.Any(reason => reason.Contains("needs a newer version", StringComparison.Ordinal)),
             cluster.Describe);
         Assert.NotEqual(ClusterPhase.Member, lost.Status.Phase);
@@ -54,7 +55,7 @@ public sealed class FeatureLevelTests
     {
         await node.StopAsync();
         await node.StartAsync(options => options.SupportedFeatureLevel = supportedFeatureLevel);
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(each => each.Status is { LeaderEndpoint: not null, Phase: ClusterPhase.Member }),
             cluster.Describe);
         await cluster.WriteAsync(node.Name);

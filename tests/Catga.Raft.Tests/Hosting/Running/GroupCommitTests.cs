@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -16,7 +17,7 @@ public sealed class GroupCommitTests
         leader.Disk.Flushes.Reset();
         int before = leader.Disk.FlushCount;
         ValueTask<ProposalOutcome> first = leader.ProposeAsync("first");
-        await Eventually.IsTrueAsync(() => leader.Disk.FlushCount >= before + 1, cluster.Describe);
+        await Poll.UntilAsync(() => leader.Disk.FlushCount >= before + 1, cluster.Describe);
 
         ValueTask<ProposalOutcome>[] others =
             [.. Enumerable.Range(0, 20).Select(number => leader.ProposeAsync($"{number}"))];
@@ -41,7 +42,7 @@ public sealed class GroupCommitTests
         LogIndex last = leader.Status.Raft!.LastIndex;
 
         ValueTask<ProposalOutcome> first = leader.ProposeAsync("first");
-        await Eventually.IsTrueAsync(() => leader.Status.Raft!.PersistedIndex == last.Next, cluster.Describe);
+        await Poll.UntilAsync(() => leader.Status.Raft!.PersistedIndex == last.Next, cluster.Describe);
         ValueTask<ProposalOutcome>[] others =
             [.. Enumerable.Range(0, 20).Select(number => leader.ProposeAsync($"{number}"))];
 
@@ -51,7 +52,7 @@ public sealed class GroupCommitTests
 
         // No follower has acknowledged the first proposal yet.
         cluster.Clock.Resume();
-        await Eventually.IsTrueAsync(() => leader.Disk.FlushCount >= before + 2, cluster.Describe);
+        await Poll.UntilAsync(() => leader.Disk.FlushCount >= before + 2, cluster.Describe);
         Array.ForEach(followers, node => node.Disk.Flushes.Set());
         Assert.IsType<ProposalOutcome.Applied>(await first);
         foreach (ValueTask<ProposalOutcome> other in others)

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -13,14 +14,14 @@ public sealed class HangingDiskTests
         int flushes = only.Disk.FlushCount;
         only.Disk.Flushes.Reset();
         Task<ProposalOutcome> write = only.ProposeAsync("late").AsTask();
-        await Eventually.IsTrueAsync(() => only.Disk.FlushCount > flushes, cluster.Describe);
+        await Poll.UntilAsync(() => only.Disk.FlushCount > flushes, cluster.Describe);
         Assert.False(only.Status.IsDiskHanging);
 
         cluster.Clock.Skip(TimeSpan.FromSeconds(10));
 
-        await Eventually.IsTrueAsync(() => only.Status.IsDiskHanging, cluster.Describe);
+        await Poll.UntilAsync(() => only.Status.IsDiskHanging, cluster.Describe);
         only.Disk.Flushes.Set();
         await write;
-        await Eventually.IsTrueAsync(() => !only.Status.IsDiskHanging, cluster.Describe);
+        await Poll.UntilAsync(() => !only.Status.IsDiskHanging, cluster.Describe);
     }
 }

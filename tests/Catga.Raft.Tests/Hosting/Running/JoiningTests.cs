@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -29,8 +30,8 @@ public sealed class JoiningTests
         await VotesAsync(cluster, removed);
 
         TestNode leader = await cluster.LeaderAsync();
-        Assert.Null(await leader.Host.RemoveMemberAsync(new NodeId("d"), Eventually.Cancelled));
-        await Eventually.IsTrueAsync(() => removed.Status.Phase == ClusterPhase.Removed, cluster.Describe);
+        Assert.Null(await leader.Host.RemoveMemberAsync(new NodeId("d"), Deadline.Token));
+        await Poll.UntilAsync(() => removed.Status.Phase == ClusterPhase.Removed, cluster.Describe);
 
         // The leader adds other nodes, and leaves this one out, even after it has connected again.
         foreach (string name in (string[])["e", "f"])
@@ -55,7 +56,7 @@ public sealed class JoiningTests
         foreach (TestNode node in cluster.Nodes)
             await node.StartAsync(options => options.Metadata["zone"] = $"zone of {node.Name}");
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.Members.All(
                 member => member.Metadata.GetValueOrDefault("zone") == $"zone of {member.Node}")),
             cluster.Describe);
@@ -68,7 +69,7 @@ public sealed class JoiningTests
         options.JoinsExisting = true;
     }
 
-    private static Task VotesAsync(TestCluster cluster, TestNode node) => Eventually.IsTrueAsync(
+    private static Task VotesAsync(TestCluster cluster, TestNode node) => Poll.UntilAsync(
         () => cluster.Leader?.Status.Members.Any(member => member.Endpoint == node.Endpoint && member.IsVoter) == true
             && node.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self),
         cluster.Describe);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Runtime;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -13,11 +14,11 @@ public sealed class LeadershipTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
 
-        RaftLeadership? leadership = await leader.Host.ConfirmLeadershipAsync(Eventually.Cancelled);
+        RaftLeadership? leadership = await leader.Host.ConfirmLeadershipAsync(Deadline.Token);
 
         Assert.Equal(leader.Status.Raft!.Term, leadership?.Term);
         Assert.False(leadership!.Lost.IsCancellationRequested);
-        Assert.Null(await cluster.Nodes.First(node => node != leader).Host.ConfirmLeadershipAsync(Eventually.Cancelled));
+        Assert.Null(await cluster.Nodes.First(node => node != leader).Host.ConfirmLeadershipAsync(Deadline.Token));
     }
 
     [Fact]
@@ -25,13 +26,13 @@ public sealed class LeadershipTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
-        RaftLeadership leadership = await Eventually.IsAsync(() => leader.Host.Leadership);
+        RaftLeadership leadership = await Poll.UntilAsync(() => leader.Host.Leadership);
 
         cluster.Hub.Silence(leader.Endpoint);
 
-        await Eventually.IsTrueAsync(() => leader.Host.Leadership is null, cluster.Describe);
-        await Eventually.IsTrueAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
-        Assert.Null(await leader.Host.ConfirmLeadershipAsync(Eventually.Cancelled));
+        await Poll.UntilAsync(() => leader.Host.Leadership is null, cluster.Describe);
+        await Poll.UntilAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
+        Assert.Null(await leader.Host.ConfirmLeadershipAsync(Deadline.Token));
     }
 
     [Fact]
@@ -42,16 +43,16 @@ public sealed class LeadershipTests
         ConcurrentQueue<string> events = new();
         foreach (TestNode node in cluster.Nodes)
             node.Host.OnLeadershipChanged(leadership => events.Enqueue($"{node.Name} {(leadership is null ? "ends" : "begins")}"));
-        RaftLeadership leadership = await Eventually.IsAsync(() => former.Host.Leadership);
+        RaftLeadership leadership = await Poll.UntilAsync(() => former.Host.Leadership);
 
         cluster.Hub.Silence(former.Endpoint);
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
 
         Assert.Null(former.Host.Leadership);
-        await Eventually.IsTrueAsync(() => EventsSinceSilence().Length >= 2, cluster.Describe);
+        await Poll.UntilAsync(() => EventsSinceSilence().Length >= 2, cluster.Describe);
         Assert.Equal($"{former.Name} ends", EventsSinceSilence()[0]);
-        await Eventually.IsTrueAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
+        await Poll.UntilAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
 
         // A leader is visible shortly before its subscribers are notified, so the first event can be the start of its
         // term.
@@ -75,15 +76,15 @@ public sealed class LeadershipTests
         NodeId self = new(leader.Name);
 
         TestNode other = cluster.Nodes.First(node => node != leader);
-        Assert.Null(await leader.Host.TransferLeadershipAsync(new NodeId(other.Name), Eventually.Cancelled));
-        await Eventually.IsTrueAsync(() => other.Host.Leadership is not null, cluster.Describe);
-        Assert.Null(await other.Host.TransferLeadershipAsync(self, Eventually.Cancelled));
+        Assert.Null(await leader.Host.TransferLeadershipAsync(new NodeId(other.Name), Deadline.Token));
+        await Poll.UntilAsync(() => other.Host.Leadership is not null, cluster.Describe);
+        Assert.Null(await other.Host.TransferLeadershipAsync(self, Deadline.Token));
 
-        await Eventually.IsTrueAsync(() => SinceLoss(quick).Length >= 2, cluster.Describe);
+        await Poll.UntilAsync(() => SinceLoss(quick).Length >= 2, cluster.Describe);
         Assert.Equal([false, true], SinceLoss(quick));
         Assert.Empty(slow);
         gate.Set();
-        await Eventually.IsTrueAsync(() => SinceLoss(slow).Length >= 2, cluster.Describe);
+        await Poll.UntilAsync(() => SinceLoss(slow).Length >= 2, cluster.Describe);
         Assert.Equal([false, true], SinceLoss(slow));
 
         // A leader is visible shortly before its subscribers are notified, so the first event can be the start of its
@@ -106,7 +107,7 @@ public sealed class LeadershipTests
         // The status first shows the leader as disconnected, and then shows any other node as the leader.
         await leader.KillAsync();
 
-        await Eventually.IsTrueAsync(() => Volatile.Read(ref calls) >= 2, cluster.Describe);
+        await Poll.UntilAsync(() => Volatile.Read(ref calls) >= 2, cluster.Describe);
         Assert.True(cluster.Log.Has("subscriber"));
     }
 
@@ -115,7 +116,7 @@ public sealed class LeadershipTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => leader.Status.Members.All(member => member.IsConnected) && leader.Status.LeaderEndpoint is not null,
             cluster.Describe);
 
@@ -128,7 +129,7 @@ public sealed class LeadershipTests
         for (int line = 0; line < 20; line++)
             last = await cluster.WriteAsync($"{line}");
         await leader.Host.TransferLeadershipAsync(target: null, TestContext.Current.CancellationToken);
-        await Eventually.IsTrueAsync(() => !told.IsEmpty, cluster.Describe);
+        await Poll.UntilAsync(() => !told.IsEmpty, cluster.Describe);
 
         Assert.All(told, status => Assert.True(status.Raft!.LastIndex >= last.Index, cluster.Describe()));
     }

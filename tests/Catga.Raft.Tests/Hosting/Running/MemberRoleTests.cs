@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -17,12 +18,12 @@ public sealed class MemberRoleTests
         for (int round = 0; round < 50; round++)
         {
             TestNode leader = await cluster.LeaderAsync();
-            Refusal? refusal = await leader.Host.TransferLeadershipAsync(new NodeId("c"), Eventually.Cancelled);
+            Refusal? refusal = await leader.Host.TransferLeadershipAsync(new NodeId("c"), Deadline.Token);
             Assert.Equal(RefusalReason.InvalidChange, refusal?.Reason);
 
-            Assert.Null(await leader.Host.TransferLeadershipAsync(target: null, Eventually.Cancelled));
+            Assert.Null(await leader.Host.TransferLeadershipAsync(target: null, Deadline.Token));
 
-            await Eventually.IsTrueAsync(
+            await Poll.UntilAsync(
                 () => cluster.Leader is { } next && next != leader && next.Name != "c", cluster.Describe);
         }
 
@@ -39,7 +40,7 @@ public sealed class MemberRoleTests
             await node.StartAsync(options => options.IsStandby = node.Name == "b");
         await AreConnectedAsync(cluster);
 
-        Refusal? refusal = await cluster["a"].Host.RemoveMemberAsync(new NodeId("a"), Eventually.Cancelled);
+        Refusal? refusal = await cluster["a"].Host.RemoveMemberAsync(new NodeId("a"), Deadline.Token);
 
         Assert.Equal(RefusalReason.InvalidChange, refusal?.Reason);
     }
@@ -53,16 +54,16 @@ public sealed class MemberRoleTests
         await observer.StartAsync(options => options.IsObserver = true);
 
         TestNode leader = await cluster.LeaderAsync();
-        Assert.Null(await leader.Host.AddMemberAsync(observer.Endpoint, Eventually.Cancelled));
-        await Eventually.IsTrueAsync(() => observer.Status.Phase == ClusterPhase.Member, cluster.Describe);
+        Assert.Null(await leader.Host.AddMemberAsync(observer.Endpoint, Deadline.Token));
+        await Poll.UntilAsync(() => observer.Status.Phase == ClusterPhase.Member, cluster.Describe);
         await cluster.WriteAsync("two");
-        Assert.Null(await observer.Host.AwaitReadIndexAsync(Eventually.Cancelled));
+        Assert.Null(await observer.Host.AwaitReadIndexAsync(Deadline.Token));
         Assert.Equal(["one", "two"], observer.State.Lines);
 
         // A node that joins later votes at once, and the observer still does not.
         TestNode other = cluster.Add("e");
         await other.StartAsync(options => options.JoinsExisting = true);
-        await Eventually.IsTrueAsync(() => leader.Status.Raft!.Configuration.Voters.Count == 4, cluster.Describe);
+        await Poll.UntilAsync(() => leader.Status.Raft!.Configuration.Voters.Count == 4, cluster.Describe);
         HostMember seen = leader.Status.Members.Single(member => member.Endpoint == observer.Endpoint);
         Assert.Equal((true, false), (seen.IsObserver, seen.IsVoter));
 
@@ -80,7 +81,7 @@ public sealed class MemberRoleTests
 
         await node.StartAsync(options => options.IsObserver = true);
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => node.Status.Raft is { } raft && raft.Configuration.IsLearner(raft.Self), cluster.Describe);
         await cluster.WriteAsync("one");
     }
@@ -103,7 +104,7 @@ public sealed class MemberRoleTests
 
         TestNode returned = cluster.Nodes.First(node => !node.IsRunning);
         await returned.StartAsync();
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => returned.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self), cluster.Describe);
         await cluster.HaveAsync("one");
     }
@@ -114,7 +115,7 @@ public sealed class MemberRoleTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
 
-        Refusal? refusal = await leader.Host.DemoteMemberAsync(new NodeId(leader.Name), Eventually.Cancelled);
+        Refusal? refusal = await leader.Host.DemoteMemberAsync(new NodeId(leader.Name), Deadline.Token);
 
         Assert.Equal(RefusalReason.InvalidChange, refusal?.Reason);
     }
@@ -126,12 +127,12 @@ public sealed class MemberRoleTests
         do
         {
             TestNode leader = await cluster.LeaderAsync();
-            refusal = await leader.Host.DemoteMemberAsync(new NodeId(node.Name), Eventually.Cancelled);
+            refusal = await leader.Host.DemoteMemberAsync(new NodeId(node.Name), Deadline.Token);
         }
         while (refusal is not null);
     }
 
-    private static Task AreConnectedAsync(TestCluster cluster) => Eventually.IsTrueAsync(
+    private static Task AreConnectedAsync(TestCluster cluster) => Poll.UntilAsync(
         () => cluster.Leader?.Status.Members.All(member => member is { IsConnected: true, IsVoter: true }) == true,
         cluster.Describe);
 }

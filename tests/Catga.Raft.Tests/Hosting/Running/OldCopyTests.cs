@@ -1,4 +1,5 @@
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -22,7 +23,7 @@ public sealed class OldCopyTests
         await restored.StartAsync();
 
         await AllHaveAsync(cluster, "two");
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Log.Has("was restored from an older copy"),
             cluster.Describe);
     }
@@ -36,19 +37,19 @@ public sealed class OldCopyTests
         await node.KillAsync();
         node.Wipe();
         await node.StartAsync();
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => node.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self), cluster.Describe);
 
         await node.KillAsync();
         node.Disk = former;
         await node.StartAsync();
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Hub.Refusals.Any(
                 reason => reason.Contains($"delete the folder {node.Name} ", StringComparison.Ordinal)),
             cluster.Describe);
     }
 
-    private static Task AllHaveAsync(TestCluster cluster, string line) => Eventually.IsTrueAsync(
+    private static Task AllHaveAsync(TestCluster cluster, string line) => Poll.UntilAsync(
         () => cluster.Nodes.All(node => node.State.Lines.Contains(line)), cluster.Describe);
 }

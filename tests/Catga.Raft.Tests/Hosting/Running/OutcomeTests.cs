@@ -1,6 +1,7 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Format;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -12,7 +13,7 @@ public sealed class OutcomeTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
         TestNode follower = cluster.Nodes.First(node => node != leader);
-        await Eventually.IsTrueAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
+        await Poll.UntilAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
 
         ProposalOutcome outcome = await follower.ProposeAsync("one");
 
@@ -32,7 +33,7 @@ public sealed class OutcomeTests
         ProposalOutcome outcome = await leader.ProposeAsync("one");
 
         Assert.True(outcome is ProposalOutcome.Unknown or ProposalOutcome.Applied, outcome.ToString());
-        await Eventually.IsTrueAsync(() => leader.Status.Raft!.Role != RaftRole.Leader, cluster.Describe);
+        await Poll.UntilAsync(() => leader.Status.Raft!.Role != RaftRole.Leader, cluster.Describe);
         outcome = await leader.ProposeAsync("two");
         Assert.IsType<ProposalOutcome.Refused>(outcome);
     }
@@ -44,10 +45,10 @@ public sealed class OutcomeTests
         TestNode former = await cluster.LeaderAsync();
         await cluster.WriteAsync("one");
         cluster.Hub.Silence(former.Endpoint);
-        await Eventually.IsTrueAsync(() => former.Host.Leadership is null, cluster.Describe);
+        await Poll.UntilAsync(() => former.Host.Leadership is null, cluster.Describe);
 
         ProposalOutcome lost = await former.ProposeAsync("lost");
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
         await cluster.WriteAsync("two");
         cluster.Hub.EndSilence(former.Endpoint);
@@ -65,13 +66,13 @@ public sealed class OutcomeTests
         cluster.Hub.Silence(former.Endpoint);
         ProposalOutcome outcome = await former.ProposeAsync("lost");
         Task<ProposalOutcome>? decision = Assert.IsType<ProposalOutcome.Unknown>(outcome).Decision;
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
         Assert.False(decision!.IsCompleted);
 
         cluster.Hub.EndSilence(former.Endpoint);
 
-        Assert.IsType<ProposalOutcome.Refused>(await decision.WaitAsync(Eventually.Cancelled));
+        Assert.IsType<ProposalOutcome.Refused>(await decision.WaitAsync(Deadline.Token));
     }
 
     [Fact]
@@ -82,7 +83,7 @@ public sealed class OutcomeTests
         only.State.Gate.Reset();
         using CancellationTokenSource cancellation = new();
         Task<ProposalOutcome> waiting = only.ProposeAsync("wait", cancellation.Token).AsTask();
-        await Eventually.IsTrueAsync(() => only.Status.Raft!.CommitIndex.Value >= 2, cluster.Describe);
+        await Poll.UntilAsync(() => only.Status.Raft!.CommitIndex.Value >= 2, cluster.Describe);
 
         await cancellation.CancelAsync();
 
@@ -112,7 +113,7 @@ public sealed class OutcomeTests
         cluster.Hub.Silence(leader.Endpoint);
         LogIndex last = leader.Status.Raft!.LastIndex;
         Task<ProposalOutcome> waiting = leader.ProposeAsync("one").AsTask();
-        await Eventually.IsTrueAsync(() => leader.Status.Raft!.LastIndex > last, cluster.Describe);
+        await Poll.UntilAsync(() => leader.Status.Raft!.LastIndex > last, cluster.Describe);
 
         await leader.KillAsync();
 

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -17,7 +18,7 @@ public sealed class ReplacementTests
 
         await lost.StartAsync();
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => lost.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self), cluster.Describe);
         Assert.NotEqual(former, lost.Status.Raft!.Self.Incarnation);
         Assert.Equal(3, lost.Status.Raft.Configuration.Voters.Count);
@@ -35,7 +36,7 @@ public sealed class ReplacementTests
 
         await lost.StartAsync();
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => lost.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self), cluster.Describe);
         await cluster.HaveAsync("one");
     }
@@ -54,10 +55,10 @@ public sealed class ReplacementTests
         });
         Assert.Equal(ClusterPhase.Joining, fourth.Status.Phase);
 
-        Refusal? refusal = await leader.Host.AddMemberAsync(fourth.Endpoint, Eventually.Cancelled);
+        Refusal? refusal = await leader.Host.AddMemberAsync(fourth.Endpoint, Deadline.Token);
 
         Assert.Null(refusal);
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => fourth.Status.Raft?.Configuration.Voters.Count == 4
                 && cluster.Nodes.All(node => node.Status.Members.All(member => member.IsConnected)),
             cluster.Describe);
@@ -72,12 +73,12 @@ public sealed class ReplacementTests
         TestNode leader = await cluster.LeaderAsync();
         TestNode gone = cluster.Nodes.First(node => node != leader);
 
-        Refusal? refusal = await leader.Host.RemoveMemberAsync(new NodeId(gone.Name), Eventually.Cancelled);
+        Refusal? refusal = await leader.Host.RemoveMemberAsync(new NodeId(gone.Name), Deadline.Token);
 
         Assert.True(refusal is null, cluster.Describe());
-        await Eventually.IsTrueAsync(() => gone.Status.Phase == ClusterPhase.Removed, cluster.Describe);
+        await Poll.UntilAsync(() => gone.Status.Phase == ClusterPhase.Removed, cluster.Describe);
         Assert.Equal(2, leader.Status.Raft!.Configuration.Voters.Count);
-        Refusal? read = await gone.Host.AwaitReadIndexAsync(Eventually.Cancelled);
+        Refusal? read = await gone.Host.AwaitReadIndexAsync(Deadline.Token);
         Assert.NotNull(read);
     }
 
@@ -87,11 +88,11 @@ public sealed class ReplacementTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
 
-        Refusal? refusal = await leader.Host.RemoveMemberAsync(new NodeId(leader.Name), Eventually.Cancelled);
+        Refusal? refusal = await leader.Host.RemoveMemberAsync(new NodeId(leader.Name), Deadline.Token);
 
         Assert.Null(refusal);
-        await Eventually.IsTrueAsync(() => leader.Status.Phase == ClusterPhase.Removed, cluster.Describe);
-        TestNode next = await Eventually.IsAsync(
+        await Poll.UntilAsync(() => leader.Status.Phase == ClusterPhase.Removed, cluster.Describe);
+        TestNode next = await Poll.UntilAsync(
             () => cluster.Nodes.FirstOrDefault(node => node != leader && node.Host.Leadership is not null), cluster.Describe);
         Assert.Equal(2, next.Status.Raft!.Configuration.Voters.Count);
     }
@@ -102,7 +103,7 @@ public sealed class ReplacementTests
         await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
         TestNode only = await cluster.LeaderAsync();
 
-        Refusal? refusal = await only.Host.RemoveMemberAsync(new NodeId("a"), Eventually.Cancelled);
+        Refusal? refusal = await only.Host.RemoveMemberAsync(new NodeId("a"), Deadline.Token);
 
         Assert.Equal(RefusalReason.InvalidChange, refusal?.Reason);
     }
@@ -113,9 +114,9 @@ public sealed class ReplacementTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
         TestNode follower = cluster.Nodes.First(node => node != leader);
-        await Eventually.IsTrueAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
+        await Poll.UntilAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
 
-        Refusal? refusal = await follower.Host.RemoveMemberAsync(new NodeId(leader.Name), Eventually.Cancelled);
+        Refusal? refusal = await follower.Host.RemoveMemberAsync(new NodeId(leader.Name), Deadline.Token);
 
         Assert.Equal(RefusalReason.NotLeader, refusal?.Reason);
         Assert.Equal(new NodeId(leader.Name), refusal?.Leader);
@@ -129,7 +130,7 @@ public sealed class ReplacementTests
 
         await other.StartAsync(options => options.NodeId = "a");
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Hub.Refusals.Any(reason => reason.Contains("http://a:5001", StringComparison.Ordinal)
                 && reason.Contains("http://x:5001", StringComparison.Ordinal)),
             cluster.Describe);

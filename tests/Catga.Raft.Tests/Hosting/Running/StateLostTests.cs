@@ -1,6 +1,7 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -12,14 +13,14 @@ public sealed class StateLostTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode third = await LoseTwoAsync(cluster);
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => third.Status is { Phase: ClusterPhase.StateLost, Raft.Role: not RaftRole.Leader }, cluster.Describe);
         ProposalOutcome proposal = await third.ProposeAsync("two");
-        Refusal? read = await third.Host.AwaitReadIndexAsync(Eventually.Cancelled);
+        Refusal? read = await third.Host.AwaitReadIndexAsync(Deadline.Token);
 
         Assert.Equal(RefusalReason.StateLost, Assert.IsType<ProposalOutcome.Refused>(proposal).Refusal.Reason);
         Assert.Equal(RefusalReason.StateLost, read?.Reason);
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.Phase == ClusterPhase.StateLost), cluster.Describe);
     }
 
@@ -30,15 +31,15 @@ public sealed class StateLostTests
         TestNode third = await LoseTwoAsync(cluster);
         ClusterId former = third.Status.Cluster!.Value;
         Term term = third.Status.Raft!.Term;
-        await Eventually.IsTrueAsync(() => third.Status.Phase == ClusterPhase.StateLost, cluster.Describe);
+        await Poll.UntilAsync(() => third.Status.Phase == ClusterPhase.StateLost, cluster.Describe);
 
-        Refusal? refusal = await third.Host.ReformAsync(Eventually.Cancelled);
+        Refusal? refusal = await third.Host.ReformAsync(Deadline.Token);
 
         Assert.Null(refusal);
         Assert.True(third.Host.Leadership!.Term > term);
         await cluster.WriteAsync("two");
         await cluster.HaveAsync("one", "two");
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.Raft?.Configuration.Voters.Count == 3), cluster.Describe);
         Assert.NotEqual(former, third.Status.Cluster);
         Assert.Single(cluster.Nodes.Select(node => node.Status.Cluster).Distinct());
@@ -61,22 +62,22 @@ public sealed class StateLostTests
         cluster.Hub.Loses = (to, message) =>
             message is AppendEntries && to.Node == newcomer && Interlocked.Increment(ref appends) > 1;
         await lost[0].StartAsync();
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => third.Status.Raft!.Configuration.Learners.Any(learner => learner.Node == newcomer), cluster.Describe);
         cluster.Clock.Resume();
-        await Eventually.IsTrueAsync(() => lost[0].Status.Raft is not null, cluster.Describe);
+        await Poll.UntilAsync(() => lost[0].Status.Raft is not null, cluster.Describe);
         await lost[1].StartAsync();
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => third.Status is { Phase: ClusterPhase.StateLost, Raft.Role: not RaftRole.Leader }, cluster.Describe);
         Assert.Equal(ClusterPhase.Joining, lost[0].Status.Phase);
         cluster.Hub.Loses = (_, _) => false;
 
-        Refusal? refusal = await third.Host.ReformAsync(Eventually.Cancelled);
+        Refusal? refusal = await third.Host.ReformAsync(Deadline.Token);
 
         Assert.Null(refusal);
         await cluster.WriteAsync("two");
         await cluster.HaveAsync("one", "two");
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.Raft?.Configuration.Voters.Count == 3), cluster.Describe);
     }
 
@@ -85,9 +86,9 @@ public sealed class StateLostTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode third = await LoseTwoAsync(cluster);
-        await Eventually.IsTrueAsync(() => third.Status.Phase == ClusterPhase.StateLost, cluster.Describe);
-        await third.Host.ReformAsync(Eventually.Cancelled);
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(() => third.Status.Phase == ClusterPhase.StateLost, cluster.Describe);
+        await third.Host.ReformAsync(Deadline.Token);
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node.Status.Raft?.Configuration.Voters.Count == 3), cluster.Describe);
         foreach (TestNode node in cluster.Nodes)
             await node.KillAsync();
@@ -107,15 +108,15 @@ public sealed class StateLostTests
         string former = cluster["a"].Status.Cluster!.Value.Value;
         MemoryDisk kept = cluster["e"].Disk;
         await LoseAsync(cluster, "b", "c", "d", "e");
-        await Eventually.IsTrueAsync(() => cluster["a"].Status.Phase == ClusterPhase.StateLost, cluster.Describe);
-        await cluster["a"].Host.ReformAsync(Eventually.Cancelled);
+        await Poll.UntilAsync(() => cluster["a"].Status.Phase == ClusterPhase.StateLost, cluster.Describe);
+        await cluster["a"].Host.ReformAsync(Deadline.Token);
         await cluster["e"].KillAsync();
         cluster["e"].Disk = kept;
 
         await cluster["e"].StartAsync();
 
         string now = cluster["a"].Status.Cluster!.Value.Value;
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Hub.Refusals.Any(reason => reason.Contains(former, StringComparison.Ordinal)
                 && reason.Contains(now, StringComparison.Ordinal)),
             cluster.Describe);
@@ -130,7 +131,7 @@ public sealed class StateLostTests
 
         TestNode third = await LoseTwoAsync(cluster);
 
-        await Eventually.IsTrueAsync(() => third.Status.Cluster != former, cluster.Describe);
+        await Poll.UntilAsync(() => third.Status.Cluster != former, cluster.Describe);
         await cluster.WriteAsync("two");
         await cluster.HaveAsync("one", "two");
     }
@@ -162,7 +163,7 @@ public sealed class StateLostTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
 
-        Refusal? refusal = await leader.Host.ReformAsync(Eventually.Cancelled);
+        Refusal? refusal = await leader.Host.ReformAsync(Deadline.Token);
 
         Assert.Equal(RefusalReason.InvalidChange, refusal?.Reason);
     }
@@ -181,7 +182,7 @@ public sealed class StateLostTests
         await WipeAsync([.. names.Select(name => cluster[name])]);
 
         // A leader that hasn't stepped down when they return would start to add them.
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
             () => cluster.Nodes.All(node => node is not { IsRunning: true, Status.Raft.Role: RaftRole.Leader }), cluster.Describe);
         foreach (string name in names)
             await cluster[name].StartAsync();

@@ -1,5 +1,6 @@
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Running;
 
@@ -13,7 +14,7 @@ public sealed class StateTests
         string[] lines = [.. Enumerable.Range(0, 25).Select(number => $"{number}")];
         foreach (string line in lines)
             await cluster.WriteAsync(line);
-        await Eventually.IsTrueAsync(() => only.Disk.Snapshots >= 1, cluster.Describe);
+        await Poll.UntilAsync(() => only.Disk.Snapshots >= 1, cluster.Describe);
         await only.KillAsync();
 
         await only.StartAsync();
@@ -30,7 +31,7 @@ public sealed class StateTests
         only.State.HasEndlessSnapshots = true;
         for (int number = 0; number < 10; number++)
             await cluster.WriteAsync($"{number}");
-        await Eventually.IsTrueAsync(() => only.State.SnapshotBegun.IsSet, cluster.Describe);
+        await Poll.UntilAsync(() => only.State.SnapshotBegun.IsSet, cluster.Describe);
 
         await only.KillAsync();
 
@@ -70,8 +71,8 @@ public sealed class StateTests
         ProposalOutcome outcome = await only.ProposeAsync("throw");
 
         Assert.IsType<ProposalOutcome.Unknown>(outcome);
-        await Eventually.IsTrueAsync(() => only.Status.Phase == ClusterPhase.Failed, cluster.Describe);
-        await Eventually.IsTrueAsync(() => only.Lifetime.Stops == 1, cluster.Describe);
+        await Poll.UntilAsync(() => only.Status.Phase == ClusterPhase.Failed, cluster.Describe);
+        await Poll.UntilAsync(() => only.Lifetime.Stops == 1, cluster.Describe);
         Assert.Null(only.Host.Leadership);
         Assert.True(cluster.Log.Has($"Entry {before.Next} could not be applied"));
         ProposalOutcome later = await only.ProposeAsync("two");
@@ -91,8 +92,8 @@ public sealed class StateTests
         Assert.DoesNotContain(outcomes, outcome => outcome is ProposalOutcome.Applied);
         Assert.Contains(outcomes, outcome => outcome is ProposalOutcome.Unknown);
         Assert.Empty(only.State.Lines);
-        await Eventually.IsTrueAsync(() => only.Status.Phase == ClusterPhase.Failed, cluster.Describe);
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(() => only.Status.Phase == ClusterPhase.Failed, cluster.Describe);
+        await Poll.UntilAsync(
             () => cluster.Log.Has("No space left on device"),
             cluster.Describe);
     }
@@ -106,8 +107,8 @@ public sealed class StateTests
         only.State.Gate.Reset();
         Task<ProposalOutcome> first = only.ProposeAsync("wait").AsTask();
         Task<ProposalOutcome> second = only.ProposeAsync("throw").AsTask();
-        await Eventually.IsTrueAsync(() => only.Status.Raft!.CommitIndex >= last + 2, cluster.Describe);
-        Task<Refusal?> read = only.Host.AwaitReadIndexAsync(Eventually.Cancelled).AsTask();
+        await Poll.UntilAsync(() => only.Status.Raft!.CommitIndex >= last + 2, cluster.Describe);
+        Task<Refusal?> read = only.Host.AwaitReadIndexAsync(Deadline.Token).AsTask();
 
         only.State.Gate.Set();
 

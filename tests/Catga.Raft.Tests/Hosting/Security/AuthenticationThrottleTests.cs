@@ -1,6 +1,6 @@
 using System.Net;
 using Catga.Raft.Hosting.Security;
-using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Clocks;
 
 namespace Catga.Raft.Tests.Hosting.Security;
 
@@ -9,7 +9,7 @@ public sealed class AuthenticationThrottleTests
 {
     private static readonly IPAddress Guesser = IPAddress.Parse("10.0.0.66");
 
-    private readonly ManualClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly AuthenticationThrottle _proofs;
 
     public AuthenticationThrottleTests() => _proofs = new AuthenticationThrottle(_clock, burst: 3);

@@ -1,4 +1,5 @@
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Streams;
 
@@ -32,13 +33,13 @@ public sealed class BulkTests
         one.Transport.Send(two.Self, new AppendEntries(new Term(1), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, 1));
         gate.Set();
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
+            "all has come",
             () =>
             {
                 lock (heard)
                     return heard.Count == Chunks + 1;
-            },
-            "all has come");
+            });
         int before = heard.FindIndex(message => message is AppendEntries);
         Assert.InRange(before, 0, Chunks / 4);
         Assert.Equal(
@@ -53,7 +54,7 @@ public sealed class BulkTests
         await using PeerNode two = await PeerNode.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
         await using RawPeer slow = await RawPeer.MeetAsync(one, "slow");
-        await Eventually.IsTrueAsync(() => one.Transport.Find(new NodeId("slow")) is not null, "the slow one is in");
+        await Poll.UntilAsync("the slow one is in", () => one.Transport.Find(new NodeId("slow")) is not null);
         long before = GC.GetTotalMemory(forceFullCollection: true);
 
         for (int count = 0; count < Chunks; count++)
@@ -62,7 +63,7 @@ public sealed class BulkTests
         long grown = GC.GetTotalMemory(forceFullCollection: true) - before;
 
         Assert.InRange(grown, 0, 32L * 1024 * 1024);
-        await Eventually.IsTrueAsync(() => two.Events.HeardCount == 1, "the other one hears");
+        await Poll.UntilAsync("the other one hears", () => two.Events.HeardCount == 1);
         Assert.Equal(1, one.Log.Count("too many messages are waiting"));
     }
 
@@ -78,7 +79,7 @@ public sealed class BulkTests
         one.Transport.Send(two.Self, Append(command));
         one.Transport.Send(two.Self, new TimeoutNow(new Term(1)));
 
-        await Eventually.IsTrueAsync(() => two.Events.HeardCount == 2, "both are heard");
+        await Poll.UntilAsync("both are heard", () => two.Events.HeardCount == 2);
         AppendEntries heard = two.Events.Told.Select(told => told.What).OfType<AppendEntries>().Single();
         Assert.True(heard.Entries[0].Command.Span.SequenceEqual(command));
     }
@@ -93,9 +94,9 @@ public sealed class BulkTests
         one.Transport.Send(two.Self, Append(new byte[2 * 1024 * 1024]));
         one.Transport.Send(two.Self, new TimeoutNow(new Term(1)));
 
-        await Eventually.IsTrueAsync(() => two.Events.HeardCount == 1, "what follows is heard");
+        await Poll.UntilAsync("what follows is heard", () => two.Events.HeardCount == 1);
         Assert.Equal(new TimeoutNow(new Term(1)), two.Events.Told[^1].What);
-        await Eventually.IsTrueAsync(() => one.Log.Has("was dropped"), "the log says so");
+        await Poll.UntilAsync("the log says so", () => one.Log.Has("was dropped"));
     }
 
     private static AppendEntries Append(byte[] command) => new(

@@ -2,6 +2,8 @@ using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Hosting.Transport;
 using Catga.Raft.Tests.Hosting.Codec;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Clocks;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Streams;
 
@@ -28,7 +30,7 @@ public sealed class PeerConnectionTests
 
         foreach ((PeerNode hearer, PeerNode speaker) in ((PeerNode, PeerNode)[])[(one, two), (two, one)])
         {
-            await Eventually.IsTrueAsync(() => hearer.Events.HeardCount == Samples.Messages.Count, "all was heard");
+            await Poll.UntilAsync("all was heard", () => hearer.Events.HeardCount == Samples.Messages.Count);
             Assert.Equal((speaker.Self, "met"), hearer.Events.Told[0]);
             Assert.Equal(
                 Samples.Messages.Select(Samples.Describe),
@@ -39,15 +41,15 @@ public sealed class PeerConnectionTests
     [Fact]
     public async Task Connected_peers_know_each_others_clock_time()
     {
-        PeerNodeSettings fast = new() { Clock = new FastClock() };
+        PeerNodeSettings fast = new() { Clock = new SkewedClock { Skew = TimeSpan.FromDays(2) } };
         await using PeerNode one = await PeerNode.StartAsync("one");
         await using PeerNode two = await PeerNode.StartAsync("two", fast);
         await ConnectAsync(one, two);
 
-        await Eventually.IsTrueAsync(
+        await Poll.UntilAsync(
+            "both have told the time",
             () => one.Transport.FindTime(two.Self.Node) is not null
-                && two.Transport.FindTime(one.Self.Node) is not null,
-            "both have told the time");
+                && two.Transport.FindTime(one.Self.Node) is not null);
 
         TimeSpan ahead = one.Transport.FindTime(two.Self.Node)!.Value - TimeProvider.System.GetUtcNow();
         TimeSpan behind = two.Transport.FindTime(one.Self.Node)!.Value - fast.Clock.GetUtcNow();
@@ -94,16 +96,16 @@ public sealed class PeerConnectionTests
             await IntroduceBothAsync(one, two);
 
             // Messages on a stream that is being closed can be lost, which is allowed.
-            await Eventually.IsTrueAsync(
+            await Poll.UntilAsync(
+                "both hear",
                 () =>
                 {
                     Say(one, two, new TimeoutNow(new Term(1)));
                     Say(two, one, new TimeoutNow(new Term(2)));
                     return one.Events.HeardCount > 0 && two.Events.HeardCount > 0;
-                },
-                "both hear");
-            await Eventually.IsTrueAsync(
-                () => HasOneStream(one) && HasOneStream(two) && HaveTheSame(one, two), "one stream is left");
+                });
+            await Poll.UntilAsync(
+                "one stream is left", () => HasOneStream(one) && HasOneStream(two) && HaveTheSame(one, two));
         }
     }
 
@@ -118,8 +120,8 @@ public sealed class PeerConnectionTests
 
         Task late = lower.Transport.DialAsync(higher.Address, TestContext.Current.CancellationToken);
 
-        await early.WaitAsync(Eventually.Cancelled);
-        await Eventually.IsTrueAsync(() => one.Events.MetCount > 1 && two.Events.MetCount > 1);
+        await early.WaitAsync(Deadline.Token);
+        await Poll.UntilAsync(() => one.Events.MetCount > 1 && two.Events.MetCount > 1);
         Assert.Equal(["met", "parted", "met"], one.Events.Told.Select(told => told.What));
         Assert.Equal(["met", "parted", "met"], two.Events.Told.Select(told => told.What));
         Assert.False(late.IsCompleted);
@@ -135,7 +137,7 @@ public sealed class PeerConnectionTests
         one.Transport.Send(new MemberId("two", 99), new TimeoutNow(new Term(1)));
         one.Transport.Send(two.Self, new TimeoutNow(new Term(2)));
 
-        await Eventually.IsTrueAsync(() => two.Events.HeardCount == 1, "the second one is heard");
+        await Poll.UntilAsync("the second one is heard", () => two.Events.HeardCount == 1);
         Assert.Equal(new TimeoutNow(new Term(2)), two.Events.Told[^1].What);
     }
 
@@ -150,8 +152,8 @@ public sealed class PeerConnectionTests
         one.Transport.Send(two.Self, new TimeoutNow(new Term(1)));
         one.Transport.SetPeers([]);
 
-        await Eventually.IsTrueAsync(
-            () => one.Transport.Find(two.Self.Node) is null && two.Transport.Find(one.Self.Node) is null, "they have parted");
+        await Poll.UntilAsync(
+            "they have parted", () => one.Transport.Find(two.Self.Node) is null && two.Transport.Find(one.Self.Node) is null);
         Assert.Equal("parted", one.Events.Told[^1].What);
         Assert.True(one.Log.Has("no longer a peer") && two.Log.Has("no longer a peer"));
     }
@@ -184,10 +186,4 @@ public sealed class PeerConnectionTests
 
     private static bool HaveTheSame(PeerNode one, PeerNode two) =>
         one.Transport.Find(two.Self.Node) is not null && two.Transport.Find(one.Self.Node) is not null;
-
-    /// <summary>A calendar clock that is two days ahead.</summary>
-    private sealed class FastClock : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(2);
-    }
 }

@@ -1,6 +1,7 @@
 using Catga.Raft.Hosting.Transport;
 using Catga.Raft.Tests.Hosting.Fakes;
 using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Streams;
 
@@ -20,7 +21,7 @@ public sealed class ReconnectTests
         int port = two.Port;
 
         await two.DisposeAsync();
-        await Eventually.IsTrueAsync(() => one.Events.PartedCount == 1, "the first life is over");
+        await Poll.UntilAsync("the first life is over", () => one.Events.PartedCount == 1);
         await using PeerNode again = await PeerNode.StartAsync(
             "two", patient with { Port = port, Incarnation = (ulong)incarnationAfterwards, BornAt = 2_000_000 });
         again.Transport.SetPeers([one.Address]);
@@ -42,7 +43,7 @@ public sealed class ReconnectTests
         young.Transport.SetPeers([one.Address]);
 
         await PeerNode.MetAsync(one, young);
-        await Eventually.IsTrueAsync(() => old.Events.PartedCount > 0, "the old one knows");
+        await Poll.UntilAsync("the old one knows", () => old.Events.PartedCount > 0);
 
         // The old incarnation may have opened its stream more than once before the new one connected.
         Assert.Equal(
@@ -57,8 +58,8 @@ public sealed class ReconnectTests
         await using PeerNode two = await PeerNode.CreateAsync("two");
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
-        await Eventually.IsTrueAsync(
-            () => one.Log.Has("responded with 503") || ConnectionTieBreaker.IsLower(two.Address, one.Address), "it has tried");
+        await Poll.UntilAsync(
+            "it has tried", () => one.Log.Has("responded with 503") || ConnectionTieBreaker.IsLower(two.Address, one.Address));
 
         two.Transport.Start(two.Events);
 
@@ -82,8 +83,8 @@ public sealed class ReconnectTests
         await PeerConnectionTests.ConnectAsync(one, two);
         long start = TimeProvider.System.GetTimestamp();
 
-        await Eventually.IsTrueAsync(
-            () => TimeProvider.System.GetElapsedTime(start) > TimeSpan.FromSeconds(3), "some time has passed");
+        await Poll.UntilAsync(
+            "some time has passed", () => TimeProvider.System.GetElapsedTime(start) > TimeSpan.FromSeconds(3));
 
         Assert.Equal((0, 0), (one.Events.PartedCount, two.Events.PartedCount));
     }
@@ -100,7 +101,7 @@ public sealed class ReconnectTests
         });
         await using RawPeer silent = await RawPeer.MeetAsync(one, "silent");
 
-        await Eventually.IsTrueAsync(() => one.Events.PartedCount == 1, "it is given up");
+        await Poll.UntilAsync("it is given up", () => one.Events.PartedCount == 1);
 
         Assert.True(one.Log.Has("nothing was received for"));
     }
@@ -114,10 +115,10 @@ public sealed class ReconnectTests
         two.Events.OnHeard = (_, _) => throw new InvalidOperationException("a bug of the node");
 
         one.Transport.Send(two.Self, new TimeoutNow(new Term(1)));
-        await Eventually.IsTrueAsync(() => two.Events.PartedCount == 1, "they have parted");
+        await Poll.UntilAsync("they have parted", () => two.Events.PartedCount == 1);
         two.Events.OnHeard = null;
 
-        await Eventually.IsTrueAsync(() => one.Events.MetCount > 1 && two.Events.MetCount > 1, "they have met again");
+        await Poll.UntilAsync("they have met again", () => one.Events.MetCount > 1 && two.Events.MetCount > 1);
         Assert.Equal((2, 2), (one.Events.MetCount, two.Events.MetCount));
         Assert.True(two.Log.Has("a bug of the node"));
         Assert.True(one.Log.Has("it reported: a message could not be handled"));

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Catga.Raft.Hosting.Security;
 using Catga.Raft.Hosting.Transport;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Catga.Raft.Tests.Hosting.Streams;
@@ -87,7 +88,7 @@ public sealed class RefusedConnectionTests
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
         WindowsNetwork network = new((Remote, Answer.Refuses), (RemoteV6, Answer.Silent), ("192.0.2.2", Answer.Refuses));
         Task<bool?> probe = network.ProbeAsync("leader", 1, limit.Token);
-        await Eventually.IsTrueAsync(() => network.Attempts.Count == 3);
+        await Poll.UntilAsync(() => network.Attempts.Count == 3);
 
         await limit.CancelAsync();
 

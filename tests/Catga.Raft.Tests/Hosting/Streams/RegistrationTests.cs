@@ -3,6 +3,7 @@ using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Hosting.Transport;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -25,7 +26,7 @@ public sealed class RegistrationTests
         // everything.
         two.Transport.SetPeers([new Uri(application.Urls.First())]);
 
-        await Eventually.IsTrueAsync(() => transport.Find(two.Self.Node) == two.Self, "they have met");
+        await Poll.UntilAsync("they have met", () => transport.Find(two.Self.Node) == two.Self);
         using HttpClient client = new();
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(application.Urls.First()));
         request.Headers.Host = "elsewhere.example";

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Catga.Raft.Hosting;
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Streams;
 
@@ -33,7 +34,7 @@ public sealed class TlsTests : IDisposable
 
         Assert.Equal("https", one.Address.Scheme);
         one.Transport.Send(two.Self, new TimeoutNow(new Term(1)));
-        await Eventually.IsTrueAsync(() => two.Events.HeardCount == 1, "it is heard");
+        await Poll.UntilAsync("it is heard", () => two.Events.HeardCount == 1);
     }
 
     [Fact]
@@ -46,8 +47,8 @@ public sealed class TlsTests : IDisposable
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(() => one.Log.Has("its certificate was rejected: it is") && two.Log.Has("rejected the certificate of this server")
-                || two.Log.Has("its certificate was rejected: it is") && one.Log.Has("rejected the certificate of this server"), "the log says so");
+        await Poll.UntilAsync("the log says so", () => one.Log.Has("its certificate was rejected: it is") && two.Log.Has("rejected the certificate of this server")
+                || two.Log.Has("its certificate was rejected: it is") && one.Log.Has("rejected the certificate of this server"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 
@@ -72,12 +73,12 @@ public sealed class TlsTests : IDisposable
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
 
-        await Eventually.IsTrueAsync(
-            () => one.Log.Has("no certificate that this node accepts") || two.Log.Has("no certificate that this node accepts"),
-            "the log says so");
-        await Eventually.IsTrueAsync(
-            () => one.Log.Has("rejected the certificate of this node") || two.Log.Has("rejected the certificate of this node"),
-            "it is forbidden");
+        await Poll.UntilAsync(
+            "the log says so",
+            () => one.Log.Has("no certificate that this node accepts") || two.Log.Has("no certificate that this node accepts"));
+        await Poll.UntilAsync(
+            "it is forbidden",
+            () => one.Log.Has("rejected the certificate of this node") || two.Log.Has("rejected the certificate of this node"));
         Assert.Equal((0, 0), (one.Events.MetCount, two.Events.MetCount));
     }
 
@@ -96,7 +97,7 @@ public sealed class TlsTests : IDisposable
         tls.ClientCertificate = _strange;
         one.Transport.Refuse(two.Self, "the connection opens again");
 
-        await Eventually.IsTrueAsync(() => shown.ContainsKey(_strange.Thumbprint), "the other certificate is shown");
+        await Poll.UntilAsync("the other certificate is shown", () => shown.ContainsKey(_strange.Thumbprint));
     }
 
     private PeerNodeSettings Mutual(X509Certificate2? shown)

@@ -66,7 +66,7 @@ public sealed class RestoringAnOldCopy
 
             leader.Launch();
 
-            await Poll.UntilAsync("the node has stopped", () => Task.FromResult(!leader.IsRunning));
+            await Poll.UntilAsync("the node has stopped", () => !leader.IsRunning);
             Assert.Contains(
                 $"Delete the folder {leader.StatePath}{Path.DirectorySeparatorChar}",
                 ChildProcess.ReadLog(leader.Log),

@@ -36,7 +36,7 @@ public sealed class MixedFeatureLevels
 
         await Poll.UntilAsync(
             "the old binary says why it is kept out",
-            () => Task.FromResult(ChildProcess.ReadLog(downgraded.Log).Contains("level", StringComparison.OrdinalIgnoreCase)));
+            () => ChildProcess.ReadLog(downgraded.Log).Contains("level", StringComparison.OrdinalIgnoreCase));
         await downgraded.Process!.KillAsync();
         await RestartAsync(downgraded, New);
         await writers.ProgressAsync();

@@ -41,7 +41,7 @@ internal sealed class Strace : IAsyncDisposable
         strace.BeginErrorReadLine();
         await Poll.UntilAsync(
             "strace watches all threads",
-            () => Task.FromResult(processes.SelectMany(TasksOf).All(task => IsTraced(task, strace.Id))));
+            () => processes.SelectMany(TasksOf).All(task => IsTraced(task, strace.Id)));
         return new Strace(
             strace, output, processes.SelectMany(process => TasksOf(process).Select(task => (process, task)))
                 .ToDictionary(each => each.task, each => each.process));

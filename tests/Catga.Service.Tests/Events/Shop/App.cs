@@ -87,18 +87,8 @@ internal sealed class App : IAsyncDisposable
         (await Get<IOutboxOperations>().GetStatusAsync(Cancelled)) is { Pending: 0 });
 
     /// <summary>Waits for a condition. On a timeout, the exception contains the journal and the log.</summary>
-    internal async Task UntilAsync(string what, Func<Task<bool>> condition)
-    {
-        try
-        {
-            await Poll.UntilAsync(what, condition);
-        }
-        catch (TimeoutException late)
-        {
-            throw new TimeoutException(
-                $"{late.Message}: {string.Join(", ", Journal.Take(20))}\n{string.Join('\n', _log.Lines.TakeLast(10))}", late);
-        }
-    }
+    internal Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Poll.UntilAsync(what, condition, describe: () => string.Join('\n', [.. Journal.Take(20), .. _log.Lines.TakeLast(10)]));
 
     public async ValueTask DisposeAsync()
     {

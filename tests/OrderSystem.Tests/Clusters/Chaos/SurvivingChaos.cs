@@ -69,8 +69,8 @@ public sealed class SurvivingChaos
     private static async Task StrikeAsync(FaultInjector faultInjector, OrderingClients ordering)
     {
         await faultInjector.StrikeAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 15, soak: 60)));
-        await Poll.UntilAsync("an order is confirmed", () => Task.FromResult(
-            ordering.Orders.Any(order => order.Verdict == Verdict.Done)));
+        await Poll.UntilAsync("an order is confirmed", () =>
+            ordering.Orders.Any(order => order.Verdict == Verdict.Done));
     }
 
     private static Task AskAsync(
