@@ -8,8 +8,6 @@ internal static class Builds
     /// <summary>Builds a solution or a solution filter, and returns whether that succeeded.</summary>
     internal static Task<bool> BuildAsync(string solution)
     {
-        Console.WriteLine("Restoring and building.");
-
         // With node reuse, build processes would continue to run, and a CI job would wait for them.
         return Programs.RunAsync(
             Programs.DotNet("build", solution, "--configuration", "Release", "--verbosity", "quiet", "-nodeReuse:false"));

@@ -11,6 +11,7 @@ Environment.SetEnvironmentVariable("DOTNET_CLI_TELEMETRY_OPTOUT", "1");
 switch (args)
 {
     case ["--step", "build", string reports, .. string[] projects]:
+        Console.WriteLine("Restore and build:");
         return await Builds.BuildAsync(projects.Select(name => new TestProject(name)), reports) ? 0 : 1;
     case ["--step", "run", string reports, string phase, string project, .. string[] options]:
         await new ProjectRun(new TestProject(project), phase, options).RunAsync(reports);

@@ -3,7 +3,9 @@ namespace TestRunner;
 /// <summary>Sums up all reports of a run. It is printed last, because a CI service may show only the end.</summary>
 internal static class Summary
 {
-    /// <summary>Writes the failed and skipped tests, and then the totals.</summary>
+    private const int SlowestClasses = 20;
+
+    /// <summary>Writes the slowest classes, the failed and skipped tests, and then the totals.</summary>
     /// <returns>The exit code of the run.</returns>
     internal static int Write(string folder, SkipPolicy policy, TextWriter output)
     {
@@ -16,6 +18,8 @@ internal static class Summary
         TestResult[] skips = [.. reports.SelectMany(report => report.Skips)];
         int passed = reports.Sum(report => report.Passed);
 
+        if (passed > 0)
+            WriteSlowestClasses(reports, output);
         if (failures.Length > 0)
             output.WriteLine(string.Join(Environment.NewLine, ["Failed:", .. failures]));
         if (skips.Length > 0)
@@ -28,6 +32,18 @@ internal static class Summary
             output.WriteLine("No test ran.");
         output.WriteLine($"{passed} passed, {failures.Length} failed, {skips.Length} skipped");
         return passed > 0 && failures.Length == 0 && !refusesSkips ? 0 : 1;
+    }
+
+    private static void WriteSlowestClasses(TestReport[] reports, TextWriter output)
+    {
+        var classes =
+            from test in reports.SelectMany(report => report.Times)
+            group test.Seconds by test.Class into tests
+            orderby tests.Sum() descending
+            select (Name: tests.Key, Seconds: (int)tests.Sum(), Tests: tests.Count());
+        output.WriteLine("The slowest classes, with their numbers of tests. Their times can overlap:");
+        foreach ((string name, int seconds, int tests) in classes.Take(SlowestClasses))
+            output.WriteLine($"  {seconds,5} s  {name} ({tests})");
     }
 
     // Each reason appears once, with the number of its tests in each project.

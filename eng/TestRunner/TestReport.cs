@@ -11,6 +11,9 @@ internal sealed record TestReport(int Passed, TestResult[] Failures, TestResult[
 {
     private const int MaxReasonLength = 800;
 
+    /// <summary>The class and the duration of each test.</summary>
+    internal required (string Class, double Seconds)[] Times { get; init; }
+
     internal int Failed => Failures.Length;
 
     internal int Skipped => Skips.Length;
@@ -27,7 +30,14 @@ internal sealed record TestReport(int Passed, TestResult[] Failures, TestResult[
         return new(
             tests["Pass"].Count(),
             [.. tests["Fail"].Concat(assembly.Descendants("error")).Select(test => Describe(project, test, "message"))],
-            [.. tests["Skip"].Select(test => Describe(project, test, "reason"))]);
+            [.. tests["Skip"].Select(test => Describe(project, test, "reason"))])
+        {
+            Times =
+            [
+                .. from test in tests["Pass"].Concat(tests["Fail"])
+                   select ((string?)test.Attribute("type") ?? project, (double?)test.Attribute("time") ?? 0),
+            ],
+        };
     }
 
     private static XElement? Load(string file)

@@ -7,12 +7,13 @@ internal sealed class TestRun(Selection selection)
 {
     private static readonly string Reports = Path.Combine("artifacts", "test-reports");
 
+    private readonly StageTimes _stages = new();
+
     private bool IsFirstTier => selection.Suite == Suite.FirstTier;
 
     /// <summary>Runs the selected tests, and returns the exit code.</summary>
     internal async Task<int> RunAsync()
     {
-        long started = Stopwatch.GetTimestamp();
         if (Directory.Exists(Reports))
             Directory.Delete(Reports, recursive: true);
         Directory.CreateDirectory(Reports);
@@ -25,12 +26,10 @@ internal sealed class TestRun(Selection selection)
         {
             if (IsFirstTier)
                 Environment.SetEnvironmentVariable("CATGA_SDK_ONLY", "true");
-            await new TestSchedule(selection, Reports).RunAsync();
+            await new TestSchedule(selection, Reports, _stages).RunAsync();
             if (IsFirstTier)
                 Console.WriteLine("This was the first tier. CONTRIBUTING.md describes the tests with real servers.");
-
-            TimeSpan elapsed = Stopwatch.GetElapsedTime(started);
-            Console.WriteLine($"The run took {(int)elapsed.TotalMinutes} min {elapsed.Seconds} s.");
+            _stages.Print();
         }
 
         return Summary.Write(Reports, SkipPolicy.For(IsFirstTier), Console.Out);
@@ -50,6 +49,7 @@ internal sealed class TestRun(Selection selection)
             Environment.SetEnvironmentVariable("SkipAnalyzers", "true");
 
         // The installation mostly waits for the network and the disk, so it runs beside the build.
+        _stages.Begin("Restore and build");
         Task installation = InstallServersAsync();
         bool isBuilt = await (selection.Suite == Suite.All
             ? Builds.BuildAsync("Catga.sln")
@@ -58,8 +58,11 @@ internal sealed class TestRun(Selection selection)
         if (!isBuilt)
             return "The build failed.";
 
-        bool runsLinters = SkipPolicy.IsContinuousIntegration && selection.Suite == Suite.All;
-        return runsLinters && !await RunScriptAsync("eng/lint") ? "eng/lint failed." : null;
+        if (!SkipPolicy.IsContinuousIntegration || selection.Suite != Suite.All)
+            return null;
+
+        _stages.Begin("Linters");
+        return await RunScriptAsync("eng/lint") ? null : "eng/lint failed.";
     }
 
     private async Task InstallServersAsync()

@@ -1,7 +1,7 @@
 namespace TestRunner;
 
 /// <summary>Runs the selected tests in three phases, so that busy tests do not starve those that measure time.</summary>
-internal sealed class TestSchedule(Selection selection, string reports)
+internal sealed class TestSchedule(Selection selection, string reports, StageTimes stages)
 {
     private const int MaxParallelProjects = 3;
 
@@ -14,7 +14,7 @@ internal sealed class TestSchedule(Selection selection, string reports)
 
     internal async Task RunAsync()
     {
-        Console.WriteLine("Tests that run in parallel:");
+        stages.Begin("Tests that run in parallel");
         Task<ProjectRun[][]> elections = Task.WhenAll(ProjectsWith("Elections").Select(SplitElectionsAsync));
         await Task.WhenAll(
             RunAsync(OtherShards(), Shards),
@@ -23,10 +23,10 @@ internal sealed class TestSchedule(Selection selection, string reports)
                     Plan(project, "parallel", "-trait-", "Kind=Elections", "-trait-", "Kind=RealTime")),
                 MaxParallelProjects));
 
-        Console.WriteLine("Tests that wait for elections:");
+        stages.Begin("Tests that wait for elections");
         await RunAsync((await elections).SelectMany(runs => runs), MaxParallelElections);
 
-        Console.WriteLine("Tests with processes in real time, one at a time:");
+        stages.Begin("Tests with processes in real time, one at a time");
         await RunAsync(
             ProjectsWith("RealTime").Select(project => Plan(project, "alone", "-trait", "Kind=RealTime", "-parallel", "none")),
             concurrencyLimit: 1);

@@ -51,6 +51,21 @@ public sealed class SummaryTests : IDisposable
     }
 
     [Fact]
+    public void The_twenty_slowest_classes_are_listed_with_their_times_from_all_reports()
+    {
+        string tests = string.Concat(
+            Enumerable.Range(1, 30).Select(number => $"""<test type="Class{number}" time="{number}.5" result="Pass" />"""));
+        WriteReport("One.Tests.parallel", tests);
+        WriteReport("One.Tests.alone", tests);
+        using StringWriter output = new();
+
+        Summary.Write(_folder.FullName, OnLinux, output);
+
+        string[] listed = output.ToString().TrimEnd().Split('\n', StringSplitOptions.TrimEntries)[1..^1];
+        Assert.Equal((20, "61 s  Class30 (2)", "23 s  Class11 (2)"), (listed.Length, listed[0], listed[^1]));
+    }
+
+    [Fact]
     public void A_run_without_tests_fails() => Assert.Equal((1, "0 passed, 0 failed, 0 skipped"), Summarize(OnLinux));
 
     [Theory]
