@@ -20,13 +20,18 @@ defaults:
 
 jobs:
   faults:
-    name: Faults, newer servers and all releases
+    name: Faults, newer servers and all releases (${{ matrix.shard }})
+    # Together, the shards take about five hours. GitHub ends a job after six.
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6]
     uses: ./.github/workflows/debian.yml
     with:
-      name: faults
+      name: faults-${{ matrix.shard }}
       # With CI=true, the contracts on a server that this machine lacks would count as failures.
-      command: eng/install servers && eng/install kubernetes && CI=false eng/faults
-      minutes: 360
+      command: eng/install servers && eng/install kubernetes && CI=false eng/faults --shard ${{ matrix.shard }}/6
+      minutes: 240
 
   simulations:
     name: Simulations
