@@ -1,4 +1,4 @@
-# Each push and pull request runs the first tier, and the CI suite with one job for each test project.
+# Each push and pull request runs the first tier, and the CI suite with one job for each test project or shard.
 name: Tests
 
 on:
@@ -60,8 +60,22 @@ jobs:
       fail-fast: false
       matrix:
         project: ${{ fromJSON(needs.projects.outputs.names) }}
+        exclude:
+          - project: Catga.Compatibility.Tests
     uses: ./.github/workflows/debian.yml
     with:
       name: ${{ matrix.project }}
       command: .ci/run ${{ matrix.project }}
+      minutes: 30
+
+  compatibility:
+    name: Catga.Compatibility.Tests (${{ matrix.shard }})
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3]
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: compatibility-${{ matrix.shard }}
+      command: .ci/run --shard ${{ matrix.shard }}/3 Catga.Compatibility.Tests
       minutes: 30

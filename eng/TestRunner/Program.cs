@@ -21,6 +21,11 @@ switch (args)
     case ["--help" or "-h"]:
         Console.WriteLine(Selection.Usage);
         return 0;
+    case ["--shard", string part, .. string[] rest] when Shard.Parse(part) is { } shard:
+        return await new TestRun(Selection.Parse(rest) with { Shard = shard }).RunAsync();
+    case var _ when args.Contains("--shard", StringComparer.Ordinal):
+        Console.WriteLine("--shard comes first, with a number and a total that is at least as large, such as 2/3.");
+        return 2;
     default:
         return await new TestRun(Selection.Parse(args)).RunAsync();
 }

@@ -9,7 +9,10 @@ namespace TestRunner;
 internal sealed record ProjectRun(TestProject Project, string Phase, string[] Options)
 {
     /// <summary>The part of the sample programs to run, such as <c>2/3</c>, or null for all.</summary>
-    internal string? Shard { get; init; }
+    internal string? ProgramShard { get; init; }
+
+    /// <summary>Whether the run is long enough to benefit from optimizing its most frequently called methods.</summary>
+    internal bool OptimizesHotCode { get; init; }
 
     /// <summary>Runs the tests, writes their report and log to a folder, and prints their totals.</summary>
     internal async Task RunAsync(string reports)
@@ -29,7 +32,7 @@ internal sealed record ProjectRun(TestProject Project, string Phase, string[] Op
             Print([
                 .. report.Failed > 0 ? File.ReadLines($"{name}.log").TakeLast(300) : [],
                 $"  {Project.Name,-32} {report.Passed,4} passed, {report.Failed} failed, {report.Skipped} skipped, "
-                    + $"in {(int)Stopwatch.GetElapsedTime(started).TotalSeconds} s",
+                    + $"in {(int)Stopwatch.GetElapsedTime(started).TotalSeconds} s ({Phase})",
             ]);
         }
     }
@@ -54,10 +57,13 @@ internal sealed record ProjectRun(TestProject Project, string Phase, string[] Op
         ProcessStartInfo start = Programs.DotNet(
             ["exec", Project.AssemblyFile, "-noLogo", "-noColor", "-preEnumerateTheories", .. arguments, .. Options]);
 
-        // Tests end before optimized code would pay off. The value is hexadecimal: about 17 minutes.
-        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "100000";
-        if (Shard is not null)
-            start.Environment["CATGA_SHARD"] = Shard;
+        // Most runs end before optimized code would pay off. The values are hexadecimal: 4,096 calls, and 17 minutes.
+        if (OptimizesHotCode)
+            start.Environment["DOTNET_TC_CallCountThreshold"] = "1000";
+        else
+            start.Environment["DOTNET_TC_CallCountingDelayMs"] = "100000";
+        if (ProgramShard is not null)
+            start.Environment["CATGA_SHARD"] = ProgramShard;
         return start;
     }
 }

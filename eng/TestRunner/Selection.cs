@@ -17,12 +17,15 @@ internal sealed record Selection(Suite Suite, IReadOnlyList<TestProject> Project
           --all                             the CI suite, with real servers and earlier releases; needs Linux
           Catga.Tests Catga.Jobs.Tests      the CI suite of these projects
           -method '*votes_at_most_once*'    the tests that match options of xUnit, such as -method and -class
+          --shard 2/3 ARGUMENTS             the second of three parts of the processes that ARGUMENTS would start
 
         The run fails if a test failed, or if no test ran. In the first tier and with CI=true, it also fails if a test
         was skipped, unless this operating system cannot run it. CI=true also runs the analyzers and eng/lint. The
         output of the tests is in artifacts/test-reports. The first tier installs nothing. Other runs start
         "eng/install servers" if you are root on Debian or Ubuntu.
         """;
+
+    internal Shard Shard { get; init; } = new(1, 1);
 
     internal static Selection Parse(string[] arguments)
     {

@@ -5,6 +5,14 @@ namespace TestRunner;
 /// <summary>A test project in the folder <c>tests</c>.</summary>
 internal sealed record TestProject(string Name)
 {
+    // Longest first, in whichever stage the project is slow.
+    private static readonly string[] Slowest =
+    [
+        "Catga.Jobs.Tests", "Catga.Compatibility.Tests", "Catga.Package.Tests", "OrderSystem.Tests",
+        "Catga.Dashboard.Tests", "Catga.Cluster.Database.Tests", "Catga.Cluster.Tests", "Catga.Raft.Tests",
+        "Catga.EntityFrameworkCore.Tests", "Catga.Service.Tests", "TeamTasks.Tests", "Catga.Migration.Tests",
+    ];
+
     internal static string RepositoryRoot { get; } = FindRoot(AppContext.BaseDirectory);
 
     internal string ProjectFile => Path.Combine(Folder, $"{Name}.csproj");
@@ -22,7 +30,7 @@ internal sealed record TestProject(string Name)
         .. Directory.GetDirectories(Path.Combine(RepositoryRoot, "tests"), "*.Tests")
             .Select(folder => new TestProject(Path.GetFileName(folder)))
             .Where(project => File.Exists(project.ProjectFile))
-            .OrderByDescending(project => Contains(project.ProjectFile, "<RunsFirst>true"))
+            .OrderBy(project => Slowest.TakeWhile(name => name != project.Name).Count())
             .ThenBy(project => project.Name, StringComparer.Ordinal),
     ];
 

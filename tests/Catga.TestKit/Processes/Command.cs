@@ -33,6 +33,7 @@ public static class Command
         // The test scripts keep the runtime from optimizing code, which doubles the time of a long computation.
         ProcessStartInfo start = new(command, arguments);
         start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
+        start.Environment.Remove("DOTNET_TC_CallCountThreshold");
         return TryAsync(Deadline * 10, start);
     }
 
