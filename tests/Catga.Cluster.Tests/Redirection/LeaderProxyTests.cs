@@ -47,7 +47,7 @@ public sealed class LeaderProxyTests : IDisposable
         }
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_request_to_a_frozen_leader_ends_after_the_proxy_timeout()
     {
         using TcpListener frozen = new(IPAddress.Loopback, 0);

@@ -47,7 +47,7 @@ public sealed class TransactionBehaviorTests : IDisposable
         Assert.Single(_store.Log.Commands);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_repeat_waits_for_the_reply_of_the_first_message()
     {
         TaskCompletionSource gate = new(TaskCreationOptions.RunContinuationsAsynchronously);

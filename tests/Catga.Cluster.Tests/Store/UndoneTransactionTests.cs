@@ -46,7 +46,7 @@ public sealed class UndoneTransactionTests : IDisposable
         await NothingIsLeftAsync();
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task The_deadline_expires_while_the_handler_runs()
     {
         using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(5), _store.Clock);

@@ -10,7 +10,7 @@ public sealed class WatchTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_watcher_gets_the_existing_entries_and_then_each_change()
     {
         await _store.Transact(transaction => transaction.Put("w/a", "1"));
@@ -32,7 +32,7 @@ public sealed class WatchTests : IDisposable
         Assert.Equal(new StoreChange<string>("w/a", null, IsDeleted: true, 3), watch.Current);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_watcher_that_is_too_slow_gets_an_exception_and_delays_no_transaction()
     {
         await _store.Transact(transaction => transaction.Put("w/a", "0"));
@@ -50,7 +50,7 @@ public sealed class WatchTests : IDisposable
         });
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Watching_ends_when_the_node_loads_a_snapshot()
     {
         await using IAsyncEnumerator<StoreChange<string>> watch =

@@ -8,19 +8,28 @@ namespace Catga.Compatibility.Tests.Programs;
 /// </summary>
 public sealed class ProgramTests(Servers servers) : IClassFixture<Servers>
 {
-    public static TheoryData<string> All => [.. SampleProgram.FindAll().Select(program => program.Name)];
+    public static TheoryData<string> Untimed =>
+        [.. from program in SampleProgram.FindAll() where !program.MeasuresRealTime select program.Name];
+
+    public static TheoryData<string> Timed =>
+        [.. from program in SampleProgram.FindAll() where program.MeasuresRealTime select program.Name];
 
     public static TheoryData<string, string> Released =>
         [.. from program in SampleProgram.FindAll() from commit in program.Commits select (program.Name, commit)];
 
-    [Theory]
-    [MemberData(nameof(All))]
+    [Theory(SkipTestWithoutData = true)]
+    [MemberData(nameof(Untimed))]
     public Task A_program_passes_when_it_is_compiled_again(string name)
     {
         SampleProgram program = new(name);
 
         return RunAsync(program, program.Compile(Libraries.Today), Libraries.Today);
     }
+
+    [Theory(SkipTestWithoutData = true)]
+    [MemberData(nameof(Timed))]
+    [Trait("Kind", "Elections")]
+    public Task A_program_passes_in_real_time(string name) => A_program_passes_when_it_is_compiled_again(name);
 
     // The generated code of a release calls today's libraries.
     [Theory]

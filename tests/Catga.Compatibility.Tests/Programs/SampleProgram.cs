@@ -34,6 +34,9 @@ internal sealed record SampleProgram(string Name)
     /// <summary>The only package that the program references; null if it references all of them.</summary>
     internal string? Package => Comments("// Package: ").FirstOrDefault();
 
+    /// <summary>Whether a stall of a few seconds can change the result, such as by delaying a heartbeat.</summary>
+    internal bool MeasuresRealTime => Comments("// Clock: real").Any();
+
     /// <summary>Lists the programs. <c>CATGA_PROGRAMS</c> selects some by parts of their names, with commas.</summary>
     /// <remarks><c>eng/test --all</c> shares them among several processes, with a <c>CATGA_SHARD</c> such as 2/3.</remarks>
     internal static IEnumerable<SampleProgram> FindAll()

@@ -12,6 +12,7 @@ namespace Catga.EntityFrameworkCore.Tests.Processes;
 
 /// <summary>Kills a real process with kill -9 while it places orders and sends parcels.</summary>
 [Trait("Suite", "Full")]
+[Trait("Kind", "RealTime")]
 public sealed class KillingTheApplication(TestServers servers)
 {
     private const string Writers = "4";

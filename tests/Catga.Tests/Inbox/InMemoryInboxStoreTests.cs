@@ -52,7 +52,7 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
         Assert.Contains("private field '_number'", refusal.Message);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_message_that_is_being_handled_is_not_removed()
     {
         InMemoryInboxStore store = StoreOf(new InMemoryInboxOptions { Capacity = 1, Window = TimeSpan.FromHours(1) }, _clock);

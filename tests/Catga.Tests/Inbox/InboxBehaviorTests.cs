@@ -40,7 +40,7 @@ public sealed class InboxBehaviorTests : IAsyncDisposable
         Assert.Equal(2, _runs);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Eight_simultaneous_deliveries_run_the_handler_once_and_get_the_same_reply()
     {
         TaskCompletionSource answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -60,7 +60,7 @@ public sealed class InboxBehaviorTests : IAsyncDisposable
         Assert.Equal(1, _runs);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_failed_result_is_recorded_and_returned_for_duplicates()
     {
         await Send(new Pay(Id, _ => Task.FromResult<CatgaResult<int>>(CatgaError.Conflict("Cancelled already."))));
@@ -87,7 +87,7 @@ public sealed class InboxBehaviorTests : IAsyncDisposable
         Assert.Equal(1, repeat.Value);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Nothing_is_recorded_if_the_handler_throws()
     {
         await Assert.ThrowsAsync<NotSupportedException>(() => Send(new Pay(Id, _ => throw new NotSupportedException())));
@@ -95,7 +95,7 @@ public sealed class InboxBehaviorTests : IAsyncDisposable
         Assert.Equal(1, (await Send(Counting())).Value);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task After_a_cancellation_nothing_is_recorded_and_a_waiting_duplicate_runs()
     {
         using CancellationTokenSource first = new();

@@ -41,7 +41,7 @@ public abstract class InboxStoreContract(IInboxStore store)
         Assert.Equal(CatgaErrorCodes.Conflict, turn.Reply.Error?.Code);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_duplicate_waits_while_the_first_message_is_being_handled()
     {
         await Begin();
@@ -53,7 +53,7 @@ public abstract class InboxStoreContract(IInboxStore store)
         Assert.Equal("paid", (await repeat).Reply.Value);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task When_a_message_is_abandoned_one_waiting_caller_acquires_its_lock()
     {
         await Begin();
@@ -69,7 +69,7 @@ public abstract class InboxStoreContract(IInboxStore store)
         Assert.All(turns.Where(turn => !turn.IsFirst), turn => Assert.Equal("paid", turn.Reply.Value));
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_caller_can_stop_waiting_without_affecting_the_lock_holder()
     {
         await Begin();

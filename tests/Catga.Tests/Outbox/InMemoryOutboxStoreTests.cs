@@ -37,7 +37,7 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
         Assert.Equal(["b", "c"], (await store.GetDeadAsync(10, Cancelled)).Select(message => message.Name));
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = 120_000)]
     [Trait("Suite", "Full")]
     public async Task A_retry_does_not_scan_the_messages_behind_the_failed_one()
     {

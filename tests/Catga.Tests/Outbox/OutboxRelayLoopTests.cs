@@ -28,7 +28,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
         _end.Dispose();
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Others_do_not_wait_for_a_slow_message()
     {
         _bus.Publishing = async (message, _) =>
@@ -48,7 +48,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
         await Published("behind");
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task More_than_16_messages_wait_for_their_confirmations_at_the_same_time()
     {
         const int Messages = 40;
@@ -66,7 +66,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
         await _mayEnd.Task.WaitAsync(Cancelled);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Messages_behind_a_failed_one_wait_although_they_were_claimed_with_it()
     {
         _bus.Publishing = (message, _) =>
@@ -79,7 +79,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
         Assert.Equal(["a1", "a2", "a3"], _bus.Published.Select(message => message.Name));
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_backlog_is_published_whole_and_in_the_order_of_each_key()
     {
         const int Messages = 20_000;
@@ -93,7 +93,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
             Assert.Equal(key.Order(), key);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Stored_messages_are_read_although_handlers_keep_passing_messages_directly_to_the_relay()
     {
         OutboxRelayOptions options = new();

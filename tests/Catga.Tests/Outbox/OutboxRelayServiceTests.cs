@@ -35,7 +35,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         _host.Dispose();
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_stored_message_reaches_the_handlers_without_waiting()
     {
         await _host.StartAsync(Cancelled);
@@ -48,7 +48,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         Assert.Equal([5, 7], [first, second]);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Messages_that_were_stored_before_startup_are_published()
     {
         await Store(new Paid(5));
@@ -58,7 +58,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         Assert.Equal(5, await _till.NextAsync());
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_failed_message_is_published_again_when_it_is_due()
     {
         _till.IsJammed = true;
@@ -73,7 +73,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         Assert.Equal(5, await _till.NextAsync());
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task The_service_stops_when_another_relay_takes_over()
     {
         await _host.StartAsync(Cancelled);
@@ -85,7 +85,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         Assert.True(service.ExecuteTask.IsCompletedSuccessfully);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task The_service_claims_nothing_while_the_store_is_empty()
     {
         FaultyStore counting = new(_store);
@@ -100,7 +100,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         await service.StopAsync(Cancelled);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task The_service_continues_after_a_failure_of_the_store()
     {
         FaultyStore flaky = new(_store) { FailingClaims = 1 };

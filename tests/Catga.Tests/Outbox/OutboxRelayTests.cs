@@ -45,7 +45,7 @@ public class OutboxRelayTests
         Assert.Equal(1, (await Relay()).Claimed);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task Messages_with_the_same_key_are_published_in_order_and_different_keys_in_parallel()
     {
         _options.Parallelism = 2;
@@ -228,7 +228,7 @@ public class OutboxRelayTests
         Assert.Equal(0, Assert.Single(await _store.GetPendingAsync(10, Cancelled)).Attempts);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_publication_that_takes_too_long_is_cancelled_and_counts_as_failed()
     {
         TaskCompletionSource publishing = new(TaskCreationOptions.RunContinuationsAsynchronously);

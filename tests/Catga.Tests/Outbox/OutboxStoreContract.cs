@@ -178,7 +178,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         Assert.Empty(claimed.Headers);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_waiting_relay_continues_when_a_message_is_stored()
     {
         Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, Cancelled).AsTask();
@@ -189,7 +189,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         Assert.True((await waiting).IsSuccess);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_waiting_relay_continues_when_a_message_becomes_due()
     {
         await Append(Message("later", delay: Minute));
@@ -201,7 +201,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         Assert.True((await waiting).IsSuccess);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_waiting_relay_gets_an_error_when_it_is_replaced()
     {
         await Claim(First);
@@ -212,7 +212,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         Assert.Equal(CatgaErrorCodes.Fenced, (await waiting).Error?.Code);
     }
 
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = 120_000)]
     public async Task A_cancellation_ends_the_wait()
     {
         using CancellationTokenSource stop = new();

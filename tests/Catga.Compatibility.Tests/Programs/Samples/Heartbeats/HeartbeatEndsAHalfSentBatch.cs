@@ -1,5 +1,6 @@
 // A transaction of Catga itself loses its connection in the middle of a request, so no idle limit of the server ends it.
 // Release: afc9352
+// Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction
 string database = await NewPostgresAsync();

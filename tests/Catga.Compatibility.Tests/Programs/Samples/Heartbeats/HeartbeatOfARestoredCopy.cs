@@ -1,5 +1,6 @@
 // A process starts on a copy of the database, on the same server and with the same secret. It never touches the original.
 // Release: afc9352
+// Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction
 using Catga.Cluster;
