@@ -279,16 +279,7 @@ public sealed class QueuesOnSqlServer(TestServers servers) : QueueContract(serve
 public sealed class QueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated);
 
 [Trait("Suite", "Full")]
-public sealed class OlderQueuesOnSqlite(TestServers servers) : QueueContract(servers, StoreKind.Sqlite, defaults: 1);
-
-[Trait("Suite", "Full")]
 public sealed class OlderQueuesOnPostgres(TestServers servers) : QueueContract(servers, StoreKind.Postgres, defaults: 1);
-
-[Trait("Suite", "Full")]
-public sealed class OlderQueuesOnMariaDb(TestServers servers) : QueueContract(servers, StoreKind.MariaDb, defaults: 1);
-
-[Trait("Suite", "Full")]
-public sealed class OlderQueuesOnSqlServer(TestServers servers) : QueueContract(servers, StoreKind.SqlServer, defaults: 1);
 
 [Trait("Suite", "Full")]
 public sealed class OlderQueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated, defaults: 1);

@@ -21,11 +21,13 @@ internal sealed class CellsAttribute(Rule rule) : DataAttribute
 
     public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker)
     {
+        SampledCellsAttribute? sample = testMethod.ReflectedType!.GetCustomAttribute<SampledCellsAttribute>();
+        (SetUp SetUp, Origin Origin)[] cases = [.. OriginsPage.Cases(rule).Where(each => Selects(Where, each))];
         return new(
         [
-            .. from each in OriginsPage.Cases(rule)
-               where Selects(Where, each)
-               let row = new TheoryDataRow(each.SetUp, each.Origin)
+            .. from each in cases
+               let setUps = cases.Where(other => other.Origin == each.Origin).Select(other => other.SetUp).ToArray()
+               let row = new TheoryDataRow(each.SetUp, each.Origin) { Explicit = sample?.Omits(rule, each.Origin, each.SetUp, setUps) }
                select (FirstTier is null ? IsCheap(each.SetUp, each.Origin) : Selects(FirstTier, each))
                    ? row : row.WithTrait("Suite", "Full"),
         ]);

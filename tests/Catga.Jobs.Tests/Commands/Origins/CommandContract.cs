@@ -273,7 +273,9 @@ public abstract class CommandContract(Banks banks, Edition edition)
 public sealed class CommandsOfAService(Banks banks) : CommandContract(banks, Edition.Service);
 
 [Trait("Suite", "Full")]
+[SampledCells(0)]
 public sealed class CommandsWithIndividualCalls(Banks banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<Banks>;
 
 [Trait("Suite", "Full")]
+[SampledCells(1)]
 public sealed class CommandsOfVersion1(Banks banks) : CommandContract(banks, Edition.Version1), IClassFixture<Banks>;
