@@ -157,10 +157,10 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Advances time in steps until a condition is true.</summary>
     /// <remarks>
-    /// Before each step, it waits for running requests, calls between nodes and key balancing. It gives up on them
-    /// after at most one second, because a handler can itself await the clock.
+    /// Between steps, the clock stops for running requests, calls between nodes and key balancing. It continues after
+    /// at most one second, because a handler can itself await the clock.
     /// </remarks>
-    /// <param name="condition">The condition, which is checked after each step and while the nodes are busy.</param>
+    /// <param name="condition">The condition, which is checked after each step.</param>
     /// <param name="step">How far each step advances time. Default: one second.</param>
     /// <param name="timeout">
     /// How long to advance, in real time. Waiting for the nodes can take as long again. Default: 30 seconds.
@@ -170,8 +170,8 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task AdvanceUntilAsync(Func<bool> condition, TimeSpan? step = null, TimeSpan? timeout = null)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        await new ClockAdvancer(this, _activity)
-            .RunAsync(condition, step ?? TimeSpan.FromSeconds(1), timeout ?? DefaultTimeout).ConfigureAwait(false);
+        await new ClockAdvancer(this, _clock, _activity, timeout ?? DefaultTimeout)
+            .RunAsync(condition, step ?? TimeSpan.FromSeconds(1)).ConfigureAwait(false);
     }
 
     /// <summary>Advances time to a job's next run, and waits for the run to finish.</summary>

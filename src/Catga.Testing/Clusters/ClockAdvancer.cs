@@ -3,58 +3,58 @@ using Catga.Cluster.KeyedTasks;
 
 namespace Catga.Testing.Clusters;
 
-/// <summary>Advances a cluster's clock in steps, and lets the nodes finish their work before each step.</summary>
-internal sealed class ClockAdvancer(TestCluster cluster, NodeActivity activity)
+/// <summary>Advances a cluster's clock in steps, and lets the nodes finish their work between them.</summary>
+internal sealed class ClockAdvancer(TestCluster cluster, RunningClock clock, NodeActivity activity, TimeSpan timeout)
 {
-    private readonly HashSet<object> _blocked = [];
-
     // One second. Waits are counted in ticks, so that a stall of the whole process does not use them up.
     private int _maxTicksPerWait = 200;
-    private int _ticksWaited;
 
-    public async Task RunAsync(Func<bool> condition, TimeSpan step, TimeSpan timeout)
+    // Waits have a separate budget, so that busy nodes do not reduce the number of steps that a test can take.
+    private TimeSpan _waited;
+
+    public async Task RunAsync(Func<bool> condition, TimeSpan step)
     {
-        TimeSpan advancing = TimeSpan.Zero;
-        TimeSpan waiting = TimeSpan.Zero;
+        long start = Stopwatch.GetTimestamp();
         using PeriodicTimer ticks = new(RunningClock.Step);
-        for (bool isMet = condition(); !isMet;)
+        while (!condition())
         {
-            if (advancing > timeout)
+            if (Stopwatch.GetElapsedTime(start) - _waited > timeout)
             {
                 throw new TimeoutException(
-                    $"The condition was still not met at the simulated time {cluster.Clock.GetUtcNow():u}.");
+                    $"The condition was still not met at the simulated time {clock.Time.GetUtcNow():u}.");
             }
 
-            // Waits have a separate budget, so that busy nodes do not reduce the number of steps that a test can take.
-            long start = Stopwatch.GetTimestamp();
-            bool waits = waiting < timeout && ShouldWait();
-            if (!waits)
-                cluster.Clock.Advance(step);
+            await WaitForNodesAsync(ticks).ConfigureAwait(false);
+            clock.Time.Advance(step);
+
+            // The threads of the nodes need a moment to start their work.
             await ticks.WaitForNextTickAsync().ConfigureAwait(false);
-            isMet = condition();
-            if (waits)
-                waiting += Stopwatch.GetElapsedTime(start);
-            else
-                advancing += Stopwatch.GetElapsedTime(start);
+            await WaitForNodesAsync(ticks).ConfigureAwait(false);
         }
     }
 
-    private bool ShouldWait()
+    // The clock stands still, so that a wait does not change the simulated time at which the condition is checked.
+    private async Task WaitForNodesAsync(PeriodicTimer ticks)
     {
-        object[] running = [.. activity.Operations.Concat(FindBalancingRounds()).Except(_blocked)];
-        if (running.Length > 0)
+        using IDisposable pause = clock.Pause();
+        for (int tick = 0; _waited < timeout && FindRunning() is { Length: > 0 } running; tick++)
         {
-            if (_ticksWaited++ < _maxTicksPerWait)
-                return true;
+            if (tick == _maxTicksPerWait)
+            {
+                // These operations may await the clock or the test. Halving limits such waits to two seconds in total.
+                Array.ForEach(running, activity.MarkBlocked);
+                _maxTicksPerWait /= 2;
+                return;
+            }
 
-            // These operations may await the clock or the test. Halving limits all such waits to two seconds in total.
-            _blocked.UnionWith(running);
-            _maxTicksPerWait /= 2;
+            long start = Stopwatch.GetTimestamp();
+            await ticks.WaitForNextTickAsync().ConfigureAwait(false);
+            _waited += Stopwatch.GetElapsedTime(start);
         }
-
-        _ticksWaited = 0;
-        return false;
     }
+
+    private object[] FindRunning() =>
+        [.. activity.Operations.Concat(FindBalancingRounds()).Where(operation => !activity.IsBlocked(operation))];
 
     // To the other nodes, one that is late for its round appears to ignore its keys, so they would take them.
     private IEnumerable<Task> FindBalancingRounds() => cluster.Nodes

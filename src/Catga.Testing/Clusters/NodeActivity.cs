@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Sending;
 
@@ -8,6 +9,7 @@ namespace Catga.Testing.Clusters;
 internal sealed class NodeActivity
 {
     private readonly ConcurrentDictionary<object, bool> _operations = new();
+    private readonly ConditionalWeakTable<object, object?> _blocked = [];
 
     /// <summary>One object for each running operation.</summary>
     public IEnumerable<object> Operations => _operations.Keys;
@@ -19,6 +21,11 @@ internal sealed class NodeActivity
         _operations[operation] = true;
         return operation;
     }
+
+    /// <summary>Records that an operation has outlasted a wait, so that no later wait includes it.</summary>
+    public void MarkBlocked(object operation) => _blocked.TryAdd(operation, value: null);
+
+    public bool IsBlocked(object operation) => _blocked.TryGetValue(operation, out _);
 
     private sealed class Operation(NodeActivity activity) : IDisposable
     {

@@ -1,5 +1,6 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Testing;
+using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Testing;
@@ -16,17 +17,21 @@ public sealed class AdvanceUntilTests
     [InlineData(1)]
     public async Task The_clock_waits_for_a_slow_command_from_the_leader_or_a_follower(int sender)
     {
-        _work = _ => _gate.Task;
         await using TestCluster cluster = await StartAsync();
-        long start = cluster.Clock.GetTimestamp();
-        int checks = 0;
+        (await cluster.Nodes[sender].SendAsync(new Bake())).GetValueOrThrow();
+        TimeSpan duration = default;
+        _work = async clock =>
+        {
+            long start = clock.GetTimestamp();
+            await Poll.LastAsync(TimeSpan.FromMilliseconds(100));
+            duration = clock.GetElapsedTime(start);
+        };
 
         Task<CatgaResult<Unit>> sending = cluster.Nodes[sender].SendAsync(new Bake());
-        await cluster.AdvanceUntilAsync(() => ++checks == 20, Hour);
-        _gate.SetResult();
+        await cluster.AdvanceUntilAsync(() => sending.IsCompleted, Hour);
 
         Assert.Null((await sending).Error);
-        Assert.InRange(cluster.Clock.GetElapsedTime(start), TimeSpan.Zero, Hour / 2);
+        Assert.InRange(duration, TimeSpan.Zero, Hour / 2);
     }
 
     [Fact]
@@ -46,17 +51,19 @@ public sealed class AdvanceUntilTests
     }
 
     [Fact]
-    public async Task Waiting_for_the_nodes_does_not_use_up_the_timeout()
+    public async Task The_condition_is_checked_once_for_each_step_while_a_request_is_blocked()
     {
         _work = _ => _gate.Task;
         await using TestCluster cluster = await StartAsync();
         long start = cluster.Clock.GetTimestamp();
+        int steps = 0;
 
         Task<CatgaResult<Unit>> sending = cluster.Leader.SendAsync(new Bake());
-        await cluster.AdvanceUntilAsync(() => cluster.Clock.GetElapsedTime(start) >= Hour, Hour, TimeSpan.FromMilliseconds(50));
+        await cluster.AdvanceUntilAsync(() => steps++ == 24, Hour);
         _gate.SetResult();
 
         Assert.Null((await sending).Error);
+        Assert.Equal(24, (int)cluster.Clock.GetElapsedTime(start).TotalHours);
     }
 
     private Task<TestCluster> StartAsync() => TestCluster.StartAsync(
