@@ -51,7 +51,9 @@ internal sealed class IgnoredValueCheck
 
     private void Compare(HashSet<MemberInfo> members, byte[] json, JsonTypeInfo contract)
     {
-        HashSet<MemberInfo>? restored = TryFind(() => JsonSerializer.Deserialize(json, contract));
+        // A converter can have side effects, such as deleting the file from which it reads a large value.
+        HashSet<MemberInfo>? restored = TryFind(() =>
+            _finder.UsesCustomConverter(contract.Type) ? null : JsonSerializer.Deserialize(json, contract));
         foreach (MemberInfo member in members)
         {
             if (restored?.Contains(member) == false)
@@ -73,7 +75,7 @@ internal sealed class IgnoredValueCheck
     {
         try
         {
-            return _finder.FindIn(read());
+            return read() is { } command ? _finder.FindIn(command) : null;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

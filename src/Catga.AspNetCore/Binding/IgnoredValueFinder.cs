@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 using Catga.Startup;
@@ -20,35 +21,49 @@ internal sealed class IgnoredValueFinder(JsonSerializerOptions json, Func<Member
     internal HashSet<MemberInfo> FindIn(object? command)
     {
         HashSet<MemberInfo> found = [];
-        Visit(command, new(ReferenceEqualityComparer.Instance), found);
+        Visit(command, new(ReferenceEqualityComparer.Instance), found, depth: 0);
         return found;
     }
 
-    private void Visit(object? value, HashSet<object> owners, HashSet<MemberInfo> found)
+    /// <summary>Whether deserializing a type can call a converter of the application.</summary>
+    internal bool UsesCustomConverter(Type type) => UsesCustomConverter(type, []);
+
+    private bool UsesCustomConverter(Type? type, HashSet<Type> visited) =>
+        type is not null && visited.Add(type) && ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { } contract
+        && (IsCustom(contract.Converter)
+            || UsesCustomConverter(contract.KeyType, visited) || UsesCustomConverter(contract.ElementType, visited)
+            || (contract.PolymorphismOptions?.DerivedTypes ?? [])
+                .Any(derived => UsesCustomConverter(derived.DerivedType, visited))
+            || contract.Properties.Any(member => member.Get is not null
+                && (member.CustomConverter is not null || UsesCustomConverter(member.PropertyType, visited))));
+
+    private static bool IsCustom(JsonConverter converter) =>
+        converter.GetType().Assembly != typeof(JsonConverter).Assembly
+        && converter.GetType().Assembly != typeof(MessageSerializer).Assembly;
+
+    private void Visit(object? value, HashSet<object> visited, HashSet<MemberInfo> found, int depth)
     {
-        if (value is null || owners.Count > MaxDepth)
+        if (value is null || depth > MaxDepth)
             return;
 
         Shape shape = _shapes.GetOrAdd(value.GetType(), static (type, self) => self.Describe(type), this);
-        if (shape is { Ignored: [], Nested: [], HasItems: false } || !owners.Add(value))
+        if (shape is { Ignored: [], Nested: [], HasItems: false } || !visited.Add(value))
             return;
 
         // A reference to a parent must be ignored, because JSON cannot have a cycle.
         foreach ((MemberInfo member, FieldInfo field) in shape.Ignored)
         {
-            if (field.GetValue(value) is { } held && !IsEmpty(held, field.FieldType) && !owners.Contains(held))
+            if (field.GetValue(value) is { } held && !IsEmpty(held, field.FieldType) && !visited.Contains(held))
                 found.Add(member);
         }
 
         foreach (FieldInfo field in shape.Nested)
-            Visit(field.GetValue(value), owners, found);
+            Visit(field.GetValue(value), visited, found, depth + 1);
         if (shape.HasItems && value is IEnumerable items)
         {
             foreach (object? item in items is IDictionary dictionary ? dictionary.Values : items)
-                Visit(item, owners, found);
+                Visit(item, visited, found, depth + 1);
         }
-
-        owners.Remove(value);
     }
 
     private static bool IsEmpty(object value, Type declared) => declared.IsValueType

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.AspNetCore;
 using Catga.Cluster;
@@ -41,6 +42,16 @@ public sealed class IgnoredValueTests(Databases databases)
 
         Assert.Single(await web.InScopeAsync(async services =>
             (await services.Get<IJobScheduler>().FindRunsAsync(new(), Cancelled)).GetValueOrThrow()));
+    }
+
+    [Fact]
+    public async Task The_check_calls_no_converter_and_visits_shared_objects_once()
+    {
+        await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/attached"));
+
+        Assert.False(FileConverter.Reading.Task.IsCompleted);
     }
 
     [Fact]
@@ -97,6 +108,7 @@ public sealed class IgnoredValueTests(Databases databases)
 
     private static IServiceCollection Add(IServiceCollection services) => services
         .AddRequestHandler<Nested, string, IgnoredMemberTests.QueuedHandler<Nested>>()
+        .AddRequestHandler<Attached, string, IgnoredMemberTests.QueuedHandler<Attached>>()
         .AddRequestHandler<Filtered, string, IgnoredMemberTests.QueuedHandler<Filtered>>();
 
     private static void Map(WebApplication app)
@@ -110,6 +122,12 @@ public sealed class IgnoredValueTests(Databases databases)
             Nested linked = command with { Scope = new("east") };
             linked.Scope.Parent = linked;
             return linked;
+        });
+        app.MapBackground<Attached>("/attached", static (command, _) => command with
+        {
+            Scope = new("east"),
+            File = "a.pdf",
+            Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
         });
         app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
         {
@@ -128,6 +146,27 @@ public sealed class IgnoredValueTests(Databases databases)
     {
         [JsonIgnore]
         public string? Tenant { get; init; }
+    }
+
+    internal sealed record Attached(
+        string Format,
+        Scope? Scope = null,
+        [property: JsonConverter(typeof(FileConverter))] string? File = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] Fork? Graph = null) : ICommand<string>;
+
+    internal sealed record Fork(Fork? Left, Fork? Right);
+
+    internal sealed class FileConverter : JsonConverter<string>
+    {
+        internal static TaskCompletionSource Reading { get; } = new();
+
+        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            Reading.TrySetResult();
+            return reader.GetString();
+        }
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
     }
 
     internal sealed record Line(int Count, [property: JsonIgnore] int Shop);
