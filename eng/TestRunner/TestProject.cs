@@ -9,8 +9,9 @@ internal sealed record TestProject(string Name)
     private static readonly string[] Slowest =
     [
         "Catga.Jobs.Tests", "Catga.Compatibility.Tests", "Catga.Package.Tests", "OrderSystem.Tests",
-        "Catga.Dashboard.Tests", "Catga.Cluster.Database.Tests", "Catga.Cluster.Tests", "Catga.Raft.Tests",
-        "Catga.EntityFrameworkCore.Tests", "Catga.Service.Tests", "TeamTasks.Tests", "Catga.Migration.Tests",
+        "Catga.Dashboard.Tests", "Catga.Cluster.Database.Tests", "Catga.Engines.Tests", "Catga.Cluster.Tests",
+        "Catga.Raft.Tests", "Catga.EntityFrameworkCore.Tests", "Catga.Service.Tests", "TeamTasks.Tests",
+        "Catga.Migration.Tests",
     ];
 
     internal static string RepositoryRoot { get; } = FindRoot(AppContext.BaseDirectory);
