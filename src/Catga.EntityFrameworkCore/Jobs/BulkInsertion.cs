@@ -1,4 +1,5 @@
 using System.Transactions;
+using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
 using Catga.Jobs;
@@ -19,7 +20,7 @@ internal sealed class BulkInsertion(
     // A statement of PostgreSQL can have 1 GB.
     private const long MaxCharactersInStatement = 100_000_000;
 
-    /// <summary>Returns false if a run already exists, or if a run to be replaced has changed.</summary>
+    /// <summary>Returns false if another call adds one of the runs, or changes one that is to be replaced.</summary>
     internal async Task<bool> TryAddAsync(JobChanges changes, CancellationToken cancellationToken)
     {
         UnitOfWork? transaction = current.Transaction;
@@ -49,11 +50,19 @@ internal sealed class BulkInsertion(
                     : InsertAsync(context, cancellationToken)).ConfigureAwait(false);
         }
 
+        bool ownsTransaction = current.Transaction is null && Transaction.Current is null;
         try
         {
-            return await (current.Transaction is null && Transaction.Current is null
-                ? database.RunInTransactionAsync(SaveInPartsAsync, cancellationToken)
+            return await (ownsTransaction
+                ? database.RunInTransactionAsync(
+                    (own, token) => SaveInPartsAsync(own, changes, token), cancellationToken)
                 : SaveAsync(context, changes, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+            when (ownsTransaction && context.Dialect().Classify(failure) is DatabaseError.Deadlock)
+        {
+            // Calls that share only some IDs lock different rows first. Nothing is stored, so the caller can retry.
+            return false;
         }
         catch (DbUpdateException failure) when (Transaction.Current is null) // A scope has no savepoints.
         {
@@ -81,15 +90,16 @@ internal sealed class BulkInsertion(
 
             return true;
         }
+    }
 
-        // Sorting prevents a deadlock between two calls with the same IDs.
-        async Task<bool> SaveInPartsAsync(DbContext own, CancellationToken cancellationToken)
-        {
-            await SaveAsync(own, changes with { Runs = [] }, cancellationToken).ConfigureAwait(false);
-            foreach (JobRun[] some in changes.Runs.OrderBy(run => run.Id).Chunk(MaxRunsPerSave))
-                await SaveAsync(own, new() { Runs = some }, cancellationToken).ConfigureAwait(false);
-            return true;
-        }
+    // Sorting prevents a deadlock between two calls with the same IDs.
+    private async Task<bool> SaveInPartsAsync(
+        DbContext context, JobChanges changes, CancellationToken cancellationToken)
+    {
+        await SaveAsync(context, changes with { Runs = [] }, cancellationToken).ConfigureAwait(false);
+        foreach (JobRun[] some in changes.Runs.OrderBy(run => run.Id).Chunk(MaxRunsPerSave))
+            await SaveAsync(context, new() { Runs = some }, cancellationToken).ConfigureAwait(false);
+        return true;
     }
 
     private static async Task<bool> ContainsAnyAsync(
