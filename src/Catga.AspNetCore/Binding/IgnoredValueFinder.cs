@@ -68,12 +68,16 @@ internal sealed class IgnoredValueFinder(JsonSerializerOptions json, Func<Member
 
     private static bool IsEmpty(object value, Type declared) => declared.IsValueType
         ? declared == value.GetType() && RuntimeHelpers.Equals(value, RuntimeHelpers.GetUninitializedObject(declared))
-        : value is "" || (BackingFieldAccessor.IsInMemory(value.GetType()) && value is ICollection { Count: 0 });
+        : value is "" || (IsInMemory(value.GetType()) && value is ICollection { Count: 0 });
+
+    // A wrapper such as ReadOnlyCollection<T> can call a lazy list of the application.
+    private static bool IsInMemory(Type type) =>
+        BackingFieldAccessor.IsInMemory(type) && type.Namespace != "System.Collections.ObjectModel";
 
     private Shape Describe(Type type)
     {
         // Generated JSON metadata may lack the actual type of a collection.
-        if (BackingFieldAccessor.IsInMemory(type))
+        if (IsInMemory(type))
             return new([], [], HasItems: ContractOf(type)?.ElementType is not { } item || CanHaveMembers(item));
         if (ContractOf(type) is not { Kind: JsonTypeInfoKind.Object } contract)
             return new([], [], HasItems: false);
