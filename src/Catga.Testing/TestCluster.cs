@@ -15,6 +15,7 @@ namespace Catga.Testing;
 public sealed class TestCluster : IAsyncDisposable
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DefaultStep = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     private readonly SharedLog _log = new();
@@ -155,24 +156,32 @@ public sealed class TestCluster : IAsyncDisposable
     public void KillOwnerBeforeReplyTo<TCommand>() =>
         (_lostReply.Command, _lostReply.IsOfOwner) = (typeof(TCommand), true);
 
-    /// <summary>Advances time in steps until a condition is true.</summary>
+    /// <summary>Advances time in steps until a condition is true, and waits for the nodes between the steps.</summary>
     /// <remarks>
-    /// Between steps, the clock stops for running requests, calls between nodes and key balancing. It continues after
-    /// at most one second, because a handler can itself await the clock.
+    /// The clock stops for running requests, calls between nodes and key balancing. It continues after at most one
+    /// second, because a handler can itself await the clock.
     /// </remarks>
-    /// <param name="condition">The condition, which is checked after each step.</param>
+    /// <param name="condition">The condition, which is checked after each step and its wait.</param>
     /// <param name="step">How far each step advances time. Default: one second.</param>
     /// <param name="timeout">
     /// How long to advance, in real time. Waiting for the nodes can take as long again. Default: 30 seconds.
     /// </param>
     /// <returns>A task that completes when the condition is true.</returns>
     /// <exception cref="TimeoutException">The condition did not become true.</exception>
-    public async Task AdvanceUntilAsync(Func<bool> condition, TimeSpan? step = null, TimeSpan? timeout = null)
-    {
-        ArgumentNullException.ThrowIfNull(condition);
-        await new ClockAdvancer(this, _clock, _activity, timeout ?? DefaultTimeout)
-            .RunAsync(condition, step ?? TimeSpan.FromSeconds(1)).ConfigureAwait(false);
-    }
+    public Task RunUntilAsync(Func<bool> condition, TimeSpan? step = null, TimeSpan? timeout = null) =>
+        new ClockAdvancer(this, _clock, _activity, timeout ?? DefaultTimeout, waitsForNodes: true)
+            .RunAsync(condition, step ?? DefaultStep);
+
+    /// <summary>Advances time in steps until a condition is true, without waiting for the nodes.</summary>
+    /// <remarks>On a slow machine, their calls can time out. Prefer <see cref="RunUntilAsync"/>.</remarks>
+    /// <param name="condition">The condition, which is checked after each step.</param>
+    /// <param name="step">How far each step advances time. Default: one second.</param>
+    /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
+    /// <returns>A task that completes when the condition is true.</returns>
+    /// <exception cref="TimeoutException">The condition did not become true.</exception>
+    public Task AdvanceUntilAsync(Func<bool> condition, TimeSpan? step = null, TimeSpan? timeout = null) =>
+        new ClockAdvancer(this, _clock, _activity, timeout ?? DefaultTimeout, waitsForNodes: false)
+            .RunAsync(condition, step ?? DefaultStep);
 
     /// <summary>Advances time to a job's next run, and waits for the run to finish.</summary>
     /// <param name="name">The job name. Default: the job whose next run is due first.</param>

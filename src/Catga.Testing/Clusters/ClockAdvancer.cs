@@ -3,8 +3,9 @@ using Catga.Cluster.KeyedTasks;
 
 namespace Catga.Testing.Clusters;
 
-/// <summary>Advances a cluster's clock in steps, and lets the nodes finish their work between them.</summary>
-internal sealed class ClockAdvancer(TestCluster cluster, RunningClock clock, NodeActivity activity, TimeSpan timeout)
+/// <summary>Advances a cluster's clock in steps, and can let the nodes finish their work between them.</summary>
+internal sealed class ClockAdvancer(
+    TestCluster cluster, RunningClock clock, NodeActivity activity, TimeSpan timeout, bool waitsForNodes)
 {
     // One second. Waits are counted in ticks, so that a stall of the whole process does not use them up.
     private int _maxTicksPerWait = 200;
@@ -14,6 +15,7 @@ internal sealed class ClockAdvancer(TestCluster cluster, RunningClock clock, Nod
 
     public async Task RunAsync(Func<bool> condition, TimeSpan step)
     {
+        ArgumentNullException.ThrowIfNull(condition);
         long start = Stopwatch.GetTimestamp();
         using PeriodicTimer ticks = new(RunningClock.Step);
         while (!condition())
@@ -21,7 +23,8 @@ internal sealed class ClockAdvancer(TestCluster cluster, RunningClock clock, Nod
             if (Stopwatch.GetElapsedTime(start) - _waited > timeout)
             {
                 throw new TimeoutException(
-                    $"The condition was still not met at the simulated time {clock.Time.GetUtcNow():u}.");
+                    $"The condition was still not met at the simulated time {clock.Time.GetUtcNow():u}."
+                    + (waitsForNodes ? "" : " The clock may have outrun the nodes. RunUntilAsync waits for them."));
             }
 
             await WaitForNodesAsync(ticks).ConfigureAwait(false);
@@ -36,6 +39,9 @@ internal sealed class ClockAdvancer(TestCluster cluster, RunningClock clock, Nod
     // The clock stands still, so that a wait does not change the simulated time at which the condition is checked.
     private async Task WaitForNodesAsync(PeriodicTimer ticks)
     {
+        if (!waitsForNodes)
+            return;
+
         using IDisposable pause = clock.Pause();
         for (int tick = 0; _waited < timeout && FindRunning() is { Length: > 0 } running; tick++)
         {

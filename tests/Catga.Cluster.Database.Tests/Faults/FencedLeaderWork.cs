@@ -252,7 +252,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
                 .AddCatgaEntityFramework<NoteContext>(),
             cancellationToken: Cancelled);
         using Workers workers = _workers;
-        await cluster.AdvanceUntilAsync(() => !workers.Started.IsEmpty);
+        await cluster.RunUntilAsync(() => !workers.Started.IsEmpty);
         Worker former = workers.Started.First();
         await former.RunAsync(SaveAsync);
         cluster.Elect(cluster.Followers[0]);

@@ -174,7 +174,7 @@ public sealed class ClaimEndTests : IDisposable
         DateTimeOffset start = cluster.Clock.GetUtcNow();
 
         Assert.True((await Control(cluster).DrainNodeAsync(node.Name, Canceled)).IsSuccess);
-        await cluster.AdvanceUntilAsync(() => claims.Count(claim => claim.Lost.IsCancellationRequested) >= 4);
+        await cluster.RunUntilAsync(() => claims.Count(claim => claim.Lost.IsCancellationRequested) >= 4);
         Assert.True((await Control(cluster).ResumeNodeAsync(node.Name, Canceled)).IsSuccess);
 
         Assert.All(claims, claim => Assert.True(claim.EndReason is null or KeyClaimEndReason.NodeDrained));
@@ -205,7 +205,7 @@ public sealed class ClaimEndTests : IDisposable
         KeyClaim claim = await node.ClaimAsync("a", new("a"));
 
         Assert.True((await Control(cluster).DrainNodeAsync(node.Name, Canceled)).IsSuccess);
-        await cluster.AdvanceUntilAsync(() => Warnings("CATGA7932").Length > 0);
+        await cluster.RunUntilAsync(() => Warnings("CATGA7932").Length > 0);
 
         Assert.Null(claim.EndReason);
         Assert.Null((await node.ClaimAsync("b", new("b"))).EndReason);

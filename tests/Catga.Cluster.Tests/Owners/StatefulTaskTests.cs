@@ -34,7 +34,7 @@ public sealed class StatefulTaskTests : IDisposable
         (TestNode owner, TestNode other) = Find(cluster);
 
         Task<CatgaResult<string>> early = owner.SendAsync(new ReadAccount(Key), Canceled);
-        await cluster.AdvanceUntilAsync(() => early.IsCompleted && _log.Lines.Any(IsSlowLoad), TimeSpan.FromMilliseconds(500));
+        await cluster.RunUntilAsync(() => early.IsCompleted && _log.Lines.Any(IsSlowLoad), TimeSpan.FromMilliseconds(500));
         HealthReport health = await owner.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Canceled);
         Task<CatgaResult<string>> waiting = other.SendAsync(new ReadAccount(Key), Canceled);
         _gate.SetResult();
@@ -61,7 +61,7 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         (TestNode owner, TestNode other) = Find(cluster);
 
-        await cluster.AdvanceUntilAsync(() => _accounts.Any(account => account.HasRun), TimeSpan.FromSeconds(10));
+        await cluster.RunUntilAsync(() => _accounts.Any(account => account.HasRun), TimeSpan.FromSeconds(10));
 
         Assert.Equal($"loaded on {other.Name}", (await owner.SendAsync(new ReadAccount(Key), Canceled)).Value);
         Assert.Equal(other.Name, Assert.Single(_accounts, account => account.HasRun).Node);
@@ -123,7 +123,7 @@ public sealed class StatefulTaskTests : IDisposable
         (TestNode owner, TestNode other) = Find(cluster);
 
         Task draining = other.Control().DrainNodeAsync(owner.Name, Canceled).AsTask();
-        await cluster.AdvanceUntilAsync(() => draining.IsCompleted && sending is { IsCompleted: true });
+        await cluster.RunUntilAsync(() => draining.IsCompleted && sending is { IsCompleted: true });
 
         string report = isError
             ? (await Assert.ThrowsAsync<InvalidOperationException>(() => sending!)).Message
@@ -174,7 +174,7 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
 
         _accounts.First().Failure.SetException(new IOException("The feed is down."));
-        await cluster.AdvanceUntilAsync(() => _accounts.Count(account => account.HasRun) == 2);
+        await cluster.RunUntilAsync(() => _accounts.Count(account => account.HasRun) == 2);
 
         Assert.Equal((CatgaErrorCodes.Fenced, 1), ((await late!).Error?.Code, current.Value));
         Assert.Single(_accounts.DistinctBy(account => account.Node));
@@ -206,7 +206,7 @@ public sealed class StatefulTaskTests : IDisposable
                 .AddHealthChecks(),
             nodes: 2,
             Canceled);
-        await cluster.AdvanceUntilAsync(() => !_accounts.IsEmpty);
+        await cluster.RunUntilAsync(() => !_accounts.IsEmpty);
         return cluster;
     }
 

@@ -35,7 +35,7 @@ public sealed class TaskOwnerTests
         Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
 
         Task<CatgaResult<string>> refused = owner.SendAsync(new ReadMeter("north"), Canceled);
-        await cluster.AdvanceUntilAsync(() => refused.IsCompleted);
+        await cluster.RunUntilAsync(() => refused.IsCompleted);
         Task<CatgaResult<string>> waiting = cluster.Nodes.First(node => node != owner).SendAsync(new ReadMeter("north"), Canceled);
         Assert.True((await owner.Control().ResumeKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
 
@@ -59,7 +59,7 @@ public sealed class TaskOwnerTests
         TestNode sender = rejects ? cluster.Nodes.First(node => node != owner) : owner;
         long start = cluster.Clock.GetTimestamp();
         Task<CatgaResult<string>> refused = sender.SendAsync(new ReadMeter("north"), Canceled);
-        await cluster.AdvanceUntilAsync(() => refused.IsCompleted);
+        await cluster.RunUntilAsync(() => refused.IsCompleted);
 
         Assert.Equal(rejects, cluster.Clock.GetElapsedTime(start) < TimeSpan.FromSeconds(10));
         Assert.Equal(ClusterErrors.NoOwner("An operator has paused the key 'north' of Meter."), (await refused).Error);

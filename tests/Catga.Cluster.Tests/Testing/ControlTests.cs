@@ -47,7 +47,7 @@ public sealed class ControlTests
 
         Assert.Equal(CatgaErrorCodes.Conflict, named.Error?.Code);
         Assert.Same(other, successor);
-        await cluster.AdvanceUntilAsync(() => cluster.Leader != drained);
+        await cluster.RunUntilAsync(() => cluster.Leader != drained);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class ControlTests
 
         // While the nodes wait for their keys, the locks still list a drained one.
         keys.IsSlow = true;
-        await cluster.AdvanceUntilAsync(() => keys.Waiting >= 2);
+        await cluster.RunUntilAsync(() => keys.Waiting >= 2);
         Task<CatgaResult<Unit>> draining = first.Control().DrainNodeAsync(first.Name, Cancelled).AsTask();
         await Poll.UntilAsync("the first node is drained", async () =>
             (await first.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(first.Name, Cancelled)).Value.IsDrained);
@@ -169,10 +169,10 @@ public sealed class ControlTests
             services => services.AddCatga().AddSingleton(_feeds).AddSingleton<IKeyFences>(fences).AddSingletonTasks<Reader, Feeds>(),
             nodes: 1,
             cancellationToken: Cancelled);
-        await cluster.AdvanceUntilAsync(() => fences.IsAsked);
+        await cluster.RunUntilAsync(() => fences.IsAsked);
 
         Task<CatgaResult<Unit>> early = cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled).AsTask();
-        await cluster.AdvanceUntilAsync(() => early.IsCompleted, TimeSpan.FromMilliseconds(250));
+        await cluster.RunUntilAsync(() => early.IsCompleted, TimeSpan.FromMilliseconds(250));
         fences.Answer.SetResult();
 
         Assert.Contains("waiting for the store", (await early).Error?.Message, StringComparison.Ordinal);

@@ -73,7 +73,7 @@ public sealed class GuideSamples
         cluster.Kill(cluster.Leader);
         Mailbox mailbox = cluster.Leader.Services.GetRequiredService<Mailbox>();
 
-        await cluster.AdvanceUntilAsync(() => mailbox.Mails.Count == 2, step: TimeSpan.FromHours(1));
+        await cluster.RunUntilAsync(() => mailbox.Mails.Count == 2, step: TimeSpan.FromHours(1));
 
         Assert.Equal(["Report", "Report"], mailbox.Mails);
     }

@@ -16,12 +16,12 @@ public sealed class HostedServiceOnLeaderTests
     public async Task Each_term_gets_a_new_instance_which_is_stopped_and_disposed_when_the_term_ends()
     {
         await using TestCluster cluster = await StartAsync(services => services.AddHostedServiceOnLeader<Import>());
-        await cluster.AdvanceUntilAsync(() => _diary.Lines.Contains("node1 1 runs"));
+        await cluster.RunUntilAsync(() => _diary.Lines.Contains("node1 1 runs"));
 
         cluster.Elect(cluster.Nodes[1]);
-        await cluster.AdvanceUntilAsync(() => _diary.Lines.Contains("node2 2 runs"));
+        await cluster.RunUntilAsync(() => _diary.Lines.Contains("node2 2 runs"));
         cluster.Elect(cluster.Nodes[0]);
-        await cluster.AdvanceUntilAsync(() => _diary.Lines.Contains("node1 3 runs") && _diary.Lines.Contains("node2 2 disposed"));
+        await cluster.RunUntilAsync(() => _diary.Lines.Contains("node1 3 runs") && _diary.Lines.Contains("node2 2 disposed"));
 
         Assert.Equal(["node1 1 runs", "node1 1 stopped", "node1 1 disposed", "node1 3 runs"], _diary.Of("node1"));
         Assert.Equal(["node2 2 runs", "node2 2 stopped", "node2 2 disposed"], _diary.Of("node2"));
@@ -34,7 +34,7 @@ public sealed class HostedServiceOnLeaderTests
         _diary.FirstFails = true;
         await using TestCluster cluster = await StartAsync(services => services.AddHostedServiceOnLeader<Import>());
 
-        await cluster.AdvanceUntilAsync(() => _diary.Lines.Contains("node1 2 runs"));
+        await cluster.RunUntilAsync(() => _diary.Lines.Contains("node1 2 runs"));
 
         Assert.Equal(["node1 1 runs", "node1 1 stopped", "node1 1 disposed", "node1 2 runs"], _diary.Lines);
         Assert.False(cluster.Leader.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);

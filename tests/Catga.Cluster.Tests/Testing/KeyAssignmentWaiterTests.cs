@@ -76,7 +76,7 @@ public sealed class KeyAssignmentWaiterTests : IDisposable
         await using TestCluster cluster = await StartAsync(services => services
             .AddSingleton<IKeyFences>(new RefusingFences(refusals: int.MaxValue))
             .AddSingletonTasks<Reader, Feeds>());
-        await cluster.AdvanceUntilAsync(() => _log.Lines.Any(line => line.Contains("acquired keys", StringComparison.Ordinal)));
+        await cluster.RunUntilAsync(() => _log.Lines.Any(line => line.Contains("acquired keys", StringComparison.Ordinal)));
 
         TimeoutException waiting = await Assert.ThrowsAsync<TimeoutException>(
             () => cluster.SpreadKeysAsync<Reader>(TimeSpan.FromMilliseconds(200)));

@@ -98,7 +98,7 @@ public sealed class KeyedTaskTests : IDisposable
         _feeds.Fails = static (_, _) => true;
         await using TestCluster cluster = await StartAsync(Key);
 
-        await cluster.AdvanceUntilAsync(() => _log.Lines.Any(line => line.Contains("will try", StringComparison.Ordinal)));
+        await cluster.RunUntilAsync(() => _log.Lines.Any(line => line.Contains("will try", StringComparison.Ordinal)));
 
         Assert.Contains(@"Information: This node acquired keys of Reader: 'a\u000D\u000A\u202Eb'", _log.Lines);
         Assert.DoesNotContain(_log.Lines, line => line.Contains('\r', StringComparison.Ordinal) || line.Contains('\u202E', StringComparison.Ordinal));
@@ -164,7 +164,7 @@ public sealed class KeyedTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync(key, "nyse");
         await cluster.SpreadKeysAsync<Reader>();
 
-        await cluster.AdvanceUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
+        await cluster.RunUntilAsync(() => _log.Lines.Contains(Failure("00:00:30")));
         TestNode node = (await cluster.SpreadKeysAsync<Reader>())[key];
 
         Assert.Equal(
@@ -183,7 +183,7 @@ public sealed class KeyedTaskTests : IDisposable
         TestNode node = (await cluster.SpreadKeysAsync<Reader>())["stubborn"];
 
         _feeds.Keys = [];
-        await cluster.AdvanceUntilAsync(() => _log.Lines.Any(line => line.Contains("ignores", StringComparison.Ordinal)));
+        await cluster.RunUntilAsync(() => _log.Lines.Any(line => line.Contains("ignores", StringComparison.Ordinal)));
         _feeds.Keys = ["stubborn"];
         TimeoutException moving = await Assert.ThrowsAsync<TimeoutException>(
             () => cluster.SpreadKeysAsync<Reader>(TimeSpan.FromMilliseconds(200)));
@@ -243,7 +243,7 @@ public sealed class KeyedTaskTests : IDisposable
             services => services.AddCatga().AddSingleton(_feeds).AddSingletonTasks<Reader>(created++ == 0 ? Numbered(9) : []),
             cancellationToken: Cancelled);
 
-        await cluster.AdvanceUntilAsync(() => _feeds.Running.Length == 9);
+        await cluster.RunUntilAsync(() => _feeds.Running.Length == 9);
 
         Assert.All(_feeds.Running, run => Assert.Equal("node1", run.Node));
     }

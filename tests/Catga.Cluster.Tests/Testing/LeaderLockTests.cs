@@ -12,7 +12,7 @@ public sealed class LeaderLockTests
     {
         await using TestCluster cluster = await StartAsync();
         Task<DistributedLock?> asked = AcquireIfLeaderAsync(cluster.Leader);
-        await cluster.AdvanceUntilAsync(() => asked.IsCompleted, TimeSpan.FromMilliseconds(100));
+        await cluster.RunUntilAsync(() => asked.IsCompleted, TimeSpan.FromMilliseconds(100));
         await using DistributedLock held = (await asked)!;
         bool wasValid = held.IsValid;
         Task<DistributedLock?> waiting = AcquireIfLeaderAsync(cluster.Leader);
@@ -30,7 +30,7 @@ public sealed class LeaderLockTests
     {
         await using TestCluster cluster = await StartAsync();
         Task<DistributedLock?> first = AcquireAsync(cluster.Leader);
-        await cluster.AdvanceUntilAsync(() => first.IsCompleted, TimeSpan.FromMilliseconds(100));
+        await cluster.RunUntilAsync(() => first.IsCompleted, TimeSpan.FromMilliseconds(100));
         Task<DistributedLock?> second = AcquireAsync(cluster.Followers[0]);
 
         await (await first)!.DisposeAsync();

@@ -43,7 +43,7 @@ public sealed class PlacementTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 12);
         Run[] healthy = [.. _feeds.Running.Where(run => run.Node != "node3")];
 
-        await cluster.AdvanceUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
+        await cluster.RunUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
         int starts = _feeds.Starts.Count;
         await cluster.PassAsync(steps: 6, secondsEach: 20);
 
@@ -62,7 +62,7 @@ public sealed class PlacementTests
             keys: 12, hasStore: false, services => services.AddSingleton<IKeyFences, FencesThatDelayOneRestart>());
         Run[] healthy = [.. _feeds.Running];
 
-        await cluster.AdvanceUntilAsync(() => _feeds.Running.Length >= 11);
+        await cluster.RunUntilAsync(() => _feeds.Running.Length >= 11);
         await cluster.PassAsync(steps: 1, secondsEach: 20);
 
         Assert.DoesNotContain(healthy, run => run.Cancelled.IsCancellationRequested);
@@ -73,7 +73,7 @@ public sealed class PlacementTests
     {
         _feeds.Fails = static (node, _) => node == "node3";
         await using TestCluster cluster = await _feeds.StartAsync(keys: 12);
-        await cluster.AdvanceUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
+        await cluster.RunUntilAsync(() => _feeds.Running.Count(run => run.Node != "node3") == 12);
 
         _feeds.Fails = static (_, _) => false;
         await cluster.PassAsync(steps: 1, secondsEach: 301);
@@ -92,7 +92,7 @@ public sealed class PlacementTests
         await using TestCluster cluster = await _feeds.StartAsync(
             keys: 0, configure: services => services.AddSingletonTasks<Reader>(["bad", "good"], Name));
 
-        await cluster.AdvanceUntilAsync(() => Tries().Length >= 12);
+        await cluster.RunUntilAsync(() => Tries().Length >= 12);
         await cluster.PassAsync(steps: 4, secondsEach: 31);
         listener.RecordObservableInstruments();
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Testing;
 
-public sealed class AdvanceUntilTests
+public sealed class RunUntilTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
@@ -28,7 +28,7 @@ public sealed class AdvanceUntilTests
         };
 
         Task<CatgaResult<Unit>> sending = cluster.Nodes[sender].SendAsync(new Bake());
-        await cluster.AdvanceUntilAsync(() => sending.IsCompleted, Hour);
+        await cluster.RunUntilAsync(() => sending.IsCompleted, Hour);
 
         Assert.Null((await sending).Error);
         Assert.InRange(duration, TimeSpan.Zero, Hour / 2);
@@ -45,7 +45,7 @@ public sealed class AdvanceUntilTests
         await using TestCluster cluster = await StartAsync();
 
         Task<CatgaResult<Unit>> sending = cluster.Leader.SendAsync(new Bake());
-        await cluster.AdvanceUntilAsync(() => sending.IsCompleted, Hour);
+        await cluster.RunUntilAsync(() => sending.IsCompleted, Hour);
 
         Assert.Null((await sending).Error);
     }
@@ -59,11 +59,27 @@ public sealed class AdvanceUntilTests
         int steps = 0;
 
         Task<CatgaResult<Unit>> sending = cluster.Leader.SendAsync(new Bake());
-        await cluster.AdvanceUntilAsync(() => steps++ == 24, Hour);
+        await cluster.RunUntilAsync(() => steps++ == 24, Hour);
         _gate.SetResult();
 
         Assert.Null((await sending).Error);
         Assert.Equal(24, (int)cluster.Clock.GetElapsedTime(start).TotalHours);
+    }
+
+    [Fact]
+    public async Task AdvanceUntilAsync_takes_its_first_step_without_waiting_for_a_request()
+    {
+        _work = _ => _gate.Task;
+        await using TestCluster cluster = await StartAsync();
+        long start = cluster.Clock.GetTimestamp();
+        Task<CatgaResult<Unit>> sending = cluster.Leader.SendAsync(new Bake());
+
+        Task advancing = cluster.AdvanceUntilAsync(() => sending.IsCompleted, Hour);
+        TimeSpan elapsed = cluster.Clock.GetElapsedTime(start);
+        _gate.SetResult();
+        await advancing;
+
+        Assert.InRange(elapsed, Hour, TimeSpan.MaxValue);
     }
 
     private Task<TestCluster> StartAsync() => TestCluster.StartAsync(
@@ -75,7 +91,7 @@ public sealed class AdvanceUntilTests
     internal sealed record Bake : ICommand;
 
     [NotRegistered]
-    private sealed class BakeHandler(AdvanceUntilTests test, TimeProvider clock) : IRequestHandler<Bake, Unit>
+    private sealed class BakeHandler(RunUntilTests test, TimeProvider clock) : IRequestHandler<Bake, Unit>
     {
         public async ValueTask<CatgaResult<Unit>> HandleAsync(Bake request, CancellationToken cancellationToken)
         {
