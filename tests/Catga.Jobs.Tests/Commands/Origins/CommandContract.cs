@@ -166,12 +166,17 @@ public abstract class CommandContract(Banks banks, Edition edition)
     [Theory]
     [InlineData(SetUp.DatabaseInCluster)]
     [InlineData(SetUp.ReplicatedStore)]
+    [Trait("Suite", "Full")]
     public async Task The_retry_of_a_bus_reaches_the_handler_after_an_error_on_the_next_leader(SetUp setUp)
     {
-        await using Cell cell = await OpenAsync(setUp, Origin.BusCommand, Rule.Failover);
+        await using Banks own = new();
+        await using Cell cell = LeaveOutInbox(await own.OpenAsync(setUp, Origin.BusCommand, Rule.Failover, edition));
         cell.Account.Answer = static call => call == 2 ? CatgaError.Conflict("The account is locked.") : null;
+        Task<Outcome> sending = await cell.BeginAsync();
 
-        (Outcome first, Outcome retry) = (await FailOverAsync(cell), await cell.SendAsync());
+        // A former leader that still runs can report its rollback, and then the next one has no reason to record errors.
+        cell.Bank.Cluster.Kill(cell.Bank.Cluster.Leader);
+        (Outcome first, Outcome retry) = (await sending, await cell.SendAsync());
 
         Assert.Equal((CatgaErrorCodes.Conflict, null), (first.Code, retry.Failure));
         Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
