@@ -41,7 +41,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
             return Task.CompletedTask;
         };
         Guid first = await site.EnqueueAsync(new Mail("first"));
-        await site.AdvanceUntilAsync("the hold", async () => await site.ReadQueueAsync("mails") is { HeldUntil: not null, Running: 0 });
+        await WaitForHoldAsync(site);
         DateTimeOffset until = (await site.ReadQueueAsync("mails")).HeldUntil!.Value;
 
         Assert.Empty(await site.RunUntilIdleAsync());
@@ -77,7 +77,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
 
         await site.EnqueueAsync(kind == "event" ? new Book("order") : new CallPartner());
 
-        await site.AdvanceUntilAsync("the hold", async () => await site.ReadQueueAsync("mails") is { HeldUntil: not null, Running: 0 });
+        await WaitForHoldAsync(site);
         Assert.Single(site.Calls, call => call.Text == "partner");
         Assert.DoesNotMatch("Error:|threw an exception|failed", site.Log);
         Guid id = Assert.Single(await site.FindAsync(new RunSearch { Queue = "mails" })).Id;
@@ -135,6 +135,13 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
         Assert.False(Has("paused the queue mails"));
 
         bool Has(string text) => site.Log.Contains(text, StringComparison.Ordinal);
+    }
+
+    // A status counts the runs before it reads the holds, so its counts can predate the attempt that began the hold.
+    private static async Task WaitForHoldAsync(Site site)
+    {
+        await site.AdvanceUntilAsync("a call", () => Task.FromResult(site.Calls.Any(call => call.Error is not null)));
+        await site.UntilAsync("the hold", async () => await site.ReadQueueAsync("mails") is { HeldUntil: not null, Running: 0 });
     }
 
     private sealed record CallPartner : ICommand;

@@ -125,8 +125,12 @@ public abstract class CommandContract(Banks banks, Edition edition)
         Outcome outcome = await sending;
 
         // A cluster node times out at the same moment, and cannot know that nothing was committed.
+        // An event for the leader has two timers with one due time: that of its delivery, and that of its forwarding.
+        bool isUnknown = outcome.Failure?.StartsWith(ClusterErrorCodes.OutcomeUnknown, StringComparison.Ordinal) == true;
         (string code, string limit) = (origin, setUp) switch
         {
+            (Origin.OutboxEvent, SetUp.ReplicatedStore) when isUnknown => (ClusterErrorCodes.OutcomeUnknown, "the timeout of outbox"),
+            (Origin.BusEvent, SetUp.ReplicatedStore) when isUnknown => (ClusterErrorCodes.OutcomeUnknown, "the timeout of queue bank"),
             (Origin.OutboxEvent, _) => ("", "00:06:00"),
             (_, SetUp.DatabaseAlone) or (Origin.BusEvent, _) => (CatgaErrorCodes.TimedOut, "00:06:00"),
             (Origin.CustomSource, _) => (ClusterErrorCodes.OutcomeUnknown, "the timeout of payments.csv"),
